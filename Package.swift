@@ -13,6 +13,9 @@ let unchecked = SwiftSetting.unsafeFlags(
 /// Optimizes a target with `-Osize`, which compiles faster, because records hardly pass through it.
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
+/// Does not optimize a target, which then compiles in a sixth of the time, because it mostly waits for a cluster.
+let cold = SwiftSetting.unsafeFlags(["-Onone"], .when(configuration: .release))
+
 // All targets, one on each line. A target imports only those above it, and only those that its row
 // names; ArchitectureTests check every file. `Cluster/*` stands for all libraries in that folder.
 // swift-format-ignore
@@ -96,7 +99,8 @@ let table: [Row] = [
     .library("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Security OAuth HttpClient Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Fields Formats/Tables/* LogEngine KeyStores ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService ServiceMessages ServiceToolkit Administration Filtering RecordText RowFiltering"),
     .library("KeyIndex", in: "Services/Index", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration Formats/Schemas/* KafkaProtocol KafkaMessages LogEngine KeyStores ClusterMetadata ClusterReplication ClusterBroker SchemaService Filtering ServiceMessages ServiceToolkit Fields ClusterPeers ClusterTransactions"),
     .library("RecordScanning", in: "Operations/Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaMessages KafkaClient Administration Filtering RecordText ServiceMessages Configuration SchemaCore SchemaFormats SchemaClient Fields ClusterMetadata"),
-    .library("Commands", in: "Operations/Commands", [small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration TLS HttpClient OAuth SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaMessages ServiceMessages LogEngine KafkaClient ClusterMetadata ClusterGroups Administration Operations/Records/* ArgumentParser"),
+    .library("Commands", in: "Operations/Commands", [small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration TLS HttpClient OAuth SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaMessages ServiceMessages KafkaClient ClusterMetadata ClusterGroups Administration Operations/Records/* ArgumentParser"),
+    .library("AdminCommands", in: "Operations/AdminCommands", [cold], imports: "Encoding Bytes Syscalls Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages ServiceMessages LogEngine KafkaClient ClusterMetadata Administration Operations/Records/* Commands ArgumentParser"),
     .library("Catalog", in: "Services/Catalog", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService ServiceToolkit"),
     .library("Authorization", in: "Security/Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
     .library("KafkaGateway", in: "KafkaGateway", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Kerberos Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Queues SchemaService Authorization"),
@@ -105,7 +109,7 @@ let table: [Row] = [
     .library("HttpListener", in: "Http/Listener", [small], imports: "Encoding Syscalls Scheduling Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     .library("HttpApi", in: "Http/Api", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration TLS Formats/Schemas/* KafkaProtocol KafkaMessages KafkaClient ClusterMetadata ClusterPeers ClusterBroker SchemaService KeyIndex Administration Operations/Records/* CAssets ServiceMessages Parquet Arrow Fields LakeColumns RowPages LakeService ServiceToolkit"),
     .library("Server", in: "Server", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KeyStores KafkaClient ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway ServiceApis GatewayNetwork HttpListener HttpApi"),
-    .program("strom", in: "Sources/strom", [small, withoutRegex], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration TLS SchemaClient KafkaProtocol KafkaMessages ObjectStorage LogEngine/* KafkaClient Cluster/* Tiering Mirroring Administration Commands Server ArgumentParser", linking: releaseLinking),
+    .program("strom", in: "Sources/strom", [cold, withoutRegex], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration TLS SchemaClient KafkaProtocol KafkaMessages ObjectStorage LogEngine/* KafkaClient Cluster/* Tiering Mirroring Administration Commands AdminCommands Server ArgumentParser", linking: releaseLinking),
 
     // The simulated disks, networks and worlds. They follow the broker's layers, so that none of those can import them.
     .support("SimulationCore", in: "Simulation/Core"),
@@ -141,7 +145,7 @@ let table: [Row] = [
     .tests("KafkaGatewayTests", in: "KafkaGateway", imports: "Server GatewayNetwork KafkaGateway ServiceApis Authorization Cluster/* LogEngine/* SimulationCore StorageSimulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding ServiceMessages"),
     .tests("LogEngineTests", in: "LogEngine", imports: "LogEngine/* ObjectStorage SimulationCore StorageSimulation Configuration KafkaProtocol Syscalls Bytes Telemetry"),
     .tests("AdministrationTests", in: "Operations/Administration", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Encoding Bytes"),
-    .tests("CommandsTests", in: "Operations/Commands", imports: "Commands RecordText Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Configuration Security Syscalls Encoding Bytes"),
+    .tests("CommandsTests", in: "Operations", imports: "Commands AdminCommands RecordText Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Configuration Security Syscalls Encoding Bytes"),
     .tests("RecordsTests", in: "Operations/Records", imports: "Operations/Records/* Administration KafkaClient KafkaProtocol SchemaFormats Bytes Encoding Configuration SchemaCore Parquet LakeColumns"),
     .tests("RowPagesTests", in: "Operations/RowPages", imports: "RowPages Filtering LakeColumns Fields Arrow Parquet KafkaProtocol SchemaFormats Bytes"),
     .tests("KafkaClientTests", in: "Protocol/KafkaClient", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
@@ -152,13 +156,23 @@ let table: [Row] = [
     .tests("OAuthTests", in: "Security/OAuth", imports: "OAuth TLS Configuration Security Telemetry Syscalls Encoding"),
     .tests("TLSTests", in: "Security/TLS", imports: "TLS Configuration Syscalls"),
     .tests("ServerTests", in: "Server", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Encoding Bytes"),
-    .tests("ServicesTests", in: "Services", imports: "Services/* Cluster/* LogEngine/* Formats/Tables/* Scheduling Telemetry ObjectStorage SimulationCore StorageSimulation BrokerSimulation Encoding Configuration KafkaMessages KafkaProtocol EventLoop Security TLS Syscalls Bytes ServiceMessages SchemaRegistry SchemaFormats"),
+    .tests("BalanceServiceTests", in: "Services/Balancer", imports: "BalanceService Balancing Bytes ClusterController ClusterMetadata Configuration KafkaMessages KafkaProtocol LogEngine SimulationCore Syscalls Telemetry"),
+    .tests("CatalogTests", in: "Services/Catalog", imports: "Bytes Catalog ClusterBroker ObjectStorage Syscalls"),
+    .tests("DisklessTests", in: "Services/Diskless", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration Diskless KafkaMessages KafkaProtocol LogEngine LogTier ObjectStorage SimulationCore StorageSimulation Syscalls Tiering"),
+    .tests("KeyIndexTests", in: "Services/Index", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol KeyIndex LogEngine SchemaFormats ServiceMessages SimulationCore StorageSimulation Syscalls"),
+    .tests("LakeServiceTests", in: "Services/Lake", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration Iceberg KafkaMessages KafkaProtocol LakeService LogEngine ObjectStorage Parquet SchemaService ServiceMessages SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
+    .tests("MirroringTests", in: "Services/Mirror", imports: "Bytes ClusterBroker ClusterMetadata Configuration KafkaMessages KafkaProtocol Mirroring Security Syscalls"),
+    .tests("OtlpTests", in: "Services/Otlp", imports: "OtlpService"),
+    .tests("QueuesTests", in: "Services/Queues", imports: "Bytes ClusterMetadata ClusterShares KafkaProtocol LogEngine Queues SimulationCore Syscalls"),
+    .tests("SchemaServiceTests", in: "Services/Registry", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol LakeService LogEngine SchemaRegistry SchemaService ServiceMessages SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
+    .tests("TieringTests", in: "Services/Tiering", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterGroups ClusterMetadata ClusterPeers ClusterReplication Configuration EventLoop KafkaMessages KafkaProtocol LogEngine LogTier ObjectStorage SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
+    .tests("ServiceToolkitTests", in: "Services/Toolkit", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol LakeService LogEngine Scheduling SchemaService ServiceMessages ServiceToolkit SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
     .tests("BalancingTests", in: "Services/Balancer/Planner", imports: "Balancing ClusterMetadata Configuration LogEngine KafkaProtocol"),
     .tests("SimulationTests", in: "Simulation/Tests", imports: "Simulation SimulationCore StorageSimulation QuorumSimulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
     .tests("KeyStoresTests", in: "Stores/KeyStores", imports: "KeyStores LogEngine Syscalls"),
     .tests("ObjectStorageTests", in: "Stores/ObjectStorage", imports: "ObjectStorage HttpClient Configuration Security Telemetry Syscalls Encoding"),
     .tests("MessageCompilerTests", in: "Tools/MessageCompiler", imports: "MessageCompiler"),
-    .tests("stromTests", in: "strom", imports: "strom Commands Administration KafkaClient KafkaMessages KafkaProtocol Security Syscalls Encoding Bytes"),
+    .tests("stromTests", in: "strom", imports: "strom Commands AdminCommands Administration KafkaClient KafkaMessages KafkaProtocol Security Syscalls Encoding Bytes"),
 ]
 
 /// The compiler's settings for every Swift target.
@@ -262,7 +276,9 @@ var releaseLinking: [LinkerSetting] {
     ) -> Row {
         Row(
             target: .testTarget(
-                name: name, path: "Tests/\(folder)", exclude: excluded.words, swiftSettings: strict),
+                name: name, path: "Tests/\(folder)", exclude: excluded.words,
+                // A separate job for the module would expand the macros of all tests a second time.
+                swiftSettings: strict + [.unsafeFlags(["-no-emit-module-separately-wmo"])]),
             imports: imports)
     }
 

@@ -1,3 +1,4 @@
+import AdminCommands
 import Bytes
 import ClusterBroker
 import ClusterController

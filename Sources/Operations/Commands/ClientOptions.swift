@@ -1,5 +1,5 @@
 package import Administration
-internal import ArgumentParser
+package import ArgumentParser
 import Configuration
 import Encoding
 package import KafkaClient
@@ -14,7 +14,7 @@ package final class ClientOptions: ParsableArguments {
         help: ArgumentHelp(
             "Brokers to connect to first: HOST:PORT, separated by commas. (default: STROM_BOOTSTRAP, the profile's, or localhost:9092)",
             valueName: "brokers"))
-    var bootstrap: String?
+    package var bootstrap: String?
 
     @Option(
         help: ArgumentHelp(
@@ -31,7 +31,7 @@ package final class ClientOptions: ParsableArguments {
             "How long to wait, in seconds or as 2m. (default: 30 for an answer, and no limit for moves, groups and records)",
             valueName: "duration"),
         transform: LengthOfTime.inSeconds)
-    var givenTimeout: LengthOfTime?
+    package var givenTimeout: LengthOfTime?
 
     /// How long a request is tried.
     package var timeout: LengthOfTime { givenTimeout ?? .defaultTimeout }
@@ -58,7 +58,7 @@ package final class ClientOptions: ParsableArguments {
     /// The cluster that the options, the environment and the profiles select.
     ///
     /// The first call also gives ``SuggestedCommands`` the options that reach this cluster.
-    func choice() throws(Failure) -> ClusterChoice {
+    package func choice() throws(Failure) -> ClusterChoice {
         if let chosen { return chosen }
         let choice = try ClusterChoice(
             ClusterChoice.Flags(
@@ -75,7 +75,7 @@ package final class ClientOptions: ParsableArguments {
     }
 
     /// The options with which a suggested command reaches the same brokers with the same login, after a blank.
-    var repeated: String { (try? choice().options) ?? "" }
+    package var repeated: String { (try? choice().options) ?? "" }
 
     /// A client for the chosen brokers, which is not connected yet.
     ///
@@ -117,7 +117,7 @@ package final class ClientOptions: ParsableArguments {
     }
 
     /// The client id, the software name and the login that the command sends to brokers.
-    func identity(_ properties: ClientProperties) throws -> ClientIdentity {
+    package func identity(_ properties: ClientProperties) throws -> ClientIdentity {
         try properties.clientIdentity(defaultID: "strom-cli")
     }
 

@@ -1,8 +1,8 @@
 import Configuration
 package import KafkaClient
 internal import OAuth
-internal import Security
-internal import Syscalls
+package import Security
+package import Syscalls
 
 extension ClientProperties {
     /// The client id, the software name and the login that a command sends to brokers.
@@ -57,7 +57,7 @@ extension ClientProperties {
     }
 
     /// The user and the password for an admin listener, whatever the protocol of the brokers is.
-    func basicLogin() throws(Failure) -> BasicLogin? {
+    package func basicLogin() throws(Failure) -> BasicLogin? {
         let options = try loginModule()?.options ?? [:]
         guard let user = self["sasl.username"] ?? options["username"],
             let password = self["sasl.password"] ?? options["password"]

@@ -1,4 +1,4 @@
-internal import ArgumentParser
+package import ArgumentParser
 import Configuration
 package import Syscalls
 
@@ -65,7 +65,7 @@ package struct ClientProperties {
     /// The value as a command takes it; nil if it is not given.
     ///
     /// Throws if Kafka's clients would refuse it, too.
-    func value<Value: ExpressibleByArgument>(of name: String) throws(Failure) -> Value? {
+    package func value<Value: ExpressibleByArgument>(of name: String) throws(Failure) -> Value? {
         guard let text = self[name] else { return nil }
         guard let value = Value(argument: text) else {
             let known = Value.allValueStrings.joined(separator: ", ")

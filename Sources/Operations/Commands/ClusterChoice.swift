@@ -6,7 +6,7 @@ import Syscalls
 ///
 /// Flags take precedence over the properties file, and both over a profile. A profile that `--profile` does not name is
 /// ignored completely when anything else names a cluster, so that its login is never sent to that cluster.
-struct ClusterChoice {
+package struct ClusterChoice {
     /// What the command line says.
     struct Flags {
         var bootstrap: String?
@@ -75,7 +75,7 @@ struct ClusterChoice {
     }
 
     /// The properties for a server that a flag names: a profile counts only if `--profile` names it.
-    var namedProperties: ClientProperties { flags.profile == nil ? own : properties }
+    package var namedProperties: ClientProperties { flags.profile == nil ? own : properties }
 
     /// What the user should know, if two variables contradict each other.
     var warning: String? {

@@ -3,7 +3,7 @@ import Syscalls
 
 extension ResourceAddress {
     /// Whether nobody on the network can read what is sent there.
-    var isPrivate: Bool { scheme == .https || Self.isLoopback(host) }
+    package var isPrivate: Bool { scheme == .https || Self.isLoopback(host) }
 
     /// Whether a name or an address stands for this machine.
     static func isLoopback(_ host: String) -> Bool {

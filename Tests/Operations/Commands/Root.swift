@@ -1,5 +1,6 @@
 import ArgumentParser
 
+@testable import AdminCommands
 @testable import Commands
 
 /// The command tree of `strom` without the commands that need a broker's code.

@@ -81,7 +81,7 @@ def test_throttled_moves_put_earlier_rates_back():
         within(30, lambda: (rates(first), rates(second)) == ({}, {}))
 
 
-def test_maintenance_says_that_topics_are_hidden(broker_with):
+def test_maintenance_and_status_say_that_topics_are_hidden(broker_with):
     broker = broker_with(rights.PROTECTED)
     rights.admin(broker, "produce", "hidden", text="x\n")
     for resource, operation, is_hidden in ("cluster", "all", True), ("topics", "describe", False):
@@ -89,3 +89,5 @@ def test_maintenance_says_that_topics_are_hidden(broker_with):
         done = rights.run(broker, "cluster", "maintenance", "1", "--json", user="mover")
         assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done
         assert json.loads(done.stdout)[0].get("hiddenTopics", False) == is_hidden
+        done = rights.run(broker, "cluster", "status", user="mover")
+        assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done

@@ -55,6 +55,9 @@ package struct ClusterInspector {
         return overview
     }
 
+    /// Whether an overview may leave out topics, because the user may not describe them.
+    package var mayMissTopics: Bool { (try? client.mayHideTopics()) ?? false }
+
     /// The metadata of all topics; on failure, the bootstrap nodes' alerts are reported as the likely cause.
     private func metadata() throws -> MetadataResponse {
         do {

@@ -1,9 +1,9 @@
 import Administration
 internal import ArgumentParser
-import Filtering
+package import Filtering
 
 /// The options of `strom consume` that choose records and their fields.
-struct FilterOptions: ParsableArguments {
+package struct FilterOptions: ParsableArguments {
     @Option(
         name: .customLong("where"),
         help: ArgumentHelp("Print only the records that meet this condition.", valueName: "filter"))
@@ -12,11 +12,14 @@ struct FilterOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Print only these fields, as a JSON object.", valueName: "list"))
     var fields: String?
 
-    func validate() throws { _ = try filter() }
+    package init() {}
+
+    package func validate() throws { _ = try filter() }
 
     func filter() throws -> Filter? { try condition.map(Self.filter) }
 
-    static func filter(_ condition: String) throws -> Filter {
+    /// Parses the condition of `--where`.
+    package static func filter(_ condition: String) throws -> Filter {
         do {
             return try Filter(condition) { try? PointInTime($0).milliseconds }
         } catch {

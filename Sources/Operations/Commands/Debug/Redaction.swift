@@ -1,8 +1,8 @@
-import Administration
+package import Administration
 import KafkaMessages
 
 /// Hides the secrets that brokers do not hide themselves, because they are not in settings of the type password.
-enum Redaction {
+package enum Redaction {
     private static let hidden: String = "[hidden]"
 
     /// Settings that are hidden although they are not passwords: an access key, and free text for OpenTelemetry.
@@ -11,7 +11,7 @@ enum Redaction {
     ]
 
     /// A setting as `key=value`; of a secret it tells only whether it is set.
-    static func line(of setting: SettingReport) -> String {
+    package static func line(of setting: SettingReport) -> String {
         guard setting.isSensitive || privateSettings.contains(setting.name) else {
             return "\(setting.name)=\(setting.value ?? "")"
         }
@@ -19,7 +19,7 @@ enum Redaction {
     }
 
     /// The text without what may be a secret.
-    static func hidingSecrets(in text: [UInt8]) -> [UInt8] {
+    package static func hidingSecrets(in text: [UInt8]) -> [UInt8] {
         hidingCredentials(in: hidingUnknownSettings(in: text))
     }
 

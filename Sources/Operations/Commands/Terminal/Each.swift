@@ -27,7 +27,7 @@ package enum Each {
     }
 
     /// Deletes each name, and prints those that were deleted; `delete` returns false if there was none.
-    static func delete(
+    package static func delete(
         _ names: [String], asJSON: Bool, _ delete: (String) throws -> Bool
     ) throws {
         var deleted: [JSON] = []

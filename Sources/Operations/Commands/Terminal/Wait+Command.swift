@@ -1,6 +1,6 @@
 import Encoding
-import KafkaClient
-import Syscalls
+package import KafkaClient
+package import Syscalls
 
 extension Wait {
     /// Says what the command waits for, such as `3 partitions to move`, if that has taken a while.
@@ -14,7 +14,7 @@ extension Wait {
     }
 
     /// Calls ``check(for:advice:)``, and then sleeps for up to half a second before the caller polls again.
-    func pause(for subject: @autoclosure () -> String, advice: String) throws(Failure) {
+    package func pause(for subject: @autoclosure () -> String, advice: String) throws(Failure) {
         try check(for: subject(), advice: advice)
         Thread.sleep(milliseconds: Int(min(remainingMs, 500)))
     }

@@ -1,3 +1,4 @@
+import AdminCommands
 import Administration
 import ClusterBroker
 import ClusterGroups

@@ -1,3 +1,4 @@
+import AdminCommands
 internal import ArgumentParser
 import Commands
 

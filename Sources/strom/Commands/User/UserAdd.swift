@@ -1,3 +1,4 @@
+import AdminCommands
 import Administration
 internal import ArgumentParser
 import Commands

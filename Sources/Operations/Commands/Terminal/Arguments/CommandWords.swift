@@ -89,7 +89,7 @@ struct CommandWords {
         }
         let isReassignTool = arguments[0] == "reassign-partitions"
         if isReassignTool || arguments.starts(with: ["topic", "reassign"]),
-            ReassignPartitions.isMeant(by: arguments, isNamed: isReassignTool)
+            Self.meansReassignTool(arguments, isNamed: isReassignTool)
         {
             return ["topic", "reassign-partitions"] + arguments.dropFirst(isReassignTool ? 1 : 2)
         }
@@ -114,6 +114,25 @@ struct CommandWords {
         }
         Self.replacePhrase(&arguments)
         return arguments
+    }
+
+    /// The options of `strom topic reassign` that Kafka's tool does not have.
+    private static let ownReassignOptions: Set<Substring> = [
+        "--json", "--output", "--wait", "--at-once", "--to", "--replicas", "--dry-run", "--export",
+    ]
+
+    /// Whether the options given to `strom topic reassign` are meant for `strom topic reassign-partitions`.
+    ///
+    /// `isNamed` says that it was called by the name of Kafka's tool.
+    private static func meansReassignTool(_ arguments: [String], isNamed: Bool) -> Bool {
+        let given = Set(arguments.map { $0.prefix { $0 != "=" } })
+        func has(_ names: Substring...) -> Bool { !given.isDisjoint(with: names) }
+        guard given.isDisjoint(with: ownReassignOptions) else { return false }
+        if has("--generate", "--additional", "--preserve-throttles") { return true }
+        if has("--verify"), has("--reassignment-json-file", "--from-file") { return true }
+        return isNamed
+            && (has("--list", "--help", "-h")
+                || has("--execute", "--cancel") && has("--reassignment-json-file"))
     }
 
     /// `kafka-topics.sh` without what all tools have in their names.

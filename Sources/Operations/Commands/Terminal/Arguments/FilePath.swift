@@ -25,7 +25,7 @@ package struct FilePath: ExpressibleByArgument, Equatable {
     package var text: String { String(decoding: bytes.printable, as: UTF8.self) }
 
     /// The absolute path for a suggested command; a pipe cannot be read again, so a variable stands for it.
-    func shellWord(orVariable name: String) -> String {
+    package func shellWord(orVariable name: String) -> String {
         let isPipe = ["/dev/fd/", "/dev/stdin", "/proc/self/"].contains {
             bytes.starts(with: $0.utf8)
         }

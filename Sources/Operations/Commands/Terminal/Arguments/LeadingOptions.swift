@@ -1,6 +1,6 @@
 /// Options that stand before the command's name, where some of Kafka's tools want them:
 /// `kafka-features.sh --bootstrap-server host:9092 describe`.
-enum LeadingOptions {
+package enum LeadingOptions {
     /// The options of all commands, and whether a value follows.
     private static let options: [String: Bool] = [
         "-b": true, "--bootstrap": true, "--bootstrap-server": true, "--bootstrap-servers": true,
@@ -10,7 +10,7 @@ enum LeadingOptions {
     ]
 
     /// The arguments with the words of the command first.
-    static func moved(_ arguments: [String]) -> [String] {
+    package static func moved(_ arguments: [String]) -> [String] {
         let (before, command) = split(arguments[...])
         guard let first = command.first, !first.hasPrefix("-") else { return arguments }
         let (between, rest) = split(command.dropFirst())

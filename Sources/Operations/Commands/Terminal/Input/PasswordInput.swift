@@ -4,15 +4,17 @@ import KafkaProtocol
 import Syscalls
 
 /// Where a command gets a password from: never from the command line, which other users of the machine can see.
-struct PasswordInput: ParsableArguments {
+package struct PasswordInput: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             "A file with the password in its first line; - is standard input. (default: ask)",
             valueName: "file"))
     var passwordFile: FilePath?
 
+    package init() {}
+
     /// The password; at a terminal it is asked for twice.
-    func password(of user: String) throws -> String {
+    package func password(of user: String) throws -> String {
         let isAsked = passwordFile == nil && StandardStream.input.isTerminal
         let password = isAsked ? try Self.ask(for: user) : try Self.firstLine(of: passwordFile)
         guard !password.isEmpty else {

@@ -1,18 +1,18 @@
-import Configuration
-import Syscalls
+package import Configuration
+package import Syscalls
 
 /// A properties file that knows the line of each property, to name it in a failure.
-struct PropertyLines {
+package struct PropertyLines {
     private let path: FilePath
-    var entries: [PropertiesFile.Entry]
+    package var entries: [PropertiesFile.Entry]
 
-    init(_ path: FilePath) throws(Failure) {
+    package init(_ path: FilePath) throws(Failure) {
         self.path = path
         entries = PropertiesFile.parse(try TextFile.text(of: path))
     }
 
     /// Adds the file and the line of the first property that a failure mentions; nil if it mentions none.
-    func locate(_ failure: Failure) -> Failure? {
+    package func locate(_ failure: Failure) -> Failure? {
         let words = failure.sentence.split { !$0.isLetter && !$0.isNumber && !"._-".contains($0) }
         for word in words {
             let key = word.last == "." ? word.dropLast() : word

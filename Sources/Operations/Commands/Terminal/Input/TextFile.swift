@@ -1,13 +1,13 @@
 import KafkaClient
 import KafkaProtocol
-import Syscalls
+package import Syscalls
 
 /// A small text file, in UTF-8 or in UTF-16 with a byte-order mark.
-enum TextFile {
+package enum TextFile {
     /// The lines, with their numbers from 1.
     ///
     /// A file that has more than `maxBytes` as UTF-8 is refused.
-    static func lines(of path: FilePath, maxBytes: Int = .max) throws(Failure) -> [(
+    package static func lines(of path: FilePath, maxBytes: Int = .max) throws(Failure) -> [(
         number: Int, text: String
     )] {
         var lines: [(number: Int, text: String)] = []
@@ -36,7 +36,7 @@ enum TextFile {
     }
 
     /// The whole text.
-    static func text(of path: FilePath, maxBytes: Int = .max) throws(Failure) -> String {
+    package static func text(of path: FilePath, maxBytes: Int = .max) throws(Failure) -> String {
         try lines(of: path, maxBytes: maxBytes).map(\.text).joined(separator: "\n")
     }
 }

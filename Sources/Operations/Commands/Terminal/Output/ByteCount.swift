@@ -7,7 +7,7 @@ package enum ByteCount {
     /// Reads a number with a unit, such as `50MB` or `1 GiB`; nil for anything else.
     ///
     /// `KB` is 1000 bytes and `KiB` is 1024. The B can be left out.
-    static func read(_ text: String) -> Int64? {
+    package static func read(_ text: String) -> Int64? {
         let digits = text.prefix { "0"..."9" ~= $0 || $0 == "." }
         let unit = text.dropFirst(digits.count).drop { $0 == " " }.lowercased()
         guard let number = Double(digits) else { return nil }

@@ -6,7 +6,7 @@ extension String {
     package var printable: String { escaping(\.changesTerminal) }
 
     /// The same with line feeds and tabs written out too, so that a name cannot look like another line or column.
-    var printableLine: String { escaping(\.isControl) }
+    package var printableLine: String { escaping(\.isControl) }
 
     private func escaping(_ isEscaped: (Unicode.Scalar) -> Bool) -> String {
         guard unicodeScalars.contains(where: isEscaped) else { return self }
@@ -35,7 +35,7 @@ extension Unicode.Scalar {
 
 extension [UInt8] {
     /// The bytes as a terminal may show them: control characters, and bytes that are not UTF-8, are written out.
-    var printable: [UInt8] {
+    package var printable: [UInt8] {
         var text = ""
         var parser = Unicode.UTF8.ForwardParser()
         var iterator = makeIterator()

@@ -1,4 +1,4 @@
-import Administration
+package import Administration
 package import Encoding
 import Syscalls
 import Telemetry
@@ -80,7 +80,7 @@ package enum Output {
     }
 
     /// Prints groups of lines, with an empty line between them.
-    static func print(blocks: [[String]]) throws {
+    package static func print(blocks: [[String]]) throws {
         try print(Array(blocks.joined(separator: [""])))
     }
 
@@ -108,7 +108,7 @@ package enum Notice {
     }
 
     /// Tells how a point in time was understood.
-    static func print(_ time: PointInTime, for option: String) {
+    package static func print(_ time: PointInTime, for option: String) {
         print("\(option) is \(Timestamp(rawValue: time.milliseconds).iso8601)")
     }
 }

@@ -4,20 +4,20 @@ package struct Table {
 
     package init(_ headings: String...) { self.init(headings) }
 
-    init(_ headings: [String]) {
+    package init(_ headings: [String]) {
         rows = [headings]
     }
 
     /// Adds a row, which has a cell for each heading.
     package mutating func add(_ cells: String...) { add(cells) }
 
-    mutating func add(_ cells: [String]) {
+    package mutating func add(_ cells: [String]) {
         precondition(cells.count == rows[0].count, "a cell for every heading")
         rows.append(cells.map(\.printableLine))
     }
 
     /// The rows, each cell as wide as its column.
-    var paddedRows: [[String]] {
+    package var paddedRows: [[String]] {
         let widths = rows[0].indices.map { column in
             rows.map { $0[column].count }.max() ?? 0
         }
@@ -40,5 +40,5 @@ package struct Table {
 
 extension String {
     /// A dash if there is nothing to show.
-    var orDash: String { isEmpty ? "-" : self }
+    package var orDash: String { isEmpty ? "-" : self }
 }

@@ -1,0 +1,44 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaClient
+import Security
+
+/// `strom acl add`.
+struct AclAdd: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add",
+        abstract: "Allow or deny something.",
+        discussion: """
+            EXAMPLES
+              strom acl add --allow alice --producer --topic orders
+              strom acl add --allow bob --consumer --topic orders --group billing
+              strom acl add --allow carol --operation read --topic eu- --pattern prefixed
+              strom acl add --deny '*' --deny-host 10.0.0.7 --topic orders
+              strom acl add --allow dave --allow-host 10.1.0.0/16 --topic orders
+            """)
+
+    @OptionGroup var entries: AclEntries
+
+    @OptionGroup var resources: AclResources
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard entries.areAny else { throw ValidationError("Use --allow or --deny.") }
+        guard try !entries.acls(for: resources).isEmpty else {
+            throw ValidationError(
+                "Name a resource, such as --topic NAME, --group ID or --cluster.")
+        }
+    }
+
+    func run() throws {
+        let acls = try entries.acls(for: resources)
+        let client: KafkaClient = try options.client()
+        try client.createAcls(acls)
+        let added: [Acl] = try client.markingDormant(acls)
+        try AclList.print(added, asJSON: options.json)
+        AclList.warn(of: added)
+    }
+}

@@ -1,0 +1,73 @@
+internal import ArgumentParser
+import Commands
+import KafkaClient
+import Security
+
+/// `strom acl delete`.
+struct AclDelete: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete",
+        abstract: "Delete ACLs.",
+        discussion: """
+            With --allow or --deny the command deletes the ACLs that `strom acl add` creates
+            from the same options. Otherwise it deletes all ACLs of the resources or users.
+
+            EXAMPLES
+              strom acl delete --allow alice --producer --topic orders
+              strom acl delete --topic orders
+              strom acl delete --principal alice
+            """)
+
+    @OptionGroup var entries: AclEntries
+
+    @OptionGroup var resources: AclResources
+
+    @Option(
+        help: ArgumentHelp("All ACLs of this user; can be repeated.", valueName: "principal"))
+    var principal: [AclPrincipal] = []
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard try !filters().isEmpty else {
+            throw ValidationError(
+                "Name a resource, such as --topic NAME, or a user with --principal.")
+        }
+        guard principal.isEmpty || !entries.areAny else {
+            throw ValidationError("--principal cannot be used with --allow or --deny.")
+        }
+    }
+
+    func run() throws {
+        let deleted = try options.client().deleteAcls(matching: try filters())
+        guard !deleted.isEmpty || options.json else {
+            return try Output.print(["nothing to do: no ACL matches"])
+        }
+        try AclList.print(deleted, asJSON: options.json)
+    }
+
+    /// What is deleted.
+    func filters() throws -> [AclFilter] {
+        guard !entries.areAny else { return try exactFilters() }
+        guard !principal.isEmpty else { return resources.filters }
+        let filters = resources.filters.isEmpty ? [AclFilter()] : resources.filters
+        return filters.flatMap { filter in
+            principal.map { principal in
+                var filter = filter
+                filter.principal = principal.text
+                return filter
+            }
+        }
+    }
+
+    /// Filters for the ACLs that are spelled out, on the resources that the pattern matches.
+    private func exactFilters() throws -> [AclFilter] {
+        var literal = resources
+        literal.pattern = .literal
+        return try entries.acls(for: literal).map { acl in
+            var filter = AclFilter(acl)
+            if acl.pattern.type != .cluster { filter.kind = resources.pattern.kind }
+            return filter
+        }
+    }
+}

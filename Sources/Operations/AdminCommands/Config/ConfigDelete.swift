@@ -1,0 +1,29 @@
+import Administration
+internal import ArgumentParser
+import Commands
+import KafkaClient
+
+/// `strom config delete`.
+struct ConfigDelete: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete",
+        abstract: "Reset settings to their defaults.",
+        discussion: """
+            EXAMPLES
+              strom config delete --topic orders retention.ms
+            """)
+
+    @OptionGroup var target: ResourceOptions
+
+    @Argument(help: "The settings.")
+    var keys: [String]
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        try SettingChanges(
+            set: [], reset: keys, of: target.resource, checkedBy: try options.client()
+        ).apply()
+        try ConfigSet.report(keys, of: target.resource, "reset", asJSON: options.json)
+    }
+}

@@ -1,0 +1,39 @@
+import Administration
+internal import ArgumentParser
+import Commands
+import KafkaClient
+import KafkaProtocol
+import Syscalls
+
+/// `strom group delete`.
+struct GroupDelete: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete",
+        abstract: "Delete groups that have no members, with their offsets.",
+        discussion: """
+            EXAMPLES
+              strom group delete billing
+              strom group delete billing audit --if-exists
+            """)
+
+    @OptionGroup var groups: GroupNames
+
+    @Flag(help: "If a group does not exist, succeed.")
+    var ifExists = false
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let client = try options.client()
+        try Each.delete(try groups.resolved(by: client), asJSON: options.json) { name in
+            do {
+                try client.deleteGroup(name)
+                return true
+            } catch ClientError.noSuchGroup where ifExists {
+                return false
+            } catch ClientError.refused(.nonEmptyGroup, _, _) {
+                throw Failure.hasMembers(name)
+            }
+        }
+    }
+}

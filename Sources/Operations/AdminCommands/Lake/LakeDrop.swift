@@ -1,0 +1,68 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaMessages
+import ServiceMessages
+import Syscalls
+
+/// `strom lake drop`.
+struct LakeDrop: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drop",
+        abstract: "Delete tables with all their rows, snapshots and files.",
+        discussion: """
+            This cannot be undone, and a table may have rows that its topic no longer has.
+            The topic must be gone, or be without strom.lake; its records stay. A table
+            of a restore or an outside catalog is only forgotten, and its files stay.
+            A changelog and a binlog go with their table.
+
+            EXAMPLES
+              strom config delete --topic orders strom.lake
+              strom lake drop orders --dry-run
+              strom lake drop orders
+            """)
+
+    @Argument(help: "The tables.")
+    var tables: [String]
+
+    @Flag(help: "Only show what would be deleted.")
+    var dryRun = false
+
+    @Flag(help: "If a table does not exist, succeed.")
+    var ifExists = false
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let client = try LakeClient(options)
+        var dropped: [JSON] = []
+        try Each.of(tables) { name in
+            guard let report = try client.status(of: name) else {
+                guard ifExists else { throw Failure.noTable(name) }
+                return try Output.print(options.json ? [] : ["\(name): does not exist"])
+            }
+            try report.requireUnfilled()
+            // If the table is already gone, an earlier attempt has dropped it and its response was lost.
+            if !dryRun { _ = try client.ask(.drop, about: name) }
+            dropped.append(report.json)
+            if !options.json { try Output.print([line(report)]) }
+        } end: {
+            if options.json { try Output.print(.array(dropped)) }
+        }
+    }
+
+    private func line(_ report: TableReport) -> String {
+        let start = "\(report.name): \(dryRun ? "would be " : "")"
+        if let outside = report.outsideName {
+            return "\(start)forgotten; it stays in the catalog as \(outside), with its files"
+        }
+        if let error = report.lastError, report.state != "inherited" {
+            return "\(start)dropped, but its files may stay in \(report.location): \(error)"
+        }
+        let histories = report.mode == "upsert" ? ", any history," : ""
+        return report.state == "inherited"
+            ? "\(start)forgotten; its files stay in \(report.location)"
+            : "\(start)dropped, with \(report.contents)\(histories) and all else in \(report.location)"
+    }
+}

@@ -1,0 +1,44 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaMessages
+import ServiceMessages
+import Syscalls
+
+/// `strom lake settle`.
+struct LakeSettle: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "settle",
+        abstract: "Accept a table as it is, after its topic has lost records.",
+        discussion: """
+            A table keeps the rows of records that an unclean election, a damaged log or a
+            restored backup has taken from its topic, and raises an alert. So does a change
+            event that it cannot apply. This command ends the alert for what
+            `strom lake status` shows. It also undoes another writer's compaction of an
+            upsert table in an outside catalog. It changes no row.
+
+            EXAMPLES
+              strom lake verify orders
+              strom lake settle orders
+            """)
+
+    @Argument(help: "The topics.")
+    var topics: [String]
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let client = try LakeClient(options)
+        var settled: [JSON] = []
+        try Each.of(topics) { name in
+            guard let report = try client.ask(.settle, about: name)?.tables.first else {
+                throw Failure.noFilledTable(name)
+            }
+            settled.append(report.json)
+            if !options.json { try Output.print(["\(name): settled"]) }
+        } end: {
+            if options.json { try Output.print(.array(settled)) }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+internal import ArgumentParser
+import Commands
+
+/// `strom topic`.
+struct Topic: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Create, list, describe, change and delete topics.",
+        subcommands: [
+            TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self,
+            TopicDelete.self, TopicOffsets.self, TopicDeleteRecords.self, TopicElect.self,
+            RecordCommands.redrive, TopicReassign.self, ReassignPartitions.self,
+        ])
+}

@@ -1,0 +1,101 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaClient
+import KafkaProtocol
+
+/// `strom topic create`.
+struct TopicCreate: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create",
+        abstract: "Create topics.",
+        discussion: """
+            EXAMPLES
+              strom topic create orders
+              strom topic create orders --partitions 12 --config retention.ms=86400000
+              strom topic create cache --config cleanup.policy=compact --if-not-exists
+            """)
+
+    @Argument(help: "The names of the topics.")
+    var names: [String]
+
+    @Option(
+        name: [.short, .long],
+        help: "The number of partitions. (default: the broker's num.partitions)")
+    var partitions: Int32?
+
+    @Option(
+        name: [.short, .long],
+        help: "The number of replicas. (default: the broker's default.replication.factor)")
+    var replicas: Int16?
+
+    @Option(
+        name: [.short, .long],
+        help: ArgumentHelp("Set a setting of the topics; can be repeated.", valueName: "key=value"))
+    var config: [KeyValue] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "Place the replicas of each partition on these brokers, such as 1:2,2:3 for two partitions.",
+            valueName: "id:id,id:id"),
+        transform: { try ReplicaAssignment($0) })
+    var replicaAssignment: ReplicaAssignment?
+
+    @Flag(help: "If a topic already exists, succeed.")
+    var ifNotExists = false
+
+    @Flag(help: "Check the request, but create nothing.")
+    var dryRun = false
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard replicaAssignment == nil || (partitions == nil && replicas == nil) else {
+            throw ValidationError("--replica-assignment gives the partitions and their replicas.")
+        }
+    }
+
+    func run() throws {
+        let client = try options.client()
+        let configs = config.map(\.withMilliseconds).map { ($0.key, $0.value) }
+        var results: [JSON] = []
+        try Each.of(names) { name in
+            do {
+                let id = try client.createTopic(
+                    name, partitions: partitions ?? -1, replicas: replicas ?? -1,
+                    assignment: replicaAssignment?.brokers ?? [], configs: configs,
+                    onlyValidating: dryRun)
+                results.append(.object([("topic", .string(name)), ("id", .string("\(id)"))]))
+                if KafkaOutput.isWanted, !dryRun {
+                    try notify("Created topic \(name).")
+                } else {
+                    try notify("\(name): \(dryRun ? "can be created" : "created")")
+                }
+            } catch ClientError.refused(.topicAlreadyExists, _, _) where ifNotExists {
+                try notify("\(name): already exists")
+            }
+        } end: {
+            if options.json { try Output.print(.array(results)) }
+        }
+    }
+
+    private func notify(_ line: String) throws {
+        if !options.json { try Output.print([line]) }
+    }
+}
+
+/// The brokers of each partition, as kafka-topics takes them: `1:2,2:3`.
+struct ReplicaAssignment: Equatable {
+    let brokers: [[Int32]]
+
+    init(_ text: String) throws(InputError) {
+        let ids = text.split(separator: ",", omittingEmptySubsequences: false).map { partition in
+            partition.split(separator: ":", omittingEmptySubsequences: false).map { Int32($0) }
+        }
+        brokers = ids.map { $0.compactMap { $0 } }
+        guard brokers.map(\.count) == ids.map(\.count) else {
+            throw InputError("write the IDs of brokers, such as 1:2,2:3")
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import Administration
+internal import ArgumentParser
+import Commands
+import KafkaClient
+import Syscalls
+
+/// `strom topic delete`.
+struct TopicDelete: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete",
+        abstract: "Delete topics and all their records.",
+        discussion: """
+            EXAMPLES
+              strom topic delete orders
+              strom topic delete orders cache --if-exists
+              strom topic delete --matching 'test-.*'
+            """)
+
+    @Argument(help: "The names of the topics.")
+    var names: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "Delete all topics whose names match this regular expression (RE2).",
+            valueName: "regex"))
+    var matching: String?
+
+    @Flag(help: "If a topic does not exist, succeed.")
+    var ifExists = false
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard names.isEmpty == (matching != nil) else {
+            throw ValidationError("Name the topics, or use --matching.")
+        }
+        if let pattern = names.first(where: TopicPattern.isPattern) {
+            throw ValidationError(
+                "\(pattern) is not the name of a topic; use --matching '\(pattern)'.")
+        }
+    }
+
+    func run() throws {
+        let client = try options.client()
+        let names = try matching.map { try TopicPattern.names(matching: $0, by: client) } ?? names
+        if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
+        let lake = try LakeClient(beside: client)
+        let tables = lake?.filledTables() ?? [:]
+        try Each.delete(names, asJSON: options.json) { name in
+            do {
+                let notice = try tables[name] == nil ? nil : lake?.finishTable(of: name)
+                try client.deleteTopic(name)
+                if let notice { Notice.print(notice) }
+                return true
+            } catch ClientError.noSuchTopic where ifExists {
+                return false
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaClient
+import KafkaProtocol
+import RecordText
+
+/// `strom topic delete-records`.
+struct TopicDeleteRecords: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete-records",
+        abstract: "Delete the oldest records of partitions.",
+        discussion: """
+            The records before the given place are deleted for good.
+
+            EXAMPLES
+              strom topic delete-records orders:0 --before 1200
+              strom topic delete-records orders --before 2026-12-01
+              strom topic delete-records orders --before end
+              strom topic delete-records --from-file offsets.json
+
+            The file has the format of kafka-delete-records:
+              {"version": 1, "partitions":
+                [{"topic": "orders", "partition": 0, "offset": 1200}]}
+            """)
+
+    @Argument(
+        help: ArgumentHelp("Topics, or some of their partitions.", valueName: "topic[:n,n]"))
+    var topics: [TopicSelection] = []
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp(
+            "The first place to keep: an offset, a time, or end.", valueName: "place"),
+        transform: { try Place($0) })
+    var before: Place?
+
+    @Option(help: ArgumentHelp("Read partitions and offsets from this file.", valueName: "file"))
+    var fromFile: FilePath?
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard topics.isEmpty == (before == nil), topics.isEmpty == (fromFile != nil) else {
+            throw ValidationError("Name the topics and use --before, or use --from-file.")
+        }
+        if let topic = topics.map(\.topic).first(where: TopicPattern.isPattern) {
+            throw ValidationError("\(topic) is not the name of a topic.")
+        }
+    }
+
+    func run() throws {
+        let client = try options.client()
+        if case .time(let time)? = before { Notice.print(time, for: "--before") }
+        var kept: [(partition: PartitionName, first: Offset)] = []
+        let steps = try steps(client)
+        try LakeClient(beside: client)?.flushUpserts(of: Set(steps.map(\.partition.topic)))
+        try Each.of(steps) { step in
+            kept.append(
+                (step.partition, try client.deleteRecords(before: step.offset, of: step.partition)))
+        } end: {
+            try report(kept)
+        }
+    }
+
+    /// The partitions with the first offset to keep.
+    private func steps(
+        _ client: KafkaClient
+    ) throws -> [(partition: PartitionName, offset: Offset)] {
+        if let fromFile {
+            return try OffsetsFile.json(fromFile).map {
+                ($0.partition, Offset(rawValue: $0.offset))
+            }
+        }
+        return try topics.flatMap { try $0.places(by: client) }.map { partition in
+            let place = before ?? .beginning
+            return (partition, try place.offset(in: partition, .readUncommitted, by: client))
+        }
+    }
+
+    private func report(_ kept: [(partition: PartitionName, first: Offset)]) throws {
+        guard !options.json else {
+            return try Output.print(
+                .array(
+                    kept.map { partition, first in
+                        .object([
+                            ("topic", .string(partition.topic)),
+                            ("partition", JSON(partition.index)), ("first", JSON(first.rawValue)),
+                        ])
+                    }))
+        }
+        var table = Table("TOPIC", "PARTITION", "FIRST")
+        for (partition, first) in kept {
+            table.add(partition.topic, "\(partition.index)", "\(first)")
+        }
+        try Output.print(table.lines)
+    }
+}

@@ -1,0 +1,92 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaClient
+import KafkaProtocol
+import Syscalls
+
+/// `strom topic elect`.
+struct TopicElect: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "elect",
+        abstract: "Make the preferred replica the leader of partitions.",
+        discussion: """
+            The preferred replica of a partition is the first in its list of replicas.
+
+            EXAMPLES
+              strom topic elect
+              strom topic elect orders payments:0,3
+              strom topic elect orders:1 --unclean
+              strom topic elect --from-file partitions.json
+
+            The file has the format of kafka-leader-election:
+              {"partitions": [{"topic": "orders", "partition": 0}]}
+            """)
+
+    @Argument(
+        help: ArgumentHelp(
+            "Topics, or some of their partitions. (default: all topics)",
+            valueName: "topic[:n,n]"))
+    var partitions: [TopicSelection] = []
+
+    @Flag(
+        help: "Elect any replica if a partition has no leader, even if records are lost.")
+    var unclean = false
+
+    @Option(help: ArgumentHelp("Read the partitions from this file.", valueName: "file"))
+    var fromFile: FilePath?
+
+    @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard !unclean || !partitions.isEmpty || fromFile != nil else {
+            throw ValidationError("Name the partitions that may lose records with --unclean.")
+        }
+    }
+
+    func run() throws {
+        let client = try options.client()
+        let named = try partitions.flatMap { try $0.places(by: client) }
+        let listed =
+            try fromFile.map { try PartitionsFile.entries(of: $0, reading: []).map(\.partition) }
+            ?? []
+        let outcomes = try client.electLeaders(
+            of: partitions.isEmpty && fromFile == nil ? nil : named + listed, unclean: unclean)
+        try PartitionOutcome.report(
+            outcomes, done: "elected", unneeded: .electionNotNeeded,
+            because: "already the leader",
+            nothing: "nothing to do: the preferred replica leads every partition",
+            asJSON: options.json)
+    }
+}
+
+extension PartitionOutcome {
+    /// Prints the outcome for each partition.
+    ///
+    /// - Throws: a failure if a request was rejected for another reason than that it was not needed.
+    static func report(
+        _ outcomes: [PartitionOutcome], done: String, unneeded: ErrorCode, because reason: String,
+        nothing: String, asJSON: Bool
+    ) throws {
+        let outcomes = outcomes.sorted { ($0.topic, $0.partition) < ($1.topic, $1.partition) }
+        let words = outcomes.map { $0.words(done: done, unneeded: unneeded, because: reason) }
+        if asJSON {
+            try Output.print(.array(zip(outcomes, words).map { $0.json($1) }))
+        } else if outcomes.isEmpty {
+            try Output.print([nothing])
+        } else {
+            var table = Table("TOPIC", "PARTITION", "RESULT")
+            for (outcome, words) in zip(outcomes, words) {
+                table.add(outcome.topic, "\(outcome.partition)", words)
+            }
+            try Output.print(table.lines)
+        }
+        let refused = zip(outcomes, words).filter { $0.0.code != .none && $0.0.code != unneeded }
+        guard let (first, words) = refused.first else { return }
+        throw Failure(
+            "\(refused.count) of \(outcomes.count) requests were rejected; the first, for "
+                + "\(first.topic):\(first.partition): \(words)")
+    }
+
+}

@@ -1,0 +1,76 @@
+import Administration
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import KafkaClient
+import KafkaMessages
+
+/// `strom topic list`.
+struct TopicList: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "List topics.",
+        discussion: """
+            On a terminal, and with --long, it shows the partitions of each topic, its
+            records, the size of one copy, and the groups that have committed offsets.
+            In a pipe it prints the names alone.
+
+            EXAMPLES
+              strom topic list
+              strom topic list 'orders-.*' --long
+              strom topic list --internal --json
+            """)
+
+    @Argument(
+        help: "List only these topics; a name can be a regular expression (RE2).")
+    var names: [String] = []
+
+    @Flag(name: [.short, .long], help: "Show partitions, records, size and groups.")
+    var long = false
+
+    @Flag(help: "Include the broker's own topics.")
+    var `internal` = false
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let client = try options.client()
+        let wanted = names.isEmpty ? nil : Set(try TopicPattern.names(of: names, by: client))
+        let topics = try client.metadata(of: nil).topics
+            .filter { self.internal || wanted != nil || !$0.isInternal }
+            .filter { wanted?.contains($0.name ?? "") ?? true }
+            .sorted { ($0.name ?? "") < ($1.name ?? "") }
+        if let missing = wanted?.subtracting(topics.compactMap(\.name)).min() {
+            throw ClientError.noSuchTopic(missing)
+        }
+        let usages =
+            long || (Output.isTerminal && !options.json)
+            ? try TopicUsage.all(of: topics, by: client) : nil
+        if options.json {
+            try Output.print(.array(topics.map { json(of: $0, usages?[$0.name ?? ""]) }))
+        } else if let usages {
+            try Output.print(table(of: topics, usages).lines)
+        } else {
+            try Output.print(topics.compactMap(\.name))
+        }
+    }
+
+    private func table(
+        of topics: [MetadataResponse.Topics], _ usages: [String: TopicUsage]
+    ) -> Table {
+        var table = Table("TOPIC", "PARTITIONS", "RECORDS", "SIZE", "GROUPS")
+        for topic in topics {
+            let usage = usages[topic.name ?? ""]
+            table.add(
+                topic.name ?? "", "\(topic.partitions.count)",
+                usage?.records.map(String.init) ?? "-",
+                usage?.byteCount.map(ByteCount.text) ?? "-",
+                usage?.groups.joined(separator: ",").orDash ?? "-")
+        }
+        return table
+    }
+
+    private func json(of topic: MetadataResponse.Topics, _ usage: TopicUsage?) -> JSON {
+        TopicSummary(topic).json.with(usage?.members ?? [])
+    }
+}

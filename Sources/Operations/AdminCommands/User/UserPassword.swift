@@ -1,0 +1,37 @@
+import Administration
+internal import ArgumentParser
+import Commands
+import KafkaClient
+import Syscalls
+
+/// `strom user password`.
+struct UserPassword: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "password",
+        abstract: "Change the password of a user.",
+        discussion: """
+            Connections that are open stay open.
+
+            EXAMPLES
+              strom user password alice
+              strom user password alice --password-file secret
+            """)
+
+    @Argument(help: "The name of the user.") var name: String
+
+    @OptionGroup var password: PasswordOptions
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let client = try options.client()
+        guard let user = try client.users([name]).first else { throw Failure(noUser: name) }
+        // By default all of the user's mechanisms are changed, or the old password would still work with one.
+        let present = user.mechanisms
+        try client.setPassword(
+            try password.read(for: name), of: name,
+            for: password.chosen.isEmpty ? present : password.chosen,
+            iterations: password.iterations)
+        try Output.print(users: [name], "changed", asJSON: options.json)
+    }
+}

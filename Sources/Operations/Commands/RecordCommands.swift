@@ -1,0 +1,13 @@
+package import ArgumentParser
+
+/// The commands of this target, for the command tree.
+///
+/// They handle many records or schemas, so they are optimized. Those that only ask a cluster are in `AdminCommands`.
+package enum RecordCommands {
+    package static let data: [any ParsableCommand.Type] = [
+        Produce.self, Consume.self, Get.self, SchemaCommand.self,
+    ]
+    package static let redrive: any ParsableCommand.Type = TopicRedrive.self
+    package static let perf: any ParsableCommand.Type = Perf.self
+    package static let profile: any ParsableCommand.Type = ProfileCommand.self
+}
