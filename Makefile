@@ -7,16 +7,17 @@ DEBUG_INFO ?= none
 RELEASE_BUILD = $(SWIFT) build -c release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections
 SOURCES = Package.swift Sources Tests Tools benchmarks scripts
 # The tests have a build folder of their own, so that they build while the release does.
-TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
+TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld --disable-index-store
 # Tests from outside build the release first, unless STROM=PATH names a program.
-PROGRAM = $(if $(STROM),,release)
+PROGRAM = $(if $(STROM),,release) clients
+PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
 # The commits whose clusters this build must upgrade: versions 0.1.0, 0.2.0 and 0.3.0.
 RELEASED = 20ceb15 af1d1d95 a78bd698
 
 .DEFAULT_GOAL := help
-.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -41,7 +42,7 @@ suite-dependencies:
 check: suite-dependencies ## Runs the quick checks of what differs from origin/main (BASE=COMMIT for another commit).
 	compat-tests/all --suite check $(ARGS)
 
-test: suite-dependencies ## Runs every check that a change must pass (ARGS="unit tier" runs some parts).
+test: suite-dependencies ## Runs every check that a change must pass (ARGS="lint unit" runs some parts).
 	compat-tests/all --suite test $(ARGS)
 
 test-long: suite-dependencies ## Runs them with random seeds and tight time limits, and adds packages, containers, sanitizers and fuzzers.
@@ -51,15 +52,18 @@ microbench: ## Checks how often the steps of a Produce and a Fetch allocate memo
 	$(RELEASE_BUILD) --product Microbenchmarks
 	.build/release/Microbenchmarks
 
-unit: test-dependencies ## Runs the unit and architecture tests (TEST_TARGETS="A B" builds only these; ONLY=PATTERN runs some).
-	$(MAKE) test-build$(if $(TEST_TARGETS),-some)
+unit: test-dependencies test-build ## Runs the unit and architecture tests (TEST_TARGETS="A B" builds only these; ONLY=PATTERN runs some).
 	scripts/swift-tests $(if $(ONLY),'$(ONLY)')
 
-test-build:
-	$(TEST_BUILD) --build-tests
+# The tests of file formats drive these programs.
+probes test-probes:
+	for name in SchemaProbe LakeProbe; do $(if $(filter probes,$@),$(RELEASE_BUILD),$(TEST_BUILD)) --product $$name || exit; done
 
-# Only the test targets in TEST_TARGETS, and the program.
-test-build-some:
+clients:
+	compat-tests/setup
+
+# `--build-tests` would also build every tool, and the plug-ins of other packages.
+test-build:
 	$(TEST_BUILD) --product stromPackageTests
 	$(TEST_BUILD) --product strom
 
@@ -100,15 +104,14 @@ simulate: simulate-build ## Runs seeds of the simulations (SEEDS=10000 FIRST_SEE
 simulate-build:
 	$(RELEASE_BUILD) --product Simulate
 
-compat: $(PROGRAM) ## Tests the release build with real clients, the conformance cases and hostile input.
-	compat-tests/setup
-	compat-tests/all
+compat: $(PROGRAM) probes ## Tests the release build with real clients, the conformance cases and hostile input.
+	compat-tests/all outside alone
 
 containers: release ## Builds the image with podman, starts it by Testcontainers, and validates the Kubernetes manifests.
 	compat-tests/containers/engine
 
 conformance: $(PROGRAM) ## Runs the conformance cases.
-	compat-tests/conformance/on-strom
+	compat-tests/conformance/on-strom $(ARGS)
 
 million: $(PROGRAM) ## Sends a million records in each codec with kcat, and kills the broker meanwhile.
 	compat-tests/million/run
@@ -120,33 +123,26 @@ bank: $(PROGRAM) ## Tests transactions for DURATION seconds (60) while the broke
 	compat-tests/transactions/bank --seconds $${DURATION:-60}
 
 tier: $(PROGRAM) ## Tests object storage with Ceph's S3 gateway, which it installs.
-	compat-tests/tier/run --server ceph --large
+	$(PYTEST) compat-tests/tier -m long $(ARGS)
 
 kernel-tls: $(PROGRAM) ## Tests encryption by the kernel; in a virtual machine, which it installs, if this kernel has no TLS.
 	compat-tests/security/kernel
 
 faults: $(PROGRAM) ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
-	compat-tests/faults/run --minutes $${MINUTES:-2} $(ARGS)
+	$(PYTEST) compat-tests/faults $(ARGS)
 
 diskless: $(PROGRAM) ## Tests diskless topics, and then kills, pauses and wipes their nodes for MINUTES (2), with Ceph.
-	compat-tests/.venv/bin/python3 compat-tests/diskless/run
-	compat-tests/.venv/bin/python3 compat-tests/diskless/faults --minutes $${MINUTES:-2} $(ARGS)
+	$(PYTEST) compat-tests/diskless $(ARGS)
 
 operator: $(PROGRAM) ## Follows the manual's procedures on three to five nodes under load for MINUTES (2).
-	compat-tests/operator/run --minutes $${MINUTES:-2} $(ARGS)
+	$(PYTEST) compat-tests/operations/test_procedures.py $(ARGS)
 
 BEFORE = $(or $(STROM_BEFORE),$(RELEASED:%=.build-%/strom))
 upgrade: $(PROGRAM) $(BEFORE) ## Upgrades clusters of each release under load; builds them unless STROM_BEFORE=PATH names one.
 	for before in $(BEFORE); do $(MAKE) upgrade-from STROM_BEFORE=$$before || exit; done
 
 upgrade-from:
-	compat-tests/operator/upgrade $(ARGS)
-	compat-tests/operator/runbooks
-	compat-tests/tier/run --only upgraded
-	compat-tests/.venv/bin/python3 compat-tests/journal/run
-	compat-tests/.venv/bin/python3 compat-tests/bundle/run older
-	compat-tests/.venv/bin/python3 compat-tests/meaning/released --rolling
-	compat-tests/.venv/bin/python3 compat-tests/api/rows rolling
+	STROM_BEFORE=$(abspath $(STROM_BEFORE)) $(PYTEST) compat-tests -m upgrade $(ARGS)
 
 .build-%/strom:
 	mkdir -p $(@D)/source
@@ -160,12 +156,10 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/fuzz/values
 
 LAST_RELEASE = $(lastword $(BEFORE))
-bench: release $(LAST_RELEASE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).
-	compat-tests/setup
+bench: release clients $(LAST_RELEASE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).
 	benchmarks/run --strom strom=$(or $(STROM),.build/release/strom) --strom release=$(LAST_RELEASE) $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
-bench-full: release ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
-	compat-tests/setup
+bench-full: release clients ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
 	STROM=$(or $(STROM),.build/release/strom) benchmarks/run --pace full --hours $(or $(HOURS),3) $(ARGS)
 
 bench-build:
@@ -185,10 +179,8 @@ package: $(if $(STROM),,dependencies release) ## Builds the Debian package, a ta
 	packaging/wheel dist
 	packaging/symbols dist
 
-package-test: ## Uses the packages of dist on the oldest glibc, with the newest libraries, and in a fresh Debian 12 and 13.
-	compat-tests/packages/systems dist
-	compat-tests/packages/debian dist bookworm
-	compat-tests/packages/debian dist trixie
+package-test: clients ## Uses the packages of dist on the oldest glibc, with the newest libraries, and in a fresh Debian 12 and 13.
+	$(PYTEST) compat-tests/packages/test_systems.py -m long $(ARGS)
 
 install: $(if $(STROM),,.build/release/strom) ## Installs the program, man page, completions and systemd unit (PREFIX=/usr/local DESTDIR= STROM=PATH).
 	packaging/install

@@ -5,8 +5,6 @@ import gc
 import os
 
 import pytest
-
-pytest.register_assert_rewrite("lib")
 from lib import leftovers
 from lib.api import SERVED, Api
 from lib.cluster import Cluster

@@ -42,7 +42,7 @@ jobs:
           scripts/install-dependencies make python3-venv
           make package
       - name: Test
-        run: compat-tests/packages/systems dist
+        run: make package-test ARGS="-k 'not fresh_debian'"
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ matrix.runner }}

@@ -3,13 +3,13 @@
 import difflib
 import os
 import re
-import select
 import signal
 import subprocess
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from multiprocessing.connection import wait
 from pathlib import Path
 
 from .strom import binary
@@ -52,7 +52,7 @@ class Shell:
         awaited, deadline = sum(line.startswith(READY) for line in command.output), time.monotonic() + PATIENCE
         text = ""
         while DONE not in text or text.count(READY) < awaited or not text.endswith("\n"):
-            if not select.select([self.process.stdout], [], [], max(0, deadline - time.monotonic()))[0]:
+            if not wait([self.process.stdout], max(0, deadline - time.monotonic())):
                 raise AssertionError(f"$ {command.line}\nhas not finished after {PATIENCE} s; it printed:\n{text}")
             piece = self.process.stdout.read(1 << 16)
             assert piece, f"$ {command.line}\nhas ended the shell:\n{text}"

@@ -28,9 +28,11 @@ def passes(program, *words, **variables) -> str:
 
 
 def tool(name: str) -> str:
-    """The path of a program from `Tools`, which is built beside the broker under test."""
+    """The path of a program from `Tools`, beside the broker under test or in the release build."""
     path = Path(binary()).with_name(name)
-    assert path.exists(), f"there is no {path}: run `make test-build`"
+    if not path.exists():
+        path = Path(ROOT, ".build/release", name)
+    assert path.exists(), f"there is no {path}: run `make probes`"
     return str(path)
 
 

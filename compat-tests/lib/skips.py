@@ -4,8 +4,8 @@ import os
 import platform
 import re
 
-#: As our own programs, the conformance cases, the clients' features and Swift Testing tell of a skipped case.
-SKIP = re.compile(r"\s*(skipped\b|SKIP |ABSENT |➜ .* skipped)")
+#: As our own programs, pytest, the conformance cases, the clients' features and Swift Testing tell of a skipped case.
+SKIP = re.compile(r"\s*(skipped\b|SKIP(PED)? |ABSENT |➜ .* skipped)")
 
 
 def is_expected_skip(line: str) -> bool:

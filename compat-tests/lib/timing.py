@@ -1,9 +1,6 @@
 """Limits on wall time. Tight ones hold only on an idle machine, so only `make test-long` sets TIME_LIMITS=1."""
 
-import contextlib
 import os
-import signal
-from collections.abc import Iterator
 
 ARE_TIGHT = os.environ.get("TIME_LIMITS") == "1"
 
@@ -17,18 +14,3 @@ def at_most(tight: float, generous: float | None = None) -> float:
     if ARE_TIGHT:
         return tight
     return tight + 20 if generous is None else generous
-
-
-@contextlib.contextmanager
-def time_out(seconds: int = 600) -> Iterator[None]:
-    """Raises TimeoutError in the main thread if the block takes longer, and again each minute if that is caught."""
-
-    def give_up(*_: object) -> None:
-        raise TimeoutError(f"no end after {seconds} s")
-
-    signal.signal(signal.SIGALRM, give_up)
-    signal.setitimer(signal.ITIMER_REAL, seconds, 60)
-    try:
-        yield
-    finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)

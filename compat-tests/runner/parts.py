@@ -1,9 +1,8 @@
-"""The parts of `make check`, `make test` and `make test-long`."""
+"""The parts of `make check`, `make test` and `make test-long`: builds, and the runs of tests that need them."""
 
-import os
-import platform
-from collections.abc import Iterable
+from collections.abc import Sequence
 from enum import Enum
+from pathlib import Path
 from typing import NamedTuple
 
 
@@ -18,6 +17,10 @@ class Kind(Enum):
     ALONE = "alone"
 
 
+def touches(files: Sequence[str], folder: str) -> bool:
+    return any(file.startswith(f"{folder}/") for file in files)
+
+
 class Part(NamedTuple):
     name: str
     #: For bash, in the repository's root. $TEST_SEED is the seed of the run.
@@ -30,16 +33,19 @@ class Part(NamedTuple):
     #: Where a change makes `make check` run it.
     folders: tuple[str, ...] = ()
 
-    def concerns(self, files: Iterable[str]) -> bool:
+    def concerns(self, files: Sequence[str]) -> bool:
         """Whether `make check` runs it after a change to these files."""
-        return not self.folders or any(file.startswith(f"{folder}/") for file in files for folder in self.folders)
+        return not self.folders or any(touches(files, folder) for folder in self.folders)
 
 
 PYTHON = "compat-tests/.venv/bin/python3"
-SEED = "--seed $TEST_SEED"
-UNDER = "compat-tests/wake-ups/under"
-WAKE_UPS = f"{PYTHON} compat-tests/wake-ups/cases"
-STALLED = "'stalled handshakes'"
+TESTS = Path(__file__).resolve().parents[1]
+
+
+def pytest(name: str, markers: str, options: str = "", **more) -> Part:
+    """A part that runs tests from outside, and leaves their results and times beside its log."""
+    command = f"cd compat-tests && .venv/bin/pytest -q --disable-warnings --seed $TEST_SEED --junitxml=out/parts/{name}.xml"
+    return Part(name, f"{command} -m '{markers}' {options}", **more)
 
 
 def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) -> Part:
@@ -50,149 +56,94 @@ def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) ->
 # Parts that install packages follow each other, because apt has one lock.
 DEPENDENCIES = Part("dependencies", "make test-dependencies", needs=())
 INSTALL_CLIENTS = Part("install-clients", "compat-tests/setup", needs=("dependencies",))
-TEST_BUILD = build("test-build", "make test-build")
 
-# Most parts wait for the release build, so it is not in the background.
+# The tests from outside wait for the release build, so it is not in the background.
 SWIFT = [
     DEPENDENCIES,
-    build("release", "make release", kind=Kind.SHARED),
+    build("release", "make release probes", kind=Kind.SHARED),
     INSTALL_CLIENTS,
     Part("lint", "make lint", needs=("install-clients",)),
-    TEST_BUILD,
+    build("test-build", "make test-build"),
     Part("unit", "scripts/swift-tests", needs=("test-build",)),
     Part("allocations", "make microbench", needs=("release",)),
     build("simulations", "make simulate", "allocations"),
-    *(
-        Part(name, f"{PYTHON} compat-tests/schemas/{name} {SEED}", needs=("test-build", "install-clients"))
-        for name in ("avro", "protobuf", "json-schema")
-    ),
-    Part("lake-parquet", f"{PYTHON} compat-tests/lake/parquet {SEED}", needs=("test-build", "install-clients")),
-    Part("lake-delta", f"{PYTHON} compat-tests/lake/formats {SEED} deltalake duckdb", needs=("test-build", "install-clients")),
-    Part("lake-columns", f"{PYTHON} compat-tests/lake/columns {SEED}", needs=("test-build", "install-clients")),
-    Part("lake-iceberg", f"{PYTHON} compat-tests/lake/iceberg {SEED}", needs=("test-build", "install-clients")),
 ]
 
-# Parts start in this order, so the longest come first.
-PROCESSES = [
-    Part("cluster", "compat-tests/cluster/run", minutes=45),
-    Part("conformance", f"{PYTHON} compat-tests/conformance/on-strom"),
-    Part("clients", "compat-tests/run"),
-    Part("operator", f"compat-tests/operator/run {SEED}"),
-    Part("tier", "compat-tests/tier/run"),
-    Part("faults", f"compat-tests/faults/run {SEED}"),
-    Part("diskless-faults", f"{PYTHON} compat-tests/diskless/faults {SEED}"),
-    Part("diskless", f"{PYTHON} compat-tests/diskless/run"),
-    Part("security", f"compat-tests/security/run --without {STALLED}"),
-    Part("kerberos", f"{PYTHON} compat-tests/kerberos/run"),
-    Part("telemetry", f"{PYTHON} compat-tests/telemetry/run"),
-    Part("bundle", f"{PYTHON} compat-tests/bundle/run"),
-    Part("console", f"{PYTHON} compat-tests/console/run", minutes=45),
-    Part("mirror", "compat-tests/mirror/run"),
-    Part("runbooks", "compat-tests/operator/runbooks"),
-    Part("python-package", "compat-tests/packages/python"),
-    Part("api-records", f"{PYTHON} compat-tests/api/records {SEED}"),
-    Part("queues", f"{PYTHON} compat-tests/queues/run"),
-    Part("cli", f"{PYTHON} compat-tests/cli/run"),
-    Part("profiles", f"{PYTHON} compat-tests/cli/profiles"),
-    Part("balance", f"{PYTHON} compat-tests/balance/run"),
-    Part("schema-commands", f"{PYTHON} compat-tests/schemas/commands"),
-    Part("registry", f"{PYTHON} compat-tests/registry/run"),
-    Part("validation", f"{PYTHON} compat-tests/registry/validation"),
-    Part("http", "compat-tests/http/run"),
-    Part("api-administration", f"{PYTHON} compat-tests/api/administration"),
-    Part("api-doors", f"{PYTHON} compat-tests/api/doors"),
-    Part("api-keys", f"{PYTHON} compat-tests/api/keys"),
-    Part("api-rows", f"{PYTHON} compat-tests/api/rows"),
-    Part("engines", f"{PYTHON} compat-tests/engines/run --short"),
-    Part("api-schema", f"{PYTHON} compat-tests/api/schema {SEED}"),
-    Part("lake", f"{PYTHON} compat-tests/lake/run {SEED}"),
-    Part("meaning", f"{PYTHON} compat-tests/meaning/run {SEED}"),
-    Part("lake-catalog", f"{PYTHON} compat-tests/lake/catalog"),
-    Part("lake-outside", f"{PYTHON} compat-tests/lake/outside"),
-    Part("bank-of-three", f"compat-tests/transactions/bank --seconds 20 --brokers 3 {SEED}"),
-    Part("million", "compat-tests/million/run --records ${RECORDS:-100000}"),
-    Part("churn", f"compat-tests/groups/churn --seconds 10 {SEED}"),
-    Part("containers", f"{PYTHON} compat-tests/containers/run"),
-    Part("container-clusters", f"{PYTHON} compat-tests/containers/clusters"),
-    Part("helm", f"{PYTHON} compat-tests/helm/run"),
-    Part("journal", f"{PYTHON} compat-tests/journal/run"),
-    Part("dump", "compat-tests/dump/run"),
-    Part("values", f"compat-tests/fuzz/values --requests 5000 {SEED}"),
-    Part("golden", "compat-tests/operator/golden && compat-tests/operator/golden-services"),
-    Part("golden-killed", "compat-tests/operator/golden-killed"),
-    Part("golden-fields", f"{PYTHON} compat-tests/meaning/released"),
-    Part("transactions-across", "compat-tests/transactions/across"),
-    Part("monitoring", f"{PYTHON} compat-tests/monitoring/run"),
-    Part("runner", f"{PYTHON} -m unittest discover -s compat-tests/runner -t compat-tests"),
-    Part("together", "compat-tests/groups/together"),
-    Part("streams", "compat-tests/groups/streams"),
-    Part("start", f"{PYTHON} compat-tests/start/run"),
-    Part("libraries", f"{PYTHON} compat-tests/libraries/broken && {PYTHON} compat-tests/libraries/crashes"),
-    Part("examples", "compat-tests/examples"),
-    Part("tutorials", f"{PYTHON} compat-tests/tutorials"),
-    Part("control-groups", f"{PYTHON} compat-tests/memory/check-groups"),
-    Part("memory", f"{PYTHON} compat-tests/memory/run", Kind.ALONE),
-    Part("stalled-handshakes", f"compat-tests/security/run {STALLED}", Kind.ALONE),
-    Part("fuzz", f"compat-tests/fuzz/run {SEED}", Kind.ALONE),
-    Part("fuzz-secure", f"compat-tests/fuzz/run --secure --seconds 10 --connections 27 {SEED}", Kind.ALONE),
-    Part("metrics", "compat-tests/metrics/run", Kind.ALONE),
+OUTSIDE = [
+    # Most of these tests wait, so there are more workers than CI has cores.
+    pytest("outside", "not (alone or occasional or long)", "-n 4", minutes=50),
+    pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE),
 ]
 
-WAITING = ("Sources/Base/EventLoop", "Sources/Cluster/Replication", "Sources/KafkaGateway", "compat-tests/wake-ups")
-# These repeat other parts under other conditions, or test no feature of the broker. `make test` leaves them out.
-OCCASIONAL = [
-    Part("wake-ups", f"{UNDER} {WAKE_UPS} && {UNDER} compat-tests/cluster/run --only rolling,drained,deleted,overtaken", folders=WAITING),
-    Part("delayed-locks", f"{UNDER} --delays {WAKE_UPS} && {UNDER} --delays compat-tests/transactions/across", folders=WAITING),
-    Part("diskless-compatible", f"{PYTHON} compat-tests/diskless/compatible 'conformance --case A-11,F-24,T-2' 'queues a_kill'",
-         folders=("Sources/Services/Diskless", "Sources/Cluster/Replication/Diskless", "compat-tests/diskless")),
-    Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}", folders=("Sources/Cluster/Transactions", "compat-tests/transactions")),
-    Part("systems", f"{PYTHON} compat-tests/systems/run", folders=("Sources/System", "scripts", "compat-tests/systems")),
-    Part("benchmarks", f"make bench-build bench-test && {PYTHON} benchmarks/check", Kind.ALONE, minutes=80, folders=("benchmarks",)),
+BENCHMARKS = Part(
+    "benchmarks", f"make bench-build bench-test && {PYTHON} benchmarks/check", Kind.ALONE, minutes=80, folders=("benchmarks",)
+)
+
+LONG = [
+    pytest("outside", "not long", minutes=240),
+    Part("packages", "make package", minutes=120),
+    pytest("long", "long", needs=("packages",), minutes=1440),
+    BENCHMARKS,
+    Part("workloads", f"{PYTHON} benchmarks/run --only features --pace check", minutes=120),
+    Part("upgrade", "make upgrade", minutes=240),
+    Part("address-sanitizer", "make sanitize SANITIZER=address", minutes=120),
+    Part("thread-sanitizer", "make sanitize SANITIZER=thread", minutes=120),
 ]
 
-ONLY_LONG = [
-    Part(name, command, Kind.ALONE, minutes=120)
-    for name, command in {
-        "long-churn": f"compat-tests/groups/churn --seconds 120 --restarts 3 {SEED}",
-        "long-bank": f"compat-tests/transactions/bank --seconds 120 --brokers 3 {SEED}",
-        "long-wake-ups": f"{UNDER} compat-tests/cluster/run && {UNDER} compat-tests/faults/run {SEED}",
-        "long-balance": f"{PYTHON} compat-tests/balance/run --long && {PYTHON} compat-tests/balance/figures",
-        "long-diskless-compatible": f"{PYTHON} compat-tests/diskless/compatible",
-        "long-diskless": f"{PYTHON} compat-tests/diskless/faults --minutes 30 {SEED}",
-        "long-million": "compat-tests/million/run",
-        "long-lake": f"scripts/install-dependencies openjdk-17-jre-headless && {PYTHON} compat-tests/lake/spark"
-        f" && {PYTHON} compat-tests/lake/run --kills 1000 --server moto --long {SEED}",
-        "long-meaning": f"{PYTHON} compat-tests/meaning/run --seeds 60 {SEED}",
-        "long-engines": f"{PYTHON} compat-tests/engines/run && {PYTHON} compat-tests/engines/figures && examples/flink/run",
-        "lake-engines": f"scripts/install-dependencies openjdk-17-jre-headless && {PYTHON} compat-tests/lake/engines {SEED}",
-        "lake-formats": f"make test-build && compat-tests/lake/long-formats {SEED}",
-        "lake-seaweedfs": "compat-tests/lake/long-outside",
-        "java-clients": f"{PYTHON} compat-tests/java/clients",
-        "java-serializers": f"{PYTHON} compat-tests/java/serializers {SEED}",
-        "debezium": f"scripts/install-dependencies postgresql curl jq && {PYTHON} compat-tests/java/debezium {SEED}",
-        "memory-of-services": f"{PYTHON} compat-tests/memory/services",
-        "upgrade": "make upgrade",
-        "ceph": "make tier",
-        "arm": f"{PYTHON} compat-tests/systems/run --arm",
-        "kernel-tls": "make kernel-tls",
-        "packages": "make package && make package-test",
-        "container-engine": "make containers",
-        "long-helm": f"{PYTHON} compat-tests/helm/run --long",
-        "parsers": "compat-tests/fuzz/parsers",
-        "address-sanitizer": "make sanitize SANITIZER=address",
-        "thread-sanitizer": "make sanitize SANITIZER=thread",
-    }.items()
-]
+#: For a folder of the repository, the tests from outside that `make check` runs after a change to it.
+NEAREST = {
+    "Sources/Base/EventLoop": "wakeups",
+    "Sources/Cluster/Broker": "cluster/test_directories.py cluster/test_forming.py",
+    "Sources/Cluster/Controller": "cluster/test_elections.py cluster/test_placement.py",
+    "Sources/Cluster/Groups": "groups",
+    "Sources/Cluster/Quorum": "cluster/test_failover.py cluster/test_roles.py",
+    "Sources/Cluster/Replication": "wakeups diskless/test_compatible.py",
+    "Sources/Cluster/Replication/Diskless": "diskless/test_faults.py",
+    "Sources/Cluster/Shares": "queues",
+    "Sources/Cluster/Transactions": "transactions",
+    "Sources/Formats/Fields": "meaning lake/test_columns.py",
+    "Sources/Formats/Schemas": "schemas",
+    "Sources/Formats/Tables": "lake/test_parquet.py lake/test_iceberg.py lake/test_formats.py",
+    "Sources/Http/Api": "api",
+    "Sources/Http/Console": "console",
+    "Sources/Http/Listener": "api/test_listener.py monitoring",
+    "Sources/KafkaGateway": "wakeups",
+    "Sources/LogEngine": "journal dump",
+    "Sources/Operations": "cli",
+    "Sources/Security": "security kerberos",
+    "Sources/Services/Balancer": "balance",
+    "Sources/Services/Catalog": "lake/test_catalog.py",
+    "Sources/Services/Diskless": " ".join(f"diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
+    "Sources/Services/Index": "api/key_cases",
+    "Sources/Services/Lake": " ".join(f"lake/table_cases/test_{name}.py" for name in ("crashes", "elections", "gaps", "guards")),
+    "Sources/Services/Mirror": "mirror",
+    "Sources/Services/Otlp": "telemetry",
+    "Sources/Services/Queues": "queues",
+    "Sources/Services/Registry": "registry",
+    "Sources/Services/Tiering": "tier",
+    "Sources/System": "systems",
+    "connectors": "engines",
+    "packaging/helm": "helm",
+    "scripts": "systems",
+}
 
 AFFECTED = "set -o pipefail; scripts/changed-files | scripts/affected-tests | xargs"
 CHECK = [
     DEPENDENCIES,
     INSTALL_CLIENTS,
     Part("lint", "make lint CHANGED=yes", needs=("install-clients",)),
-    build("changed-tests", f'names=$({AFFECTED}) && make unit TEST_TARGETS="$names"', kind=Kind.SHARED),
-    Part("kcat", "compat-tests/run --client kcat", needs=("changed-tests", "install-clients")),
-    *(part._replace(needs=("changed-tests", "install-clients")) for part in OCCASIONAL),
+    build("test-build", f'names=$({AFFECTED}) && make test-build test-probes TEST_TARGETS="$names"', kind=Kind.SHARED),
+    Part("unit", "scripts/swift-tests", needs=("test-build",)),
+    pytest("outside", "not (alone or long)", "-n 4 $NEAREST_TESTS", needs=("test-build", "install-clients")),
+    BENCHMARKS._replace(needs=("test-build", "install-clients")),
 ]
+
+
+def nearest_tests(files: Sequence[str]) -> list[str]:
+    """The tests from outside for a change to these files; a folder of tests also runs after a change to itself."""
+    own = {f"compat-tests/{test.parent.name}": test.parent.name for test in TESTS.glob("*/test_*.py")}
+    found = {path for folder, paths in (NEAREST | own).items() if touches(files, folder) for path in paths.split()}
+    return sorted(found) or ["test_clients.py::test_a_client_has_its_features[kcat]"]
 
 
 def isolated(part: Part) -> Part:
@@ -210,19 +161,7 @@ class Suite(NamedTuple):
 
 
 SUITES = {
-    "compat": Suite(PROCESSES + OCCASIONAL),
     "check": Suite(CHECK, ".build-test/debug/strom"),
-    "test": Suite(SWIFT + PROCESSES),
-    "long": Suite([isolated(part) for part in SWIFT + PROCESSES + OCCASIONAL] + ONLY_LONG, is_long=True),
+    "test": Suite(SWIFT + OUTSIDE),
+    "long": Suite([isolated(part) for part in SWIFT + LONG], is_long=True),
 }
-
-
-def is_expected_skip(line: str) -> bool:
-    """Whether a case is skipped for something that a sound machine may lack."""
-    reasons = ["needs IPv6", "needs a control group", "needs micromamba or conda"]
-    if os.geteuid():
-        reasons.append("needs root")
-    # Debian has every package that a test needs.
-    if os.geteuid() or platform.freedesktop_os_release()["ID"] != "debian":
-        reasons.append("needs the package")
-    return any(f"skipped: {reason}" in line for reason in reasons)

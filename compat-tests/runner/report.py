@@ -5,10 +5,8 @@ from collections.abc import Sequence
 from enum import Enum
 from typing import NamedTuple
 
-from .parts import is_expected_skip
+from lib.skips import SKIP, is_expected_skip
 
-# As our own tests, the conformance cases, the clients' features and Swift Testing tell of a skipped case.
-SKIP = re.compile(r"\s*(skipped\b|SKIP |ABSENT |➜ .* skipped)")
 # The progress of builds, and cases that start or pass.
 ROUTINE = re.compile(r"\[\d+/\d+\] |◇ |✔ |PASS ")
 # Swift Testing colours its marks also in a file.
@@ -20,8 +18,6 @@ REPEATED_LINES = 12
 
 class Result(Enum):
     PASSED = "passed"
-    #: The machine lacks what the whole part needs.
-    SKIPPED = "skipped"
     FAILED = "FAILED"
     TIMED_OUT = "TIMED OUT"
     UNEXPECTED_SKIP = "UNEXPECTED SKIP"
@@ -30,7 +26,7 @@ class Result(Enum):
 
     @property
     def is_failure(self) -> bool:
-        return self not in (Result.PASSED, Result.SKIPPED)
+        return self is not Result.PASSED
 
 
 class Outcome(NamedTuple):
@@ -50,7 +46,7 @@ class Outcome(NamedTuple):
 
 
 def judge(outcome: Outcome, output: str) -> Outcome:
-    """Adds what the part's output says. An unexpected skip fails it, and one that tells only of skips is skipped."""
+    """Adds what the part's output says. An unexpected skip fails it."""
     lines = COLOUR.sub("", output).splitlines()
     skips = [line for line in lines if SKIP.match(line)]
     if outcome.result in (Result.FAILED, Result.TIMED_OUT):
@@ -62,8 +58,6 @@ def judge(outcome: Outcome, output: str) -> Outcome:
         return outcome._replace(skips=len(skips), details=telling + last)
     if outcome.result is Result.PASSED and not all(map(is_expected_skip, skips)):
         outcome = outcome._replace(result=Result.UNEXPECTED_SKIP)
-    elif outcome.result is Result.PASSED and skips and skips == lines:
-        outcome = outcome._replace(result=Result.SKIPPED)
     return outcome._replace(skips=len(skips), details=skips)
 
 
@@ -80,7 +74,5 @@ def table(outcomes: Sequence[Outcome], seconds: float) -> str:
     for each in outcomes:
         if each.result.is_failure and each.result is not Result.NOT_RUN:
             lines += ["", str(each._replace(details=each.details[-REPEATED_LINES:]))]
-    passed = sum(each.result is Result.PASSED for each in outcomes)
     failed = sum(each.result.is_failure for each in outcomes)
-    skipped = len(outcomes) - passed - failed
-    return "\n".join([*lines, "", f"parts: {passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else "")])
+    return "\n".join([*lines, "", f"parts: {len(outcomes) - failed} passed, {failed} failed"])

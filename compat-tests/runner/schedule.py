@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from . import supervisor
-from .parts import Kind, Part
+from .parts import TESTS, Kind, Part
 from .report import Outcome, Result, judge
 
 
@@ -70,13 +70,13 @@ class Schedule:
 
     def start(self, part: Part) -> None:
         priority = "background" if part.kind is Kind.BACKGROUND else "foreground"
-        command = [sys.executable, supervisor.__file__, str(part.minutes * 60), priority, part.command]
+        command = ["env", "-C", str(TESTS), sys.executable, "-m", supervisor.__name__, str(part.minutes * 60), priority, part.command]
         files = [
             (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
             (os.POSIX_SPAWN_OPEN, 1, str(self.log(part)), os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_APPEND, 0o644),
             (os.POSIX_SPAWN_DUP2, 1, 2),
         ]
-        pid = os.posix_spawn(sys.executable, command, self.environment, file_actions=files)
+        pid = os.posix_spawnp("env", command, self.environment, file_actions=files)
         self.waiting.remove(part)
         self.running[pid] = Running(part, time.monotonic())
         if self.is_interrupted:

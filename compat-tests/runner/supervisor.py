@@ -1,9 +1,8 @@
-"""Runs one command, and then ends every process that it has left behind.
+"""Runs one command in the repository's root, and then ends every process that it has left behind.
 
-    supervisor.py SECONDS foreground|background COMMAND
+    python3 -m runner.supervisor SECONDS foreground|background COMMAND
 
-Brokers and compilers leave their process group, so a signal to the group would miss them. As a subreaper this process
-becomes the parent of all of them. It ends them also at the time-out, at SIGTERM, and when its own parent dies.
+It ends them also at the time-out, at SIGTERM, and when its own parent dies.
 """
 
 import contextlib
@@ -14,30 +13,16 @@ import sys
 import time
 from pathlib import Path
 
+from lib import leftovers
+
 #: The exit status after a time-out, as that of timeout(1).
 TIMED_OUT = 124
-PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
-
-
-def children() -> list[int]:
-    found = []
-    for stat in Path("/proc").glob("[0-9]*/stat"):
-        with contextlib.suppress(OSError, IndexError):
-            if int(stat.read_bytes().rpartition(b")")[2].split()[1]) == os.getpid():
-                found.append(int(stat.parent.name))
-    return found
+PR_SET_PDEATHSIG = 1
 
 
 def finish(status: int) -> None:
-    """Kills the children, and then those that it inherits from them."""
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM, signal.SIGALRM])
-    deadline = time.monotonic() + 30
-    while (left := children()) and time.monotonic() < deadline:
-        for pid in left:
-            with contextlib.suppress(OSError):
-                os.kill(pid, signal.SIGKILL)
-                os.waitpid(pid, os.WNOHANG)
-        time.sleep(0.01)
+    leftovers.kill()
     os._exit(status)
 
 
@@ -57,9 +42,9 @@ def main(seconds: str, priority: str, command: str) -> None:
     os.setsid()
     signal.signal(signal.SIGTERM, lambda *_: finish(128 + signal.SIGTERM))
     signal.signal(signal.SIGALRM, lambda *_: finish(TIMED_OUT))
-    prctl = ctypes.CDLL(None).prctl
-    prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    prctl(PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
+    os.chdir(Path(__file__).resolve().parents[2])
+    leftovers.adopt()
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
     if priority == "background":
         lower_priority()
     signal.setitimer(signal.ITIMER_REAL, float(seconds))

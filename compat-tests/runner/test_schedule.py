@@ -2,12 +2,11 @@
 
 import os
 import signal
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-from runner.parts import SUITES, Kind, Part
+from runner.parts import NEAREST, SUITES, TESTS, Kind, Part, nearest_tests
 from runner.report import Outcome, Result, table
 from runner.schedule import Schedule
 
@@ -83,20 +82,18 @@ class ScheduleTests(unittest.TestCase):
         self.assertEqual(outcomes.pop("expected").result, Result.PASSED)
         self.assertEqual({each.result for each in outcomes.values()}, {Result.UNEXPECTED_SKIP})
 
-    def test_a_part_without_micromamba_or_conda_is_skipped_and_fails_nothing(self) -> None:
-        conda = Path(__file__).resolve().parents[1] / "lib/conda.py"
-        outcomes = self.outcomes(Part("helm", f"env -i PATH=$HERE {sys.executable} {conda} $HERE/tools etcd=3.4"))
-        self.assertEqual(outcomes["helm"].details, ["skipped: needs micromamba or conda, to install etcd=3.4"])
-        self.assertFalse(outcomes["helm"].result.is_failure)
-        self.assertRegex(table(list(outcomes.values()), 1), r"(?s)helm +skipped.*parts: 0 passed, 0 failed, 1 skipped$")
-
-    def test_a_check_runs_an_occasional_part_only_after_a_change_to_its_folders(self) -> None:
+    def test_a_check_runs_the_tests_that_are_nearest_to_a_change(self) -> None:
         def chosen(file: str) -> set[str]:
             return {part.name for part in SUITES["check"].parts if part.concerns([file])}
 
-        self.assertIn("lint", chosen("README.md"))
-        self.assertEqual(chosen("Sources/Cluster/Transactions/Transaction.swift") - chosen("README.md"), {"bank"})
-        self.assertEqual(chosen("benchmarks.md"), chosen("README.md"))
+        self.assertEqual(chosen("benchmarks/run") - chosen("benchmarks.md"), {"benchmarks"})
+        self.assertEqual(nearest_tests(["Sources/Services/Queues/Queue.swift", "compat-tests/tier/link.py"]), ["queues", "tier"])
+        self.assertIn("kcat", *nearest_tests(["README.md"]))
+        for folder, paths in NEAREST.items():
+            for path in (TESTS.parent / folder, *(TESTS / each for each in paths.split())):
+                self.assertTrue(path.exists(), path)
+        services = {f"Sources/Services/{each.name}" for each in (TESTS.parent / "Sources/Services").iterdir()}
+        self.assertEqual(services - set(NEAREST), {"Sources/Services/Toolkit"})
 
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
         for name in ("check", "test", "long"):

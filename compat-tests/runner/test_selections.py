@@ -54,22 +54,34 @@ class SelectionTests(unittest.TestCase):
                 self.assertEqual(self.affected(file), names)
 
     def test_a_selection_of_nothing_fails(self) -> None:
-        for line in (
-            "all nothing",
-            "run --client nothing",
-            "cluster/run --only nothing",
-            "conformance/run --only nothing-at-all",
-            "conformance/run --list --case F-7,F-999",
-            "conformance/on-strom --area NOTHING",
-            "diskless/run --only nothing",
-            "security/run nothing-at-all",
-            "start/run nothing",
-            "tier/run --only nothing",
-            "tier/run --only wrong_key",
-        ):
-            with self.subTest(line):
-                program, *options = line.split()
-                command = [sys.executable, ROOT / "compat-tests" / program, *options]
-                done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
-                self.assertNotEqual(done.returncode, 0)
-                self.assertRegex(done.stdout + done.stderr, "no (part|client|scenario|case)")
+        done = subprocess.run([ROOT / "compat-tests/all", "nothing"], capture_output=True, text=True, timeout=120, check=False)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("no part", done.stderr)
+
+
+CASES = """
+import os, subprocess, pytest
+from lib import conda
+
+def test_without_conda(monkeypatch, tmp_path):
+    monkeypatch.setattr("shutil.which", lambda _: None)
+    conda.create(tmp_path, "etcd")
+
+def test_unexpected_skip():
+    pytest.skip("no library")
+
+@pytest.mark.long
+def test_leftover():
+    os.system("setsid sleep 600 & echo $! > left")
+"""
+
+
+def test_long_tests_need_a_selection_skips_a_reason_and_no_process_stays(tmp_path):
+    def summary(*options):
+        command = [sys.executable, "-m", "pytest", "-q", "-p", "conftest", *options]
+        return subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
+
+    (tmp_path / "test_cases.py").write_text(CASES)
+    assert "1 failed, 1 skipped, 1 deselected" in summary()
+    assert "1 passed, 2 deselected" in summary("-k", "leftover")
+    assert not Path("/proc", (tmp_path / "left").read_text().strip()).exists()
