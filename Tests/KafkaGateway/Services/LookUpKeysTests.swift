@@ -5,7 +5,7 @@ import Testing
 @testable import KafkaGateway
 @testable import ServiceApis
 
-/// `KeyedWorld` and `compat-tests/api/keys` check the answers.
+/// `KeyedWorld` and `compat-tests/api/key_cases` check the answers.
 @Suite struct LookUpKeysTests {
     @Test(arguments: [
         ("absent", Int32(0), ErrorCode.unknownTopicOrPartition), ("t", 0, .invalidConfig),

@@ -1,4 +1,4 @@
-"""`strom lake`. compat-tests/lake/run has the cases with a broken store and a restore."""
+"""`strom lake`. compat-tests/lake/table_cases has the cases with a broken store and a restore."""
 import socket
 import struct
 import threading
