@@ -65,6 +65,9 @@ def test_a_look_up_does_not_pass_a_mask_by_a_schema_that_its_user_may_not_read(c
     until(lambda: api.post("/topics/cards/records", {"key": "k", "value": {"pan": "4111"}, "valueSchema": {"id": number}}), "the topic")
     until(lambda: bob.get("/topics/cards/keys/k")["record"]["value"] == "***", "the index")
     assert bob.get("/topics/cards/keys", field="value.pan", value="4111")["records"] == []
+    # The same search finds a record in which the field has no masked name.
+    api.post("/topics/cards/records", {"key": "plain", "value": {"pan": "4111"}})
+    assert column(bob.get("/topics/cards/keys", field="value.pan", value="4111")["records"], "key") == ["plain"]
 
 
 def test_a_partition_without_leader_is_named_and_caught_up_on(cluster):

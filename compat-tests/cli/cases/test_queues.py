@@ -128,6 +128,12 @@ def test_a_slow_reader_does_not_renew_where_the_group_forbids_it(broker_with):
         time.sleep(4)  # a lower limit: a renewal is due
         assert lines(first + reader.stdout.read()) == WIDE
     assert described(broker, "q-strict")["lag"] == 0
+    # The setting is in force: the locks of a reader that stays blocked expire, and another reader gets its records.
+    fill(broker, "q-strict", WIDE)
+    with reading(broker, "q-strict") as reader:
+        reader.stdout.readline()
+        until(lambda: 2 in dict(deliveries(broker, "q-strict")).values(), "a second delivery", 60, pause=1)
+        assert reader.poll() is None
 
 
 def test_a_queue_is_read_through_the_death_of_its_coordinator_and_a_leader():
