@@ -15,7 +15,11 @@ public final class Transactions {
     private final Api api;
 
     public Transactions(RecordEncoder encoder) {
-        api = encoder.table().api();
+        this(encoder.table().api());
+    }
+
+    public Transactions(Api api) {
+        this.api = api;
     }
 
     private Json call(String id, String verb, Object body) {

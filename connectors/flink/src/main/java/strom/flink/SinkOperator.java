@@ -67,7 +67,10 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     public void processElement(StreamRecord<RowData> element) {
         RowKind kind = element.getValue().getRowKind();
         if (producer == null) {
-            producer = pool == null ? new RowProducer(encoder, null) : pool.begin(encoder);
+            producer =
+                    pool == null
+                            ? new RowProducer(encoder, null)
+                            : pool.begin(id -> new RowProducer(encoder, id));
         }
         producer.send(
                 converter.values(element.getValue()),

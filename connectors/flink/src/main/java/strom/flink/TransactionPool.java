@@ -4,7 +4,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import strom.client.Json;
-import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
 import strom.client.Transactions;
@@ -15,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -95,7 +95,7 @@ final class TransactionPool {
     }
 
     /** Returns a producer that has begun a transaction with a free id. */
-    RowProducer begin(RecordEncoder encoder) {
+    RowProducer begin(Function<String, RowProducer> producerWithId) {
         Set<String> used = new HashSet<>(committed.keySet());
         prepared.keySet().forEach(each -> used.add(each.id()));
         String free =
@@ -104,7 +104,7 @@ final class TransactionPool {
                         .filter(id -> !used.contains(id))
                         .findFirst()
                         .orElseThrow();
-        RowProducer producer = new RowProducer(encoder, free);
+        RowProducer producer = producerWithId.apply(free);
         try {
             current = transactions.identify(free);
         } catch (RuntimeException error) {
