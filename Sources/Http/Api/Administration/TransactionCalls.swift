@@ -131,7 +131,16 @@ enum TransactionCalls {
         let partition = try PartitionName(body["topic"].name(), body["partition"].id())
         let start = try body["openSince"].integer(from: 0)
         _ = try ApiError.failing(with: 404) {
-            try call.client.abortTransaction(at: start, of: partition)
+            try call.client.abortTransaction(at: start, of: partition) { producer in
+                // A transaction may hang because its coordinator is gone, so an error does not prevent the abort.
+                guard let prepared = try? call.client.preparedTransaction(of: producer) else {
+                    return
+                }
+                throw ApiError(
+                    409,
+                    "the transaction of \(prepared.id) is prepared, and its commit would succeed without the records of this partition",
+                    advice: "POST /api/v1/transactions/{id}/abort aborts all of it.")
+            }
         }
         return .object([("aborted", .string("\(start)"))])
     }
