@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import Scheduling
 import Syscalls
 import Telemetry
 
@@ -12,6 +13,8 @@ import Telemetry
 extension MirrorCopier {
     /// How long a partition is paused that has no new records, and one that has failed.
     private static let backoffMs: (idle: Int64, failed: Int64) = (500, 1000)
+    /// How long an append waits for descriptors; syncs that free them take far less.
+    private static let maxDescriptorWaitMs: Int64 = 5000
 
     /// Fetches the next batches of the partitions, and appends them.
     func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
@@ -29,11 +32,30 @@ extension MirrorCopier {
                     copies.map(\.position), maxBytes: maxBytes / byLeader.count + 1, at: leader)
                 let byteCount = fetched.frame.capacity
                 memory.enter(byteCount)
-                for copy in copies { take(copy, from: &fetched, client) }
-                memory.enter(-byteCount)
+                defer { memory.enter(-byteCount) }
+                for copy in copies {
+                    try awaitDescriptors(for: copy)
+                    take(copy, from: &fetched, client)
+                }
             } catch {
+                // Paused partitions would not notice that their leader has restarted.
+                for (key, original) in originals where original.leader == leader {
+                    originals[key]?.isCompared = false
+                }
                 fail(copies, error)
             }
+        }
+    }
+
+    /// Waits until another log may open its files.
+    private func awaitDescriptors(for copy: Copy) throws(ClientError) {
+        let start = broker.core.clock()
+        while !broker.disks.descriptors.relieve() {
+            guard broker.core.clock().milliseconds(since: start) < Self.maxDescriptorWaitMs else {
+                throw copy.refusal(
+                    .kafkaStorageError, "Too many files are open; raise the limit (ulimit -n).")
+            }
+            Thread.sleep(milliseconds: 2)
         }
     }
 
@@ -77,12 +99,22 @@ extension MirrorCopier {
     /// Takes what the other cluster has answered for a partition.
     private func take(_ copy: Copy, from fetched: inout FetchedBatches, _ client: KafkaClient) {
         do throws(ClientError) {
-            guard let part = fetched.parts[copy.position.partition] else {
+            guard var part = fetched.parts[copy.position.partition] else {
                 if fetched.isThrottled { return }
                 throw copy.refusal(.unknownServerError, "The other cluster has left it out.")
             }
             guard part.code != .offsetOutOfRange else { return try passDeleted(copy, client) }
             guard part.code == .none else { throw copy.refusal(part.code) }
+            if part.end == copy.position.offset, part.end < copy.status.endOffset {
+                throw copy.refusalAsLonger
+            }
+            if let first = RecordBatchHeader(fetched.frame.bytes.extracting(part.batches)) {
+                guard try continues(copy, with: first) else { return }
+                if first.lastOffset < copy.status.endOffset {
+                    part.batches.removeFirst(first.byteCount)
+                    job.throttle.take(first.byteCount)
+                }
+            }
             try append(part, in: &fetched.frame, to: copy)
             // Without batches it waits only if no other partition has filled the response.
             if part.batches.isEmpty, part.end <= copy.position.offset || fetched.isEmpty {
@@ -92,6 +124,24 @@ extension MirrorCopier {
         } catch {
             fail([copy], error)
         }
+    }
+
+    /// Whether a response that begins with `first` continues the copy; false if a later fetch has to tell.
+    private func continues(_ copy: Copy, with first: RecordBatchHeader) throws(ClientError) -> Bool
+    {
+        let epoch = originals[copy.key]?.epoch ?? first.leaderEpoch
+        guard copy.position.offset < copy.status.endOffset else {
+            originals[copy.key]?.epoch = first.leaderEpoch
+            originals[copy.key]?.isCompared = epoch == first.leaderEpoch
+            return epoch == first.leaderEpoch
+        }
+        guard try copy.compareLastBatch(with: first) else {
+            pause(copy, forMs: Self.backoffMs.idle)
+            return false
+        }
+        originals[copy.key]?.epoch = epoch
+        originals[copy.key]?.isCompared = true
+        return true
     }
 
     private func append(
@@ -130,12 +180,7 @@ extension MirrorCopier {
         let start = try client.offset(.beginning, topic: topic, partition: index)
         // These requests name the topic, not its id.
         try copy.check(try client.topic(topic, fresh: true))
-        guard start > copy.position.offset else {
-            throw copy.refusal(
-                .offsetOutOfRange,
-                "The copy has more records than the other cluster. If the topic was created again there, delete the copy."
-            )
-        }
+        guard start > copy.position.offset else { throw copy.refusalAsLonger }
         originals[copy.key]?.start = start
     }
 
@@ -143,6 +188,7 @@ extension MirrorCopier {
         for copy in copies {
             originals[copy.key]?.leader = nil
             originals[copy.key]?.end = nil
+            originals[copy.key]?.isCompared = false
             originals[copy.key]?.failure = error.message
             pause(copy, forMs: Self.backoffMs.failed)
         }
@@ -159,6 +205,40 @@ extension MirrorCopier.Copy {
         let partition = position.partition
         return .refused(
             code, subject: "partition \(partition.index) of \(partition.topic)", message: message)
+    }
+
+    fileprivate var refusalAsLonger: ClientError {
+        refusal(
+            .offsetOutOfRange,
+            "The copy has more records than the other cluster. If the topic has lost records or was created again there, delete the copy."
+        )
+    }
+
+    /// Throws if the other cluster's batch contradicts the copy's last one.
+    ///
+    /// - Returns: false while that one is not committed, or is being loaded from the tier.
+    fileprivate func compareLastBatch(with original: RecordBatchHeader) throws(ClientError) -> Bool
+    {
+        var request = ReadRequest()
+        request.maxBytes = 1
+        let read = replica.read(at: position.offset, request)
+        var differs = false
+        do {
+            if let error = read.error { throw error }
+            try read.slice?.forEachHeader { header, _ in
+                differs = header.contradicts(original)
+                return false
+            }
+        } catch {
+            throw refusal(.kafkaStorageError, "The copy cannot be read: \(error).")
+        }
+        guard !differs else {
+            throw refusal(
+                .offsetOutOfRange,
+                "The other cluster has replaced records that were copied. Delete the copy to have it copied anew."
+            )
+        }
+        return !read.awaitsTier && read.highWatermark > position.offset
     }
 
     /// Says why the replica does not take records.

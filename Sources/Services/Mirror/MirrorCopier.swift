@@ -15,6 +15,10 @@ import Telemetry
 /// In each round it inspects the replicas, and sends one fetch to each leader in the source cluster. A replica's end
 /// offset is the only record of progress, so a new leader simply continues there.
 ///
+/// The source may lose its tail, by a restore or an unclean election, and give those offsets to other records. So at
+/// first, after a failure and in a new leader epoch of the source, the fetch begins at the copy's last batch. Nothing is
+/// appended if the source has another batch there.
+///
 /// `MirrorCopier+Fetching` talks to the source cluster.
 final class MirrorCopier {
     let job: MirrorJob
@@ -37,6 +41,10 @@ final class MirrorCopier {
         var pausedUntil: Instant?
         /// The offset that the copy must commit before the next fetch, so that followers lag by at most two fetches.
         var awaited = Offset.zero
+        /// Whether the copy's last batch was compared with the original since the last failure or change of `epoch`.
+        var isCompared = false
+        /// The source's leader epoch with which the next response is expected to begin.
+        var epoch: LeaderEpoch?
     }
 
     /// A partition that is fetched in this round.
@@ -108,9 +116,11 @@ final class MirrorCopier {
             awaitsCommit = awaitsCommit || status.highWatermark < status.endOffset
             guard status.highWatermark >= original.awaited, original.pausedUntil ?? now <= now
             else { continue }
+            let next = max(status.endOffset, original.start)
+            let overlaps = !original.isCompared && next > max(status.startOffset, original.start)
             let position = FetchedBatches.Position(
                 PartitionName(topic.name, key.partition), topicID: topic.originalId,
-                offset: max(status.endOffset, original.start))
+                offset: overlaps ? next.advanced(by: -1) : next)
             due.append(Copy(key: key, replica: replica, status: status, position: position))
         }
         for key in originals.keys where led[key] == nil { job.forget(key) }
