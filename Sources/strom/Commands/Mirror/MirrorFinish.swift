@@ -44,15 +44,18 @@ struct MirrorFinish: ParsableCommand {
                 advice: "Either all are open already, `strom mirror --from` has not run, or the "
                     + "user lacks DESCRIBE on the topics.")
         }
-        // An interrupted run has compared the topics that it has opened, and they may have new records.
+        // The topics that an interrupted run has opened may have new records and offsets.
         let closed = copies.filter(\.mark.isClosed)
         let access = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
         let compares = !force && !closed.isEmpty
         let source = compares ? try access.connected() : try? access.connected()
         if let source, compares {
-            try checkTopics(source, target)
+            try checkTopics(closed.map(\.name), source, target)
             try check(closed.flatMap(\.partitions), source, target)
         }
+        let comparison = source.map { MirrorComparison(source: $0, target: target) }
+        var records = force ? [] : try comparison?.records(of: copies) ?? []
+        let offsets = comparison?.offsets(in: closed.flatMap(\.partitions)) ?? []
         let names = closed.map(\.name)
         let validation = source.map { MirroredValidation(of: names, source: $0, target: target) }
         var gaps =
@@ -64,13 +67,21 @@ struct MirrorFinish: ParsableCommand {
         gaps += validation?.gaps ?? []
         let queues = source.map { compareQueues(of: names, $0, target) } ?? MirroredQueues.Gaps()
         let hidden = try source.map(mirror.hiddenTopics) ?? []
-        if !closed.isEmpty { try mirror.check(gaps: gaps + queues.losses + hidden) }
+        let ofClosed: [String] = closed.isEmpty ? [] : gaps + offsets + queues.losses + hidden
+        try mirror.check(gaps: records + ofClosed)
         for warning in try hidden + MirrorOpener.warnings(about: target) { Notice.print(warning) }
         let aborted = try MirrorOpener(target, timeoutMs: Int64(options.timeout.milliseconds))
-            .open(copies, with: validation?.settings ?? [:])
+            .open(copies, with: validation?.settings ?? [:]) { open in
+                if !force { records += try comparison?.transactions(of: open) ?? [] }
+                try mirror.check(gaps: records)
+            }
         try report(
-            copies.map(\.name), aborted: aborted, gaps: gaps,
-            losses: queues.losses + queues.doubts, users: try? source?.users())
+            copies.map(\.name), aborted: aborted,
+            gaps: [
+                ("missingProtections", gaps),
+                ("missingInShareGroups", queues.losses + queues.doubts),
+                ("missingOffsets", offsets), ("missingRecords", records),
+            ], users: try? source?.users())
     }
 
     /// What the share groups of these topics lack.
@@ -100,8 +111,10 @@ struct MirrorFinish: ParsableCommand {
         return found
     }
 
-    /// Refuses if the other cluster has topics or partitions without a copy.
-    private func checkTopics(_ source: KafkaClient, _ target: KafkaClient) throws {
+    /// Refuses if the other cluster has topics or partitions without a copy, or lacks the original of one.
+    private func checkTopics(_ copies: [String], _ source: KafkaClient, _ target: KafkaClient)
+        throws
+    {
         let present = try target.topicsByName()
         let originals = try source.topicsByName()
         if let name = mirror.topics.first(where: { originals[$0] == nil && mirror.includes($0) }) {
@@ -109,6 +122,13 @@ struct MirrorFinish: ParsableCommand {
             throw Failure(
                 "the other cluster has no topic \(name)",
                 advice: "Check the name. --force opens a copy whose original is gone.")
+        }
+        if let name = copies.first(where: { originals[$0] == nil }) {
+            try MirrorSide.old.checkMissing(name, in: source)
+            throw Failure(
+                "the other cluster has no topic \(name)",
+                advice: "If it is copied from a third cluster, add --exclude \(name). "
+                    + "If its original is gone, name only it, and add --force.")
         }
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where !topic.isInternal && mirror.includes(name) {
@@ -167,22 +187,21 @@ struct MirrorFinish: ParsableCommand {
     }
 
     private func report(
-        _ topics: [String], aborted: Int, gaps: [String], losses: [String], users: [UserPasswords]?
+        _ topics: [String], aborted: Int, gaps: [(key: String, sentences: [String])],
+        users: [UserPasswords]?
     ) throws {
         let names = (users ?? []).map(\.name).sorted()
         guard !options.json else {
-            return try Output.print(
-                .object([
-                    ("topics", .array(topics.map(JSON.string))),
-                    ("abortedTransactions", JSON(aborted)),
-                    ("usersWithoutPassword", .array(names.map(JSON.string))),
-                    ("missingProtections", .array(gaps.map(JSON.string))),
-                    ("missingInShareGroups", JSON(names: losses)),
-                ]))
+            let members: [(String, JSON)] = [
+                ("topics", .array(topics.map(JSON.string))),
+                ("abortedTransactions", JSON(aborted)),
+                ("usersWithoutPassword", .array(names.map(JSON.string))),
+            ]
+            return try Output.print(.object(members + gaps.map { ($0, JSON(names: $1)) }))
         }
         var lines = ["\(Count.of(topics.count, "topic")) can be written to"]
         if aborted > 0 { lines.append("\(Count.of(aborted, "open transaction")) aborted") }
-        lines += (gaps + losses).map { "warning: \($0)" }
+        lines += gaps.flatMap(\.sentences).map { "warning: \($0)" }
         let brokers = options.brokers(try options.properties())
         lines.append("set bootstrap.servers=\(brokers) in all clients, and start them again")
         if !names.isEmpty {

@@ -44,12 +44,17 @@ struct MirrorOpener {
 
     /// Opens the copies, each together with its further `settings`.
     ///
+    /// `confirm` sees the open transactions first, and prevents all changes by throwing.
+    ///
     /// - Returns: how many copied transactions were open, and are aborted.
     func open(
-        _ copies: [Copy], with settings: [String: [(key: String, value: String?)]]
+        _ copies: [Copy], with settings: [String: [(key: String, value: String?)]],
+        confirm: ([ActiveProducer]) throws -> Void
     ) throws -> Int {
         let closed: [Copy] = copies.filter(\.mark.isClosed)
         let copied: [ActiveProducer] = try producers(in: closed.flatMap(\.partitions))
+        let open: [ActiveProducer] = copied.filter { $0.transactionStart != nil }
+        try confirm(open)
         try reserveProducerIDs(above: copied)
         for copy in closed {
             // In one change, so that no record gets in unchecked.
@@ -59,7 +64,6 @@ struct MirrorOpener {
             }
         }
         try awaitLeaders(of: copies)
-        let open: [ActiveProducer] = copied.filter { $0.transactionStart != nil }
         if !leadersEndCopies { try abort(open) }
         try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
         return open.count

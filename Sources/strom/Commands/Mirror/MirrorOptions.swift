@@ -25,11 +25,11 @@ struct MirrorOptions: ParsableArguments {
 
     @Flag(
         help:
-            "Fail if this cluster lacks a protection of the other one, such as an ACL, or state of a share group, or if topics may be hidden from the user."
+            "Fail if this cluster lacks a protection of the other one, such as an ACL, or offsets or state of a group, or if topics may be hidden from the user."
     )
     var strict = false
 
-    /// With --strict, throws if this cluster is more open than the other one, or a share group lacks something.
+    /// With --strict, throws if this cluster is more open than the other one, or a group or a copy lacks something.
     func check(gaps: [String]) throws(Failure) {
         guard strict, !gaps.isEmpty else { return }
         throw Failure(

@@ -20,6 +20,15 @@ enum MirrorSide: String {
         }
     }
 
+    /// Returns the gaps that `body` finds, or `failure` with the reason if a request fails.
+    static func gaps(or failure: String, _ body: () throws(ClientError) -> [String]) -> [String] {
+        do {
+            return try body()
+        } catch {
+            return ["\(failure): \(error.message)"]
+        }
+    }
+
     private static let refusals: [ErrorCode] = [
         .topicAuthorizationFailed, .groupAuthorizationFailed, .clusterAuthorizationFailed,
     ]

@@ -164,10 +164,8 @@ struct MirroredProtections {
     }
 
     private func attempt(_ subject: String, _ body: () throws(ClientError) -> String?) -> [String] {
-        do {
-            return try body().map { [$0] } ?? []
-        } catch {
-            return ["\(subject) are not copied: \(error.message)"]
+        MirrorSide.gaps(or: "\(subject) are not copied") { () throws(ClientError) in
+            try body().map { [$0] } ?? []
         }
     }
 }

@@ -1,0 +1,161 @@
+import Bytes
+import Commands
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Mirroring
+import Syscalls
+
+/// Finds for `strom mirror finish` what the lengths of the copies do not show.
+///
+/// Its methods return a sentence for each gap, and throw where only `--force` may open the topics.
+struct MirrorComparison {
+    let source: KafkaClient
+    let target: KafkaClient
+
+    /// Compares the offsets of groups in these partitions.
+    func offsets(in partitions: [PartitionName]) -> [String] {
+        guard !partitions.isEmpty else { return [] }
+        return MirrorSide.gaps(or: "offsets of groups are not compared") { () throws(ClientError) in
+            let ends = try target.offsets(.end, of: partitions)
+            return try source.groups().filter { !$0.isShare }.flatMap { group in
+                MirrorSide.gaps(or: "offsets of group \(group.id) are not compared") {
+                    () throws(ClientError) in
+                    try MirroredOffsets(of: group.id, from: source, to: target) { ends[$0]?.offset }
+                        .gaps(copying: false)
+                }
+            }
+        }
+    }
+
+    /// Looks for the last batch of each original in its copy, which may have new records if it is opened.
+    func records(of copies: [MirrorOpener.Copy]) throws(Failure) -> [String] {
+        let opened = Set(copies.filter { !$0.mark.isClosed }.map(\.name))
+        let lacking: [PartitionName]
+        do {
+            lacking = try lackingLastBatch(among: copies, opened: opened)
+        } catch {
+            return ["the last records are not compared: \(error.message)"]
+        }
+        if let partition = lacking.first(where: { !opened.contains($0.topic) }) {
+            throw Failure(
+                "the copy of \(partition) ends with other records than the original",
+                advice: "Delete the copy, and copy it again. --force opens it as it is.")
+        }
+        return lacking.map {
+            "the original of \($0) has records that cannot be copied, because the copy is already open"
+        }
+    }
+
+    private func lackingLastBatch(
+        among copies: [MirrorOpener.Copy], opened: Set<String>
+    ) throws(ClientError) -> [PartitionName] {
+        let topics = try source.topicsByName()
+        let partitions = copies.flatMap { copy -> [PartitionName] in
+            guard let topic = topics[copy.name], copy.mark.isOf(topic.topicId) else { return [] }
+            return topic.partitions.map { PartitionName(copy.name, $0.partitionIndex) }
+        }
+        // Each cluster writes its own markers for the transactions that were open when a copy was opened.
+        let originals = try MirrorSide.old.needing("READ on the topics") { () throws(ClientError) in
+            try source.batches(
+                before: source.offsets(.end, of: partitions).mapValues(\.offset),
+                passingAbortsIn: opened)
+        }
+        let ends = try target.offsets(.end, of: partitions)
+        let reached = originals.mapValues(\.nextOffset).filter { $1 <= ends[$0]?.offset ?? .zero }
+        let copied = try target.batches(before: reached)
+        return originals.filter {
+            reached[$0] == nil ? opened.contains($0.topic) : copied[$0]?.contradicts($1) == true
+        }.keys.sorted()
+    }
+
+    /// Refuses to abort copied transactions that the other cluster has promised to commit.
+    func transactions(of open: [ActiveProducer]) throws(Failure) -> [String] {
+        guard !open.isEmpty else { return [] }
+        var filter = TransactionFilter()
+        filter.producerIDs = Array(Set(open.map(\.id)))
+        let listed: [TransactionListing]
+        do {
+            listed = try source.transactions(filter)
+        } catch .notSupported {
+            // Kafka before 3.0 neither lists nor prepares transactions.
+            return []
+        } catch {
+            return ["open transactions may be prepared in the old cluster: \(error.message)"]
+        }
+        let committing = TransactionState.prepareCommit.name
+        if let first = listed.first(where: { $0.preparedTimeMs != nil || $0.state == committing }) {
+            throw Failure(
+                "the transaction of \(first.id) is prepared in the other cluster, and would be aborted here",
+                advice:
+                    "Commit or abort it there, and run `strom mirror` again. --force aborts it here."
+            )
+        }
+        if listed.count < filter.producerIDs.count {
+            Notice.print(
+                "the old cluster does not say whether some open transactions are prepared; "
+                    + "the user may lack DESCRIBE on their transactional IDs")
+        }
+        return []
+    }
+}
+
+extension KafkaClient {
+    /// The headers of the batches that hold the offset before each end, unless they were deleted.
+    ///
+    /// In the topics of `passingAbortsIn`, abort markers give way to the batch before them.
+    fileprivate func batches(
+        before ends: [PartitionName: Offset], passingAbortsIn topics: Set<String> = []
+    ) throws(ClientError) -> [PartitionName: RecordBatchHeader] {
+        var pending = ends.filter { $1 > .zero }.mapValues { $0.advanced(by: -1) }
+        var found: [PartitionName: RecordBatchHeader] = [:]
+        var stalled: [PartitionName: Offset] = [:]
+        while let (first, offset) = pending.min(by: { $0.key < $1.key }) {
+            let asked = pending
+            try BrokerPoll(self, topics: nil).visitLeaders(of: asked.keys.sorted()) {
+                leader, names in
+                let fetched = try fetchBatches(
+                    names.map { .init($0, topicID: .zero, offset: asked[$0] ?? .zero) },
+                    maxBytes: 16 << 20, at: leader)
+                for (name, part) in fetched.parts {
+                    if part.code == .offsetOutOfRange { pending[name] = nil }
+                    guard !part.batches.isEmpty else { continue }
+                    let bytes = fetched.frame.bytes.extracting(part.batches)
+                    let batch = try RecordBatch(atFrontOf: bytes)
+                    guard let offset = pending.removeValue(forKey: name),
+                        batch.header.baseOffset <= offset
+                    else { continue }
+                    if topics.contains(name.topic), batch.isAbortMarker {
+                        pending[name] = offset.advanced(by: -1)
+                    } else {
+                        found[name] = batch.header
+                    }
+                }
+            }
+            guard pending == asked else { continue }
+            guard stalled != asked else {
+                throw .refused(
+                    .unknownServerError, subject: "\(first)", message: "It cannot be read.")
+            }
+            stalled = asked
+            // A fetch of one partition throws its error, and waits for its leader and for the tier.
+            let alone = try fetch(
+                topic: first.topic, partition: first.index, from: offset, maxWaitMs: 3000,
+                maxBytes: 1)
+            if alone.isEmpty { pending[first] = nil }
+        }
+        return found
+    }
+}
+
+extension RecordBatch {
+    fileprivate var isAbortMarker: Bool {
+        guard header.isControl else { return false }
+        var kind: ControlRecord.Kind?
+        _ = try? forEachRecord { record in
+            if let key = record.key { kind = ControlRecord(key: key)?.kind }
+            return false
+        }
+        return kind == .abort
+    }
+}
