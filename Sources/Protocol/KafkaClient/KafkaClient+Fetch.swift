@@ -293,7 +293,7 @@ package struct FetchedRecords: ~Copyable {
 
 extension RecordBatchHeader {
     /// Whether the batch is the marker of an aborted transaction.
-    fileprivate func abortsTransaction(_ bytes: RawSpan) -> Bool {
+    package func abortsTransaction(_ bytes: RawSpan) -> Bool {
         guard isControl, let batch = try? RecordBatch(atFrontOf: bytes) else { return false }
         var isAbort = false
         _ = try? batch.forEachRecord { record in

@@ -125,7 +125,7 @@ extension KafkaClient {
                     guard let offset = pending.removeValue(forKey: name),
                         batch.header.baseOffset <= offset
                     else { continue }
-                    if topics.contains(name.topic), batch.isAbortMarker {
+                    if topics.contains(name.topic), batch.header.abortsTransaction(bytes) {
                         pending[name] = offset.advanced(by: -1)
                     } else {
                         found[name] = batch.header
@@ -145,17 +145,5 @@ extension KafkaClient {
             if alone.isEmpty { pending[first] = nil }
         }
         return found
-    }
-}
-
-extension RecordBatch {
-    fileprivate var isAbortMarker: Bool {
-        guard header.isControl else { return false }
-        var kind: ControlRecord.Kind?
-        _ = try? forEachRecord { record in
-            if let key = record.key { kind = ControlRecord(key: key)?.kind }
-            return false
-        }
-        return kind == .abort
     }
 }
