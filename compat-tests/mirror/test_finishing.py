@@ -4,6 +4,7 @@ import json
 import signal
 
 from confluent_kafka import Producer
+from lib import commands
 from lib.cluster import until
 from lib.strom import Broker
 
@@ -92,3 +93,12 @@ def test_with_hidden_topics():
         assert done.returncode == 1 and "topics that are not copied" in done.stderr, done
         done = mirror(source, target, "finish", "--strict", "--exclude", "salaries", "--json", user="mover")
         assert json.loads(done.stdout)["topics"] == ["orders"], done
+
+
+def test_the_copy_of_a_second_source_is_left_out_and_not_forced(source, broker, target):
+    for cluster, topic in (source, "a"), (broker, "b"):
+        commands.strom(cluster, "produce", topic, text="x\n")
+        commands.strom(target, "mirror", "--from", cluster.bootstrap, "--until-caught-up")
+    words = target, "mirror", "finish", "--from", source.bootstrap
+    assert "--exclude b" in commands.strom(*words, code=1)
+    assert "1 topic can be written to" in commands.strom(*words, "--exclude", "b")
