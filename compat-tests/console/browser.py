@@ -24,7 +24,8 @@ WIDE, NARROW = {"width": 1360, "height": 860}, {"width": 390, "height": 800}
 
 @contextlib.contextmanager
 def chromium():
-    program = next(filter(None, map(shutil.which, ["chromium", "chromium-browser", "google-chrome"])), None)
+    # The headless shell builds no window for each tab, which saves much CPU time.
+    program = next(filter(None, map(shutil.which, ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"])), None)
     if not program:
         pytest.skip("needs the package of Chromium or Chrome")
     expect.set_options(timeout=PATIENCE_MS)
