@@ -14,7 +14,7 @@ from .formats import FORMATS
 from .topic import Topic
 
 #: Each is added to the seed of the run.
-STEPS = [*range(4), *(pytest.param(step, marks=pytest.mark.long) for step in range(4, 60))]
+STEPS = [0, *(pytest.param(step, marks=pytest.mark.occasional if step < 4 else pytest.mark.long) for step in range(1, 60))]
 MAX_DIFFERENCES = 3
 
 
