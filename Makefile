@@ -7,7 +7,7 @@ DEBUG_INFO ?= none
 RELEASE_BUILD = $(SWIFT) build -c release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections
 SOURCES = Package.swift Sources Tests Tools benchmarks scripts
 # The tests have a build folder of their own, so that they build while the release does.
-TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld --disable-index-store
+TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
 # Tests from outside build the release first, unless STROM=PATH names a program.
 PROGRAM = $(if $(STROM),,release) clients
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))

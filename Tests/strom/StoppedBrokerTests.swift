@@ -4,6 +4,7 @@ import Encoding
 import Syscalls
 import Testing
 
+@testable import AdminCommands
 @testable import strom
 
 struct StoppedBrokerTests {

@@ -5,6 +5,7 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import AdminCommands
 @testable import strom
 
 struct TrialStartTests {

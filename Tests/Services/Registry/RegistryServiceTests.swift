@@ -55,8 +55,8 @@ extension LakeBroker {
         let bodies = Lock<[String]>([])
         for request in requests {
             world.broker.service(RegistryService.self)?.answer(request, .all, on: world.broker.core)
-            {
-                bodies.note(String(decoding: $0.body, as: UTF8.self))
+            { response in
+                bodies.withLock { $0.append(String(decoding: response.body, as: UTF8.self)) }
             }
         }
         pass()

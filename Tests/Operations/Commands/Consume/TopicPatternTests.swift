@@ -1,5 +1,6 @@
 import Testing
 
+@testable import AdminCommands
 @testable import Commands
 
 struct TopicPatternTests {

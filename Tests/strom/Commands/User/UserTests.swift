@@ -5,6 +5,7 @@ import KafkaClient
 import Security
 import Testing
 
+@testable import AdminCommands
 @testable import strom
 
 struct UserTests {
