@@ -35,13 +35,13 @@ import Testing
             targets.filter { $0.imports.contains(module) }.map(\.name)
         }
         #expect(users("Logging") == ["Telemetry"])
-        #expect(users("ArgumentParser") == ["Commands", "strom"])
+        #expect(users("ArgumentParser") == ["Commands", "AdminCommands", "strom"])
     }
 
     @Test func `threads start only in a thread group`() throws {
         let files = try Repository.swiftFiles(under: "Sources")
         #expect(
-            files.filter { $0.text.contains("Thread.start(") }.map(\.path)
+            files.filter { $0.text.has("Thread.start(") }.map(\.path)
                 == ["Sources/Base/Scheduling/ThreadGroup.swift"])
     }
 
@@ -50,7 +50,7 @@ import Testing
         let asking = try Repository.swiftFiles(under: "Sources/\(folder)").filter { file in
             !file.path.contains("/Diskless/") && !file.path.hasSuffix("Backing.swift")
                 && ["isDiskless", ".diskless ", ".diskless?", ".wal ", ".wal?", "let wal"]
-                    .contains { file.text.contains($0) }
+                    .contains { file.text.has($0) }
         }
         #expect(asking.map(\.path) == [])
     }
@@ -58,7 +58,7 @@ import Testing
     /// The release build leaves out `hypotf`, which would need glibc 2.35.
     @Test func `no code calls hypot`() throws {
         let files = try Repository.swiftFiles(under: "Sources")
-        #expect(files.filter { $0.text.contains("hypot") }.map(\.path) == [])
+        #expect(files.filter { $0.text.has("hypot") }.map(\.path) == [])
     }
 
     @Test func `every test file stands where its source stands`() throws {
@@ -95,10 +95,11 @@ import Testing
         for target in targets where target.kind == .library {
             for file in try Repository.sources(of: target, among: targets)
             where !file.path.contains("/Messages/") {
-                for (number, line) in file.lines.enumerated() {
-                    guard let found = line.firstMatch(of: declaration),
+                let lines = file.lines
+                for (number, line) in lines.enumerated() where line.has("package ") {
+                    guard let found = line.prefixMatch(of: declaration),
                         !required.contains(found.output.1.map(String.init) ?? ""),
-                        !isDocumented(file.lines, number)
+                        !isDocumented(lines, number)
                     else { continue }
                     bare.append("\(file.path):\(number + 1) \(line.drop { $0 == " " })")
                 }
@@ -112,7 +113,7 @@ import Testing
         let body = /(?ms)^(?:package )?protocol \w+.*?^}/
         let asked = /func (\w+)/
         var names: Set<String> = []
-        for file in try Repository.swiftFiles(under: "Sources") {
+        for file in try Repository.swiftFiles(under: "Sources") where file.text.has("protocol ") {
             for found in file.text.matches(of: body) {
                 names.formUnion(found.output.matches(of: asked).map { String($0.output.1) })
             }

@@ -7,17 +7,16 @@ enum Repository {
         let path: String
         let text: String
 
-        /// The modules that the file imports.
-        var imports: [String] {
-            text.matches(
-                of:
-                    /(?m)^(?:@\w+\s+)*(?:public |package |internal )?import (?:struct |enum |class |func )?(\w+)/
-            )
-            .map { String($0.output.1) }
-        }
-
         var lines: [Substring] {
             text.split(separator: "\n", omittingEmptySubsequences: false)
+        }
+
+        /// The modules that the file imports.
+        var imports: [String] {
+            let statement =
+                /(?:@\w+\s+)*(?:public |package |internal )?import (?:struct |enum |class |func )?(\w+)/
+            return lines.filter { $0.has("import ") }.compactMap { $0.prefixMatch(of: statement) }
+                .map { String($0.output.1) }
         }
     }
 
@@ -102,4 +101,9 @@ enum Repository {
             .filter { try $0.resourceValues(forKeys: [.isDirectoryKey]).isDirectory == true }
             .map(\.lastPathComponent)
     }
+}
+
+extension StringProtocol {
+    /// Searches the bytes, which is many times faster than `contains` or a regular expression.
+    func has(_ part: String) -> Bool { unsafe strstr(String(self), part) != nil }
 }

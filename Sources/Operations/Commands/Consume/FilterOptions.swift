@@ -14,6 +14,7 @@ package struct FilterOptions: ParsableArguments {
 
     package init() {}
 
+    /// Refuses a condition that does not parse.
     package func validate() throws { _ = try filter() }
 
     func filter() throws -> Filter? { try condition.map(Self.filter) }
