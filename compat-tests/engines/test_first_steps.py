@@ -1,6 +1,11 @@
 """One job of each engine."""
 
+import pytest
+
 from .shells import BOUNDED
+
+# The first test of an engine downloads it.
+pytestmark = pytest.mark.timeout(1800)
 
 
 def test_first_steps_make_tables_and_join_them(flink):

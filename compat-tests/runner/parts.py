@@ -71,7 +71,7 @@ SWIFT = [
 
 OUTSIDE = [
     # Most of these tests wait, so there are more workers than CI has cores.
-    pytest("outside", "not (alone or occasional or long)", "-n 4", minutes=50),
+    pytest("outside", "not (alone or occasional or long)", "-n 4", minutes=70),
     pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE),
 ]
 
