@@ -13,7 +13,7 @@ let unchecked = SwiftSetting.unsafeFlags(
 /// Optimizes a target with `-Osize`, which compiles faster, because records hardly pass through it.
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
-/// Does not optimize a target, which then compiles in a sixth of the time, because it mostly waits for a cluster.
+/// Does not optimize a target, which then compiles in a quarter of the time, because it mostly waits for a cluster.
 let cold = SwiftSetting.unsafeFlags(["-Onone"], .when(configuration: .release))
 
 // All targets, one on each line. A target imports only those above it, and only those that its row
