@@ -143,7 +143,8 @@ def nearest_tests(files: Sequence[str]) -> list[str]:
     """The tests from outside for a change to these files; a folder of tests also runs after a change to itself."""
     own = {f"compat-tests/{test.parent.name}": test.parent.name for test in TESTS.glob("*/test_*.py")}
     found = {path for folder, paths in (NEAREST | own).items() if touches(files, folder) for path in paths.split()}
-    return sorted(found) or ["test_clients.py::test_a_client_has_its_features[kcat]"]
+    # kcat always runs. A folder may have only long tests, and pytest fails if it selects nothing.
+    return ["test_clients.py::test_a_client_has_its_features[kcat]", *sorted(found)]
 
 
 def isolated(part: Part) -> Part:

@@ -87,8 +87,9 @@ class ScheduleTests(unittest.TestCase):
             return {part.name for part in SUITES["check"].parts if part.concerns([file])}
 
         self.assertEqual(chosen("benchmarks/run") - chosen("benchmarks.md"), {"benchmarks"})
-        self.assertEqual(nearest_tests(["Sources/Services/Queues/Queue.swift", "compat-tests/tier/link.py"]), ["queues", "tier"])
-        self.assertIn("kcat", *nearest_tests(["README.md"]))
+        (kcat,) = nearest_tests(["README.md"])
+        self.assertIn("kcat", kcat)
+        self.assertEqual(nearest_tests(["Sources/Services/Queues/Queue.swift", "compat-tests/java/jars.py"]), [kcat, "java", "queues"])
         for folder, paths in NEAREST.items():
             for path in (TESTS.parent / folder, *(TESTS / each for each in paths.split())):
                 self.assertTrue(path.exists(), path)
