@@ -9,7 +9,7 @@ SOURCES = Package.swift Sources Tests Tools benchmarks scripts
 # The tests have a build folder of their own, so that they build while the release does.
 TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
 # Tests from outside build the release first, unless STROM=PATH names a program.
-PROGRAM = $(if $(STROM),,release) clients
+PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
@@ -104,7 +104,7 @@ simulate: simulate-build ## Runs seeds of the simulations (SEEDS=10000 FIRST_SEE
 simulate-build:
 	$(RELEASE_BUILD) --product Simulate
 
-compat: $(PROGRAM) probes ## Tests the release build with real clients, the conformance cases and hostile input.
+compat: $(PROGRAM) clients probes ## Tests the release build with real clients, the conformance cases and hostile input.
 	compat-tests/all outside alone
 
 containers: release ## Builds the image with podman, starts it by Testcontainers, and validates the Kubernetes manifests.
@@ -122,23 +122,23 @@ churn: $(PROGRAM) ## Tests groups for DURATION seconds (60) while consumers join
 bank: $(PROGRAM) ## Tests transactions for DURATION seconds (60) while the broker and clients are killed and paused.
 	compat-tests/transactions/bank --seconds $${DURATION:-60}
 
-tier: $(PROGRAM) ## Tests object storage with Ceph's S3 gateway, which it installs.
+tier: $(PROGRAM) clients ## Tests object storage with Ceph's S3 gateway, which it installs.
 	$(PYTEST) compat-tests/tier -m long $(ARGS)
 
 kernel-tls: $(PROGRAM) ## Tests encryption by the kernel; in a virtual machine, which it installs, if this kernel has no TLS.
 	compat-tests/security/kernel
 
-faults: $(PROGRAM) ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
+faults: $(PROGRAM) clients ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
 	$(PYTEST) compat-tests/faults $(ARGS)
 
-diskless: $(PROGRAM) ## Tests diskless topics, and then kills, pauses and wipes their nodes for MINUTES (2), with Ceph.
+diskless: $(PROGRAM) clients ## Tests diskless topics, and then kills, pauses and wipes their nodes for MINUTES (2), with Ceph.
 	$(PYTEST) compat-tests/diskless $(ARGS)
 
-operator: $(PROGRAM) ## Follows the manual's procedures on three to five nodes under load for MINUTES (2).
+operator: $(PROGRAM) clients ## Follows the manual's procedures on three to five nodes under load, once or for MINUTES.
 	$(PYTEST) compat-tests/operations/test_procedures.py $(ARGS)
 
 BEFORE = $(or $(STROM_BEFORE),$(RELEASED:%=.build-%/strom))
-upgrade: $(PROGRAM) $(BEFORE) ## Upgrades clusters of each release under load; builds them unless STROM_BEFORE=PATH names one.
+upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of each release under load; builds them unless STROM_BEFORE=PATH names one.
 	for before in $(BEFORE); do $(MAKE) upgrade-from STROM_BEFORE=$$before || exit; done
 
 upgrade-from:
