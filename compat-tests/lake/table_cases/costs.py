@@ -20,7 +20,7 @@ def requests_of(server: Moto) -> Counter[str]:
 
 
 def cost(
-    server: Moto, commits: int, keys: int = 0, partitions: int = 1, settings: Iterable[str] = (), program: str | None = None
+    server: Moto, commits: int, keys: int = 0, partitions: int = 1, settings: Iterable[str] = ()
 ) -> dict[str, float]:
     """The requests for each commit of 1,000 records, by kind. With `keys`, they are random updates in an upsert table of that size."""
     chance = random.Random(1)
@@ -33,7 +33,6 @@ def cost(
             strom(broker, "lake", "flush", "t", "--timeout", "30m")
 
     broker = Broker([*http(), f"strom.lake.store=s3://{BUCKET}/tables", *server.settings()[1:]], seconds=60)
-    broker.program = program
     with broker:
         mode = f"strom.lake.mode={'upsert' if keys else 'append'}"
         create(broker, "t", "strom.lake=iceberg", "strom.lake.commit.interval.ms=3600000", mode, *settings, partitions=partitions)
