@@ -245,6 +245,7 @@ extension Draft {
         }
     }
 
+    /// Adds a partition that its first live replica leads.
     mutating func addPartition(_ index: Int32, of topic: Uuid, on brokers: [Int32]) {
         let live = brokers.filter(isLive)
         let partition = PartitionImage(
