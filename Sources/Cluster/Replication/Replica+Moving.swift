@@ -35,14 +35,14 @@ extension Replica {
         package let lag: Int64
     }
 
-    /// How far the copy is; nil if there is none.
-    package var copyStatus: CopyStatus? {
+    /// How far the copy in the directory with these files is; one that has not begun lacks all records.
+    package func progress(ofCopyIn files: OpenFiles) -> CopyStatus {
         state.withLock { state in
-            state.copy.map { copy in
-                CopyStatus(
-                    byteCount: Int64(copy.log.size),
-                    lag: max(0, Int64(copy.log.endOffset.distance(to: state.endOffset))))
-            }
+            let copy: PartitionLog? = state.copy?.files === files ? state.copy?.log : nil
+            let end: Offset = copy?.endOffset ?? state.log?.startOffset ?? state.endOffset
+            return CopyStatus(
+                byteCount: Int64(copy?.size ?? 0),
+                lag: max(0, Int64(end.distance(to: state.endOffset))))
         }
     }
 

@@ -114,7 +114,7 @@ package final class DirectoryMover: Sendable {
                 "moving a partition to another data directory",
                 [
                     "partition": "\(partition)", "directory": move.target.path,
-                    "copied": "\(move.replica.copyStatus?.byteCount ?? 0)",
+                    "copied": "\(move.replica.progress(ofCopyIn: move.target.files).byteCount)",
                 ])
         } catch {
             end(move, because: error, now: now)

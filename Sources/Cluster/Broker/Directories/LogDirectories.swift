@@ -57,17 +57,28 @@ package final class LogDirectories: Sendable {
     }
 
     /// All directories for partitions, in the order of the settings.
+    ///
+    /// Clients take a move that is not listed for ended. So it is listed from its request until the replica is in its
+    /// target, and the moves are read before the places, each of which is read once.
     package var statuses: [DirectoryStatus] {
-        let replicas = core.replicas.all
-        let moves = mover.moves
+        let moves: [(replica: Replica, target: HostedDirectory)] = mover.moves.compactMap(\.wish)
+        let places: [(replica: Replica, files: OpenFiles?)] = core.replicas.all.map {
+            ($0, $0.files)
+        }
+        let isOnly: Bool = core.storage.directories.count == 1 && core.storage.unusable.isEmpty
         let usable = core.storage.directories.filter(\.takesPartitions).map { directory in
-            DirectoryStatus(
+            let replicas: [Replica] = places.filter { isOnly || $0.files === directory.files }.map(
+                \.replica)
+            return DirectoryStatus(
                 path: directory.path, isOnline: directory.isOnline,
                 isCordoned: directory.isCordoned,
                 space: try? directory.files.disk.space(),
-                replicas: core.storage.share(of: directory, in: replicas),
-                incoming: moves.filter { $0.target === directory }.compactMap { move in
-                    move.replica.copyStatus.map { (move.replica, $0.byteCount, $0.lag) }
+                replicas: replicas,
+                incoming: moves.filter { move in
+                    move.target === directory && !replicas.contains { $0 === move.replica }
+                }.map { move in
+                    let copy: Replica.CopyStatus = move.replica.progress(ofCopyIn: directory.files)
+                    return (move.replica, copy.byteCount, copy.lag)
                 })
         }
         let unusable = core.storage.unusable.map {

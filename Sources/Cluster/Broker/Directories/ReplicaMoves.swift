@@ -11,6 +11,11 @@ struct ReplicaMoves {
         var isCancelled = false
         /// The move that replaces this one, if a newer request has cancelled it.
         var next: (replica: Replica, target: HostedDirectory)?
+
+        /// What the newest request asks for; nil if that is to stay.
+        var wish: (replica: Replica, target: HostedDirectory)? {
+            isCancelled ? next : (replica, target)
+        }
     }
 
     enum Stage {

@@ -68,6 +68,31 @@ import Testing
         #expect(try world.broker.values(in: world.broker.replica("t")) == (0..<5).map { "\($0)" })
     }
 
+    @Test func `a move is listed from its request until its replica is in the target`() throws {
+        let (world, replica, target) = try world(["a", "b"])
+        let source = try #require(world.paths(of: "t")[0])
+        func lags() -> [String: [Int64]] {
+            let statuses = world.broker.broker.directories.statuses.filter { !$0.incoming.isEmpty }
+            return Dictionary(
+                uniqueKeysWithValues: statuses.map { ($0.path, $0.incoming.map(\.lag)) })
+        }
+        _ = world.broker.broker.mover.move(replica, to: target)
+        #expect(lags() == [target: [2]])
+        _ = world.broker.broker.mover.move(replica, to: source)
+        #expect(lags() == [:])
+        _ = world.broker.broker.mover.move(replica, to: target)
+        _ = world.broker.broker.mover.copyMoving(now: world.broker.now)
+        #expect(lags() == [target: [0]])
+        world.finishMoves()
+        #expect(lags() == [:])
+    }
+
+    private func copiedBytes(in path: String, _ world: World) throws -> Int64 {
+        let directory = try #require(
+            world.broker.broker.core.storage.directories.first { $0.path == path })
+        return try world.broker.replica("t").progress(ofCopyIn: directory.files).byteCount
+    }
+
     /// A broker that has copied a part of a partition, and the values of that.
     private func halfMoved() throws -> (World, values: [String], target: String) {
         let values = (0..<5).map { String(repeating: "\($0)", count: 400_000) }
@@ -81,11 +106,12 @@ import Testing
     func `a move goes on after a restart, and does not write its copy again`(kind: CrashKind) throws
     {
         let (world, values, target) = try halfMoved()
-        let copied = try #require(world.broker.replica("t").copyStatus?.byteCount)
+        let copied = try copiedBytes(in: target, world)
+        #expect(copied > 0)
         disk(target, of: world).refuse(
             Refusal(of: [.write], with: .inputOutput, suffix: "t-0/00000000000000000000.log"))
         try world.crash(kind)
-        #expect(try world.broker.replica("t").copyStatus?.byteCount == copied)
+        #expect(try copiedBytes(in: target, world) == copied)
         disk(target, of: world).heal()
         world.finishMoves()
         try world.crash(.powerLoss)
@@ -101,7 +127,7 @@ import Testing
         // The leader epoch of its batch, which no checksum covers.
         disk(target, of: world).corrupt(segment) { $0[15] ^= 1 }
         try world.crash(.kill)
-        #expect(try world.broker.replica("t").copyStatus == nil)
+        #expect(try copiedBytes(in: target, world) == 0)
         world.finishMoves()
         #expect(world.paths(of: "t") == [0: target])
     }
