@@ -192,6 +192,7 @@ struct RestCatalog: Sendable {
     private func flush(
         _ topic: String, andLoad name: String, _ request: RouteRequest, _ reply: HttpReply
     ) {
+        precondition(request.method == "GET", "a request that is refused commits a table")
         // The flush ends before the request, so that the client gets its reason.
         let limitMs: Int32 = isLive(request) ? Self.timeoutMs - 500 : Self.columnsMs
         lake.flush(topic, on: broker, withinMs: limitMs) { fault in
@@ -218,6 +219,7 @@ struct RestCatalog: Sendable {
                 "the topic \(table.baseName) has no strom.lake; the namespace strom has its earlier table"
             )
         }
+        precondition(!isMasked(table), "a table with masked fields is handed out")
         if request.isHead { return HttpAnswer(204, []) }
         let store: LakeStore
         let metadata: (url: String, bytes: [UInt8])

@@ -110,6 +110,9 @@ extension MirrorCopier {
             }
             if let first = RecordBatchHeader(fetched.frame.bytes.extracting(part.batches)) {
                 guard try continues(copy, with: first) else { return }
+                precondition(
+                    originals[copy.key]?.isCompared == true,
+                    "a copy grows before its last batch was compared")
                 if first.lastOffset < copy.status.endOffset {
                     part.batches.removeFirst(first.byteCount)
                     job.throttle.take(first.byteCount)
@@ -150,6 +153,10 @@ extension MirrorCopier {
         let start = copy.position.offset
         let epoch = copy.status.leaderEpoch
         let now = broker.core.wallTime
+        precondition(copy.status.isLeader, "a follower copies from the other cluster")
+        precondition(
+            start <= max(copy.status.endOffset, originals[copy.key]?.start ?? .zero),
+            "a copy skips records that the other cluster has not deleted")
         do throws(ReplicaError) {
             if !part.batches.isEmpty {
                 var bytes = frame.mutableBytes
