@@ -4,10 +4,19 @@ SWIFT ?= swift
 DEBUG_INFO ?= none
 # Each function gets a section of its own, so that the linker can put those of a start side by side (decision 21).
 # Package.swift cannot give this option to other packages.
-RELEASE_BUILD = $(SWIFT) build -c release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections
+RELEASE_BUILD = $(SWIFT) build -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections
 SOURCES = Package.swift Sources Tests Tools benchmarks scripts
+RELEASE = .build/release
 # The tests have a build folder of their own, so that they build while the release does.
 TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
+# `make test` sets TESTABLE, and compiles the product only once: as a release whose internals the unit tests can import.
+ifdef TESTABLE
+RELEASE = .build-test/release
+RELEASE_BUILD += --scratch-path .build-test -Xswiftc -enable-testing -Xswiftc -DTESTABLE
+TEST_BUILD = $(RELEASE_BUILD)
+else
+RELEASE_BUILD += --static-swift-stdlib
+endif
 # Tests from outside build the release first, unless STROM=PATH names a program.
 PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
@@ -50,7 +59,7 @@ test-long: suite-dependencies ## Runs them with random seeds and tight time limi
 
 microbench: ## Checks how often the steps of a Produce and a Fetch allocate memory.
 	$(RELEASE_BUILD) --product Microbenchmarks
-	.build/release/Microbenchmarks
+	$(RELEASE)/Microbenchmarks
 
 unit: test-dependencies test-build ## Runs the unit and architecture tests (TEST_TARGETS="A B" builds only these; ONLY=PATTERN runs some).
 	scripts/swift-tests $(if $(ONLY),'$(ONLY)')
@@ -99,7 +108,7 @@ site: .build-site/venv ## Builds the manual as a site with a search in .build-si
 	touch $@
 
 simulate: simulate-build ## Runs seeds of the simulations (SEEDS=10000 FIRST_SEED=0; ONLY="lake keyed" runs some scenarios).
-	scripts/simulate $(ONLY)
+	SIMULATE=$${SIMULATE:-$(RELEASE)/Simulate} scripts/simulate $(ONLY)
 
 simulate-build:
 	$(RELEASE_BUILD) --product Simulate

@@ -13,7 +13,7 @@ let unchecked = SwiftSetting.unsafeFlags(
 /// Optimizes a target with `-Osize`, which compiles faster, because records hardly pass through it.
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
-/// Does not optimize a target, which then compiles in a quarter of the time, because it mostly waits for a cluster.
+/// Does not optimize a target, which then compiles in a quarter of the time: tests, and commands that wait for a cluster.
 let cold = SwiftSetting.unsafeFlags(["-Onone"], .when(configuration: .release))
 
 // All targets, one on each line. A target imports only those above it, and only those that its row
@@ -214,8 +214,9 @@ var releaseLinking: [LinkerSetting] {
         "-Xlinker", "--no-warn-symbol-ordering",
     ]
     // `make release` names the object file that takes the place of Foundation.
+    // Swift Testing has no static library, so the build of `make test` asks for the static runtime only here.
     if let standIn = Context.environment["FOUNDATION_STAND_IN"] {
-        options.append("\(root)/\(standIn)")
+        options += ["\(root)/\(standIn)", "-static-stdlib"]
     }
     return [.unsafeFlags(options, .when(configuration: .release))]
 }
@@ -278,7 +279,7 @@ var releaseLinking: [LinkerSetting] {
             target: .testTarget(
                 name: name, path: "Tests/\(folder)", exclude: excluded.words,
                 // A separate job for the module would expand the macros of all tests a second time.
-                swiftSettings: strict + [.unsafeFlags(["-no-emit-module-separately-wmo"])]),
+                swiftSettings: strict + [cold, .unsafeFlags(["-no-emit-module-separately-wmo"])]),
             imports: imports)
     }
 

@@ -45,7 +45,7 @@ import Testing
         }
     }
 
-    @Test func `the man page is what the commands of the debug build say`() throws {
+    @Test func `the man page is what the commands say`() throws {
         let built = URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent()
         let render = Process()
         render.executableURL = Repository.root.appending(path: "scripts/man-page")

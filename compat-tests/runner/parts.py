@@ -57,16 +57,31 @@ def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) ->
 DEPENDENCIES = Part("dependencies", "make test-dependencies", needs=())
 INSTALL_CLIENTS = Part("install-clients", "compat-tests/setup", needs=("dependencies",))
 
-# The tests from outside wait for the release build, so it is not in the background.
-SWIFT = [
+LINT = Part("lint", "make lint", needs=("install-clients",))
+ALLOCATIONS = Part("allocations", "make microbench", needs=("release",))
+SIMULATIONS = build("simulations", "make simulate", "allocations")
+
+# One build serves all parts. The program is linked last, because the build of the tests links it in another way.
+ONE_BUILD = [
+    DEPENDENCIES,
+    build("release", "make test-build probes && make release", kind=Kind.SHARED),
+    INSTALL_CLIENTS,
+    LINT,
+    Part("unit", "scripts/swift-tests", needs=("release",)),
+    ALLOCATIONS,
+    SIMULATIONS,
+]
+
+# The program as it is shipped, and unit tests with the checks of a debug build.
+TWO_BUILDS = [
     DEPENDENCIES,
     build("release", "make release probes", kind=Kind.SHARED),
     INSTALL_CLIENTS,
-    Part("lint", "make lint", needs=("install-clients",)),
+    LINT,
     build("test-build", "make test-build"),
     Part("unit", "scripts/swift-tests", needs=("test-build",)),
-    Part("allocations", "make microbench", needs=("release",)),
-    build("simulations", "make simulate", "allocations"),
+    ALLOCATIONS,
+    SIMULATIONS,
 ]
 
 OUTSIDE = [
@@ -159,10 +174,12 @@ class Suite(NamedTuple):
     binary: str = ".build/release/strom"
     #: Whether seeds are random and limits on wall time are tight.
     is_long: bool = False
+    #: Whether the unit tests share the release build.
+    is_testable: bool = False
 
 
 SUITES = {
     "check": Suite(CHECK, ".build-test/debug/strom"),
-    "test": Suite(SWIFT + OUTSIDE),
-    "long": Suite([isolated(part) for part in SWIFT + LONG], is_long=True),
+    "test": Suite(ONE_BUILD + OUTSIDE, ".build-test/release/strom", is_testable=True),
+    "long": Suite([isolated(part) for part in TWO_BUILDS + LONG], is_long=True),
 }

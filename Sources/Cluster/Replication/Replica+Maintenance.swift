@@ -144,7 +144,7 @@ extension Replica {
     ///
     /// - Returns: whether a call after the next sync has more to remove.
     package func applyRetention(now: Timestamp) -> Bool {
-        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
+        assertInTests(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
             state.isOnline && state.hasPast && state.knowsPartition
                 ? state.log.map {
@@ -199,7 +199,7 @@ extension Replica {
     ///
     /// - Returns: whether the next start may trust the log without looking through it.
     package func close() -> Bool {
-        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
+        assertInTests(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         return state.withLock { state in
             guard state.backing.keepsLog else {
                 state.log?.abandon()
@@ -272,7 +272,7 @@ extension Replica {
 extension Replica.State {
     fileprivate var isInUse: Bool { hasPast || fault != reportedFault }
 
-    /// Whether ``Replicas`` knows that the replica is in use, if it is; debug builds check that.
+    /// Whether ``Replicas`` knows that the replica is in use, if it is; the builds for tests check that.
     fileprivate var missesNoTask: Bool { usage.hasBegun || usage.changes == nil || !isInUse }
 
     fileprivate var fault: Replica.Fault? {

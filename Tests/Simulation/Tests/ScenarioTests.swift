@@ -2,12 +2,12 @@ import Simulation
 import SimulationCore
 import Testing
 
-/// A few seeds in the debug build, which also checks assertions and overlapping accesses.
+/// A few seeds, for which a debug build also checks overlapping accesses.
 ///
 /// `scripts/simulate` runs the bulk of the seeds with the release build.
 struct ScenarioTests {
     @Test(arguments: Scenario.all)
-    func `Each scenario passes with the checks of a debug build`(scenario: Scenario) throws {
+    func `Each scenario passes its first seeds`(scenario: Scenario) throws {
         for seed in 0..<max(1, scenario.seedCount / 100) {
             #expect(try !scenario.run(seed: seed).trace.isEmpty)
         }
