@@ -46,6 +46,8 @@ package struct NodeAlert: Sendable, Equatable {
         case replacedDirectory
         /// Calls to the object store keep failing, or this node has none or another one than the cluster.
         case failingStore
+        /// The object store lists keys out of order.
+        case unsortedLists
         /// The schema registry fails requests, its topic is unfit, or the catalog lacks it.
         case failingRegistry
         /// Logs are out of service in a directory that works, and no other broker leads their partitions.
@@ -64,6 +66,8 @@ package struct NodeAlert: Sendable, Equatable {
         case missingShareState
         /// A prepared transaction has been waiting for its commit for a long time.
         case forgottenTransaction
+        /// A diskless partition refuses records, because an open transaction keeps too many in the cache.
+        case fullCache
     }
 
     package let kind: Kind
@@ -92,7 +96,7 @@ extension NodeAlert.Kind {
     package var isSuggestion: Bool {
         [
             .openControllers, .maskedTables, .looseTrust, .unlistedSuites, .ineffectiveAcl,
-            .replacedDirectory, .cordonedDirectory,
+            .replacedDirectory, .cordonedDirectory, .unsortedLists,
         ].contains(self)
     }
 }

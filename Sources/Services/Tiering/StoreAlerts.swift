@@ -6,6 +6,15 @@ import Telemetry
 extension MonitoredStore {
     /// Raises an alert for each kind of call that keeps failing, and clears the others.
     func report(to alerts: NodeAlerts) {
+        if traffic.hasUnsortedLists {
+            alerts.raise(
+                NodeAlert(
+                    .unsortedLists, subject: "store",
+                    problem: "the object store does not list its keys in order",
+                    advice:
+                        "A long list may leave objects out, so a failover, a start or a restore can fail. "
+                        + "Use a bucket that passes `strom tier test`."))
+        }
         for call in Call.allCases {
             let (subject, effect) =
                 switch call {

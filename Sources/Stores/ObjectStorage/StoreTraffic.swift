@@ -8,6 +8,8 @@ package struct StoreTraffic: Equatable, Sendable {
     package internal(set) var errors = 0
     package internal(set) var bytesUploaded = 0
     package internal(set) var bytesDownloaded = 0
+    /// Whether a list has had its keys out of order, so that one of several pages may leave objects out.
+    package internal(set) var hasUnsortedLists: Bool = false
 
     /// Counts a call of a store that makes no requests.
     mutating func count(uploaded: Int = 0, downloaded: Int = 0) {

@@ -114,6 +114,9 @@ final class S3Client: Sendable {
         }
     }
 
+    /// Notes that the server has listed keys out of order.
+    func noteUnsortedList() { state.withLock { $0.traffic.hasUnsortedLists = true } }
+
     private func attempt(
         _ request: Request, _ payload: inout String?
     ) throws(ObjectStoreError) -> (S3Outcome, HttpReply) {

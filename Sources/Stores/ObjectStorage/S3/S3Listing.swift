@@ -37,6 +37,11 @@ struct S3Listing {
                 else { throw .refused("the server lists \(own) without a size or a time") }
                 objects.append(StoredObject(key: own, size: size, modified: modified))
             }
+            if zip(objects, objects.dropFirst()).contains(where: { Self.precedes($1, $0) }) {
+                client.noteUnsortedList()
+                // The next page is asked for by the last key of this one, so only the last page can be sorted.
+                if !Self.goesOn(page) { objects.sort(by: Self.precedes) }
+            }
             guard objects.isEmpty, Self.goesOn(page) else { return (objects, Self.goesOn(page)) }
             let token = page["NextContinuationToken"] ?? ""
             let next =
@@ -79,6 +84,10 @@ struct S3Listing {
             method: "GET", query: query + [(name: "prefix", value: client.bucket.prefix + prefix)],
             room: 8 << 20, expected: .document(element))
         return XmlText(try client.send(request).body)
+    }
+
+    private static func precedes(_ one: StoredObject, _ other: StoredObject) -> Bool {
+        one.key.utf8.lexicographicallyPrecedes(other.key.utf8)
     }
 
     private static func goesOn(_ page: XmlText) -> Bool {

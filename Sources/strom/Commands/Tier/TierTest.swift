@@ -12,7 +12,7 @@ struct TierTest: ParsableCommand {
         commandName: "test",
         abstract: "Test whether an object store can be used for tiered storage.",
         discussion: """
-            The command writes three objects, reads, lists and deletes them, and says how
+            The command writes a few objects, reads, lists and deletes them, and says how
             fast that was. It uses the same settings and variables as a broker.
 
             EXAMPLES
@@ -54,7 +54,9 @@ struct TierTest: ParsableCommand {
         }
         try step("list objects") { () throws(ObjectStoreError) in
             let found = try store.list(folder + "/", after: nil).map(\.key)
-            guard found == keys else { throw .damaged("the list does not have the new objects") }
+            guard found.sorted() == keys else {
+                throw .damaged("the list does not have the new objects")
+            }
             guard try store.size(of: keys[0]) == body.count else {
                 throw .damaged("the object has another size than was written")
             }
@@ -70,6 +72,16 @@ struct TierTest: ParsableCommand {
                     "a new object is not visible at once, so the store is unfit for diskless topics"
                 )
             }
+        }
+        try step("list in order") { () throws(ObjectStoreError) in
+            // Twelve keys are in order by chance once in 479 million times.
+            let more: [String] = [7, 2, 9, 0, 5, 3, 8, 1, 6, 4].map { "\(folder)/order-\($0)" }
+            defer { try? store.deleteInAnyOrder(more) }
+            for key in more { try store.put(key, Array("strom".utf8)) }
+            guard try store.list(folder + "/", after: nil).map(\.key) == (keys + more).sorted(),
+                try store.list(folder + "/", after: more[4]).count == 5,
+                !store.traffic.hasUnsortedLists
+            else { throw .damaged("the store does not list its keys in order") }
         }
         try step("delete objects") { () throws(ObjectStoreError) in
             try store.delete(keys)

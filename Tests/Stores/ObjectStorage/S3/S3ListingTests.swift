@@ -34,6 +34,15 @@ import Testing
         #expect(throws: ObjectStoreError.self) { try bucket.store().list("", after: nil) }
     }
 
+    @Test(arguments: [["a", "b"], ["b", "a"]])
+    func `keys out of order are sorted and reported`(keys: [String]) throws {
+        let store = try ScriptedBucket { _, _ in
+            Self.page(keys.map { Self.entry($0) }.joined(), next: nil)
+        }.store()
+        #expect(try store.listAll("").map(\.key) == ["a", "b"])
+        #expect(store.traffic.hasUnsortedLists == (keys[0] == "b"))
+    }
+
     @Test func `an entry that cannot be read is not left out`() throws {
         let bucket = try ScriptedBucket { _, _ in
             Self.page(Self.entry("a", time: "today"), next: nil)
