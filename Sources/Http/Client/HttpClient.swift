@@ -74,7 +74,8 @@ package final class HttpClient: Sendable {
             }
         }
         let lines = request.headers.map { "\($0.name): \($0.value)\n" }.joined()
-        let limits = timeouts.limits(for: max(request.body.count, request.room))
+        var limits = timeouts.limits(for: max(request.body.count, request.room))
+        limits.total_ms = min(limits.total_ms, request.maxMilliseconds ?? .max)
         var status: Int32 = 0
         let body = unsafe [UInt8](unsafeUninitializedCapacity: request.room) { room, count in
             unsafe web_ignore_proxy(session.pointer, request.ignoresProxy ? 1 : 0)

@@ -9,6 +9,8 @@ package struct HttpRequest {
     package var room: Int
     /// Whether variables such as `https_proxy` have no effect.
     package var ignoresProxy: Bool
+    /// A time limit below the client's own; a request that reaches it loses its connection.
+    package var maxMilliseconds: Int?
 
     package init(
         method: String, url: String, headers: [(name: String, value: String)] = [],

@@ -10,6 +10,7 @@ import Syscalls
 /// `S3Outcome` classifies each response. A transient failure is retried with backoff, within the
 /// store's `RetryBudget`. Some failures have a remedy: another region, a clock offset, new credentials
 /// or an MD5 header. The client applies it, remembers it for later requests, and retries at once.
+/// An attempt that hangs is repeated at once too (``EarlyTimeouts``).
 final class S3Client: Sendable {
     let bucket: S3Bucket
     let credentials: CredentialCache
@@ -25,6 +26,7 @@ final class S3Client: Sendable {
         /// Whether uploads need the header `Content-MD5`, which costs as much time again as their signature.
         var needsMD5 = false
         var budget = RetryBudget()
+        var timeouts: EarlyTimeouts = EarlyTimeouts()
         var traffic = StoreTraffic()
     }
 
@@ -38,6 +40,11 @@ final class S3Client: Sendable {
         var body: [UInt8] = []
         var room = 64 << 10
         var expected = S3Expectation.status
+
+        /// The bytes that it is known to move.
+        var byteCount: Int {
+            if case .bytes(let range) = expected { range.count } else { body.count }
+        }
     }
 
     init(_ bucket: S3Bucket, region: String, http: HttpClient, credentials: CredentialCache) {
@@ -67,7 +74,7 @@ final class S3Client: Sendable {
         var attempts = Attempts()
         var corrections = 0
         while true {
-            let (outcome, reply) = try attempt(request, &payload)
+            let (outcome, reply) = try attemptUntilAnswered(request, &payload)
             var problem = ""
             var pause = Int64?.none
             switch outcome {
@@ -117,14 +124,38 @@ final class S3Client: Sendable {
     /// Notes that the server has listed keys out of order.
     func noteUnsortedList() { state.withLock { $0.traffic.hasUnsortedLists = true } }
 
-    private func attempt(
+    /// Makes an attempt, and repeats it if it takes unusually long.
+    private func attemptUntilAnswered(
         _ request: Request, _ payload: inout String?
+    ) throws(ObjectStoreError) -> (S3Outcome, HttpReply) {
+        let byteCount: Int = request.byteCount
+        // A POST cannot be repeated without harm, or takes as long as its objects need.
+        guard request.method != "POST" else { return try attempt(request, &payload, nil) }
+        var count: Int = 0
+        while true {
+            let limitMs: Int? = state.withLock { [count] in
+                $0.timeouts.limitMs(for: byteCount, afterTimeouts: count)
+            }
+            let began: Instant = .now()
+            let (outcome, reply) = try attempt(request, &payload, limitMs)
+            let elapsedMs: Int64 = Instant.now().milliseconds(since: began)
+            guard reply.status == 0 else {
+                state.withLock { $0.timeouts.note(elapsedMs, for: byteCount) }
+                return (outcome, reply)
+            }
+            guard let limitMs, elapsedMs + 1 >= limitMs else { return (outcome, reply) }
+            count += 1
+        }
+    }
+
+    private func attempt(
+        _ request: Request, _ payload: inout String?, _ limitMs: Int?
     ) throws(ObjectStoreError) -> (S3Outcome, HttpReply) {
         let none = HttpReply(status: 0, head: "")
         let (region, clockOffsetMs) = state.withLock { ($0.region, $0.clockOffsetMs) }
         let time = Timestamp(rawValue: Timestamp.now().rawValue + clockOffsetMs)
         do throws(ObjectStoreError) {
-            let reply = try exchange(request, &payload, region, time)
+            let reply = try exchange(request, &payload, region, time, limitMs)
             let outcome = S3Outcome(
                 reply, expecting: request.expected, signedAt: time, region: region)
             return (outcome, reply)
@@ -138,7 +169,8 @@ final class S3Client: Sendable {
 
     /// `payload` keeps the hash of the body for the next attempt.
     private func exchange(
-        _ request: Request, _ payload: inout String?, _ region: String, _ time: Timestamp
+        _ request: Request, _ payload: inout String?, _ region: String, _ time: Timestamp,
+        _ limitMs: Int?
     ) throws(ObjectStoreError) -> HttpReply {
         let (scheme, host, base) = bucket.address(in: region)
         let key = request.key.map { "/" + encodedPath(bucket.prefix + $0) }
@@ -166,11 +198,12 @@ final class S3Client: Sendable {
             headers.append(
                 (name: "range", value: "bytes=\(range.lowerBound)-\(range.upperBound - 1)"))
         }
-        return try http.exchange(
-            HttpRequest(
-                method: request.method,
-                url: "\(scheme)://\(host)\(path)\(query.isEmpty ? "" : "?\(query)")",
-                headers: headers, body: request.body, room: request.room))
+        var signed: HttpRequest = HttpRequest(
+            method: request.method,
+            url: "\(scheme)://\(host)\(path)\(query.isEmpty ? "" : "?\(query)")",
+            headers: headers, body: request.body, room: request.room)
+        signed.maxMilliseconds = limitMs
+        return try http.exchange(signed)
     }
 
     /// Waits before the next attempt, or gives up.
