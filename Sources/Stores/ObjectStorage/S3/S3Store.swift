@@ -15,23 +15,52 @@ package struct S3Store: ObjectStore {
 
     package func put(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
         try ObjectKey.check(key)
-        guard body.count <= MultipartUpload.minPartBytes else {
-            return try MultipartUpload(self, key, body).run()
+        try unlessStored(body, as: key) { () throws(ObjectStoreError) in
+            guard body.count <= MultipartUpload.minPartBytes else {
+                return try MultipartUpload(self, key, body).run()
+            }
+            _ = try upload(body.piece(0..<body.count), as: key)
         }
-        _ = try upload(body.piece(0..<body.count), as: key)
     }
 
     /// An ETag that is the MD5 of the bytes shows that the store has them all, which saves the second request.
     package func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
-        if body.count <= Self.maxHashedBytes {
-            try ObjectKey.check(key)
+        guard body.count <= Self.maxHashedBytes else {
+            try put(key, body)
+            return try check(key, hasSize: body.count)
+        }
+        try ObjectKey.check(key)
+        try unlessStored(body, as: key) { () throws(ObjectStoreError) in
             let bytes = try body.piece(0..<body.count)
             let tag = try upload(bytes, as: key)
             if let md5 = client.md5(bytes), tag == "\"\(md5.hexadecimal)\"" { return }
-        } else {
-            try put(key, body)
+            try check(key, hasSize: body.count)
         }
-        try check(key, hasSize: body.count)
+    }
+
+    /// Runs an upload, and ignores its refusal if the object is there with the same bytes.
+    ///
+    /// A bucket with a retention policy refuses to overwrite an object, even if only the first answer was lost.
+    private func unlessStored(
+        _ body: any ObjectBody, as key: String, _ upload: () throws(ObjectStoreError) -> Void
+    ) throws(ObjectStoreError) {
+        do throws(ObjectStoreError) {
+            try upload()
+        } catch {
+            guard case .refused = error, (try? has(body, as: key)) == true else { throw error }
+        }
+    }
+
+    private func has(_ body: any ObjectBody, as key: String) throws(ObjectStoreError) -> Bool {
+        let reply: HttpReply = try client.send(
+            S3Client.Request(method: "HEAD", key: key, expected: .size))
+        guard reply.length == body.count else { return false }
+        try encryption.check(reply)
+        for start in stride(from: 0, to: body.count, by: Self.maxHashedBytes) {
+            let range: Range<Int> = start..<min(start + Self.maxHashedBytes, body.count)
+            guard try read(key, in: range) == body.piece(range) else { return false }
+        }
+        return true
     }
 
     /// Returns the ETag of the new object.

@@ -19,7 +19,7 @@ import Testing
     @Test func `refusals count as errors`() throws {
         let bucket = try ScriptedBucket { _, _ in .refused(.error(403, "AccessDenied")) }
         let store = try bucket.store()
-        #expect(throws: ObjectStoreError.self) { try store.put("a", [1]) }
+        #expect(throws: ObjectStoreError.self) { try store.read("a", in: 0..<1) }
         #expect(store.traffic.errors == 1)
         #expect(bucket.server.requests.count == 1)
     }

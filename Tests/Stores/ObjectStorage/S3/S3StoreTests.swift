@@ -9,6 +9,19 @@ import Testing
     private let large =
         [UInt8](repeating: 1, count: 8 << 20) + [UInt8](repeating: 2, count: 8 << 20) + [3, 4, 5]
 
+    @Test func `a bucket that forbids overwrites takes the same bytes again, and no others`() throws
+    {
+        let bucket = try ScriptedBucket { request, number in
+            number > 0 && request.method == "PUT"
+                ? .refused(.error(403, "RetentionPolicyNotMet")) : .served
+        }
+        let store = try bucket.store()
+        for _ in 0..<2 { try store.putAndCheck("a", [1, 2]) }
+        try store.put("a", [1, 2])
+        #expect(throws: ObjectStoreError.self) { try store.putAndCheck("a", [1, 3]) }
+        #expect(throws: ObjectStoreError.self) { try store.put("b", [1, 2]) }
+    }
+
     @Test func `objects are stored, read in ranges, listed and deleted`() throws {
         let bucket = try ScriptedBucket()
         let store = try bucket.store()
