@@ -22,6 +22,12 @@ package final class SimulatedStore: ObjectStore {
         package var isKeyDisabled = false
         /// Nothing answers.
         package var isGone = false
+        /// The quota is reached, so uploads are refused.
+        package var isFull = false
+        /// The index lags: lists lack the objects of write-ahead logs and metadata that are stored from now on.
+        package var listsLag = false
+        /// A call gets no answer, and its client repeats it after two seconds.
+        package var hangs = 0.0
 
         package init() {}
 
@@ -53,6 +59,8 @@ package final class SimulatedStore: ObjectStore {
         var misuse: String?
         var lockedKeys: Set<String> = []
         var landingChance = 0.3
+        var unlisted: Set<String> = []
+        var denied: Set<String> = []
     }
 
     private let state: Lock<State>
@@ -63,7 +71,7 @@ package final class SimulatedStore: ObjectStore {
     ]
 
     /// Whether readers trust every listed object of this kind, and so need a store whose uploads are atomic.
-    private static func isFoundByListing(_ key: String) -> Bool {
+    fileprivate static func isFoundByListing(_ key: String) -> Bool {
         key.hasPrefix("strom-metadata/") || key.split(separator: "/").dropFirst().first == "wal"
     }
 
@@ -75,7 +83,12 @@ package final class SimulatedStore: ObjectStore {
 
     package var faults: Faults {
         get { state.withLock { $0.faults } }
-        set { state.withLock { $0.faults = newValue } }
+        set {
+            state.withLock { state in
+                state.faults = newValue
+                if !newValue.listsLag { state.unlisted = [] }
+            }
+        }
     }
 
     /// Chooses other faults, and returns a line for the trace.
@@ -96,6 +109,16 @@ package final class SimulatedStore: ObjectStore {
         get { state.withLock { $0.lockedKeys } }
         set { state.withLock { $0.lockedKeys = newValue } }
     }
+
+    /// Lets the next read of each of these objects, or the next question for its size, get a wrong 404.
+    ///
+    /// An object that lists lack is spared, because nothing could tell two wrong answers from a loss.
+    package func denyOnce(_ keys: [String]) { state.withLock { $0.denied.formUnion(keys) } }
+
+    package func forgetDenials() { state.withLock { $0.denied = [] } }
+
+    /// Whether the next call is to hang.
+    package func hangs() -> Bool { state.withLock { $0.happens($0.faults.hangs) } }
 
     /// Sets the chance that a late write lands before a call.
     package func setLandingChance(_ chance: Double) { state.withLock { $0.landingChance = chance } }
@@ -139,6 +162,7 @@ package final class SimulatedStore: ObjectStore {
         try state.withLock { state throws(ObjectStoreError) in
             let isLost = try state.begin()
             try state.useKey()
+            guard !state.faults.isFull else { throw .refused("403 QuotaExceeded") }
             state.times[key] = state.now
             state.movedBytes[key, default: 0] += stored.count
             if let known = state.objects[key], state.uncut[key] ?? known != stored,
@@ -157,7 +181,7 @@ package final class SimulatedStore: ObjectStore {
                 state.late.append((key, stored))
                 throw .unavailable("the time is up")
             }
-            state.objects[key] = stored
+            state.land(stored, as: key)
             if isLost || state.random.happens(state.faults.lostAnswers) {
                 throw .unavailable("the answer was lost")
             }
@@ -167,7 +191,7 @@ package final class SimulatedStore: ObjectStore {
     package func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
         try state.withLock { state throws(ObjectStoreError) in
             guard try !state.begin() else { throw .unavailable("the answer was lost") }
-            guard let object = state.objects[key] else { throw .notFound }
+            let object = try state.find(key)
             try state.useKey()
             guard range.upperBound <= object.count else {
                 throw .damaged("\(key) ends before byte \(range.upperBound)")
@@ -180,7 +204,7 @@ package final class SimulatedStore: ObjectStore {
     package func size(of key: String) throws(ObjectStoreError) -> Int {
         try state.withLock { state throws(ObjectStoreError) in
             guard try !state.begin() else { throw .unavailable("the answer was lost") }
-            guard let object = state.objects[key] else { throw .notFound }
+            let object = try state.find(key)
             return object.count
         }
     }
@@ -202,7 +226,9 @@ package final class SimulatedStore: ObjectStore {
         try state.withLock { state throws(ObjectStoreError) in
             guard try !state.begin() else { throw .unavailable("the answer was lost") }
             let most = state.happens(state.faults.shortPages) ? 1 : 1000
-            return state.objects.keys.filter { $0.hasPrefix(prefix) && $0 > key ?? "" }.sorted()
+            return state.objects.keys.filter {
+                $0.hasPrefix(prefix) && $0 > key ?? "" && !state.unlisted.contains($0)
+            }.sorted()
                 .prefix(most).map { key in
                     StoredObject(
                         key: key, size: state.objects[key]?.count ?? 0,
@@ -221,11 +247,26 @@ extension SimulatedStore.State {
         guard !faults.isGone else { throw .unavailable("nothing answers") }
         while !late.isEmpty, random.happens(landingChance) {
             let (key, bytes) = late.removeFirst()
-            objects[key] = bytes
+            land(bytes, as: key)
         }
         guard !random.happens(faults.refusals) else { throw .unavailable("503 Slow Down") }
         guard !happens(faults.expiredCredentials) else { throw .refused("400 ExpiredToken") }
         return calls == failingCall
+    }
+
+    fileprivate mutating func land(_ bytes: [UInt8], as key: String) {
+        if objects.updateValue(bytes, forKey: key) == nil, faults.listsLag,
+            SimulatedStore.isFoundByListing(key)
+        {
+            unlisted.insert(key)
+        }
+    }
+
+    fileprivate mutating func find(_ key: String) throws(ObjectStoreError) -> [UInt8] {
+        guard let object = objects[key], unlisted.contains(key) || denied.remove(key) == nil else {
+            throw .notFound
+        }
+        return object
     }
 
     /// Draws a number only for a fault that is switched on.
