@@ -90,10 +90,13 @@ package struct MetadataTakeover {
     private func attempt(as id: Uuid, _ awaitBroker: () -> Void) throws -> ClaimedArchive? {
         let last: String? = try archive.lastAddress()
         try checkAddress(last ?? address)
-        if !directory.log.isNew || startup.requiresData { try check(archive.load()) }
+        if !directory.log.isNew || startup.requiresData {
+            // The start is refused only if a second list agrees.
+            do { try check(archive.load()) } catch is Failure { try check(archive.load()) }
+        }
         if last != nil, !startup.configuration.roles.isBroker { awaitBroker() }
         guard let claim = try archive.claim(as: id, at: address) else { return nil }
-        let found: MetadataImage? = try archive.load()
+        let found: MetadataImage? = try archive.load(after: claim)
         let image: MetadataImage =
             found ?? MetadataImage(clusterID: directory.log.properties.clusterID)
         guard try archive.add(snapshot: image, under: claim) else { return nil }

@@ -12,6 +12,9 @@ import Syscalls
 /// controller will read that batch, so it may be committed (ZD6). Each claim writes to a folder of its own, which
 /// begins with a snapshot, so what a deposed controller uploads late is never read.
 ///
+/// A store may answer a list from an index that lags. So each side trusts only a list that has its own upload, and
+/// therefore all that was stored before.
+///
 /// All calls wait for the store.
 package struct MetadataArchive: Sendable {
     private let clusterID: String
@@ -24,14 +27,18 @@ package struct MetadataArchive: Sendable {
 
     package init(of clusterID: String, in store: any ObjectStore) {
         self.clusterID = clusterID
-        self.store = store
+        self.store = RecheckingStore(store)
         path = "strom-metadata/\(clusterID)/"
     }
 
     // MARK: Claims
 
     private func allClaims() throws(ObjectStoreError) -> [(number: Int64, object: StoredObject)] {
-        try store.listAll(claims).compactMap { object in
+        claims(in: try store.listAll(claims))
+    }
+
+    private func claims(in objects: [StoredObject]) -> [(number: Int64, object: StoredObject)] {
+        objects.filter { $0.key.hasPrefix(claims) }.compactMap { object in
             Int64(object.key.dropFirst(claims.count).prefix(20)).map { ($0, object) }
         }
     }
@@ -57,9 +64,22 @@ package struct MetadataArchive: Sendable {
         return newest == [key] ? LeaderEpoch(rawValue: Int32(clamping: number)) : nil
     }
 
-    /// Whether no controller has started since this claim, so that all later ones will read what is stored by now.
-    package func isNewest(_ claim: LeaderEpoch) throws(ObjectStoreError) -> Bool {
-        try allClaims().last?.number == Int64(claim.rawValue)
+    /// Whether this claim is there, and no higher one.
+    func isNewest(_ claim: LeaderEpoch) throws(ObjectStoreError) -> Bool {
+        let own: Int64 = Int64(claim.rawValue)
+        let last: Int64 = try allClaims().last?.number ?? 0
+        // One list that lacks the claim does not show that it is gone.
+        return try last < own ? allClaims().last?.number == own : last == own
+    }
+
+    /// Whether no controller has started since this claim, so that all later ones will read the object `key`.
+    func isNewest(_ claim: LeaderEpoch, afterStoring key: String) throws(ObjectStoreError) -> Bool {
+        let objects: [StoredObject] = try store.listAll(path)
+        let last: Int64 = claims(in: objects).last?.number ?? 0
+        guard last > claim.rawValue || objects.contains(where: { $0.key == key }) else {
+            throw .unavailable("the store does not list \(key) yet")
+        }
+        return last == claim.rawValue
     }
 
     /// Whether the claim is the newest, and no object before `end` is missing; it takes one request.
@@ -87,14 +107,17 @@ package struct MetadataArchive: Sendable {
         "\(logs)\(ObjectKey.digits(Int64(claim.rawValue)))/"
     }
 
-    /// Stores batches; they may overlap those of an earlier attempt.
-    package func add(_ batches: [UInt8], at offsets: Range<Offset>, under claim: LeaderEpoch)
-        throws(ObjectStoreError)
+    /// Stores batches, and returns their key; they may overlap those of an earlier attempt.
+    @discardableResult
+    func add(_ batches: [UInt8], at offsets: Range<Offset>, under claim: LeaderEpoch)
+        throws(ObjectStoreError) -> String
     {
         let name: String = [offsets.upperBound, offsets.lowerBound].map {
             ObjectKey.digits($0.rawValue)
         }.joined(separator: "-")
-        try store.putAndCheck("\(folder(of: claim))\(name).log", batches)
+        let key: String = "\(folder(of: claim))\(name).log"
+        try store.putAndCheck(key, batches)
+        return key
     }
 
     /// Stores a snapshot, and returns whether it counts, because the claim is still the newest.
@@ -103,10 +126,10 @@ package struct MetadataArchive: Sendable {
     {
         let name = MetadataSnapshot.Name(
             end: image.offset.advanced(by: 1), epoch: max(image.epoch, LeaderEpoch(rawValue: 0)))
+        let key: String = "\(folder(of: claim))\(name)"
         try store.putAndCheck(
-            "\(folder(of: claim))\(name)",
-            MetadataSnapshot.bytes(of: image, .none, now: Timestamp(rawValue: 0)))
-        return try isNewest(claim)
+            key, MetadataSnapshot.bytes(of: image, .none, now: Timestamp(rawValue: 0)))
+        return try isNewest(claim, afterStoring: key)
     }
 
     /// Deletes lower claims, and what precedes a snapshot that counts.
@@ -121,9 +144,14 @@ package struct MetadataArchive: Sendable {
 
     /// Replays the newest snapshot and the batches behind it; nil if no cluster was founded here.
     ///
-    /// The image's offset and epoch are those of the last record, which may be one of Raft's own.
-    package func load() throws(ObjectStoreError) -> MetadataImage? {
-        let objects: [StoredObject] = try store.listAll(logs)
+    /// The image's offset and epoch are those of the last record, which may be one of Raft's own. Only after a
+    /// `claim` is it sure to have all that was committed.
+    package func load(after claim: LeaderEpoch? = nil) throws(ObjectStoreError) -> MetadataImage? {
+        let all: [StoredObject] = try store.listAll(path)
+        if let claim, claims(in: all).last?.number ?? 0 < claim.rawValue {
+            throw .unavailable("the store does not list the claim \(claim) yet")
+        }
+        let objects: [StoredObject] = all.filter { $0.key.hasPrefix(logs) }
         let folderLength: Int = logs.count + 21
         func name(_ object: StoredObject) -> String { String(object.key.dropFirst(folderLength)) }
         // Batches follow a snapshot that counted, so those in a later folder show that one is missing.

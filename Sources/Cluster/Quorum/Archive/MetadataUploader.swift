@@ -54,6 +54,9 @@ package final class MetadataUploader: Sendable {
     /// Why this process must end, if it must.
     package var failure: ClusterError? { state.withLock { $0.failure } }
 
+    /// Whether the last upload has failed, while no other controller is known.
+    package var isRefused: Bool { state.withLock { $0.error != nil && $0.failure == nil } }
+
     /// Tells this quorum whenever ``storedEnd`` has risen.
     func report(to quorum: RaftQuorum) { state.withLock { $0.quorum = quorum } }
 
@@ -85,14 +88,14 @@ package final class MetadataUploader: Sendable {
             return fail("A new epoch of the controller needs a new start")
         }
         attempt { () throws(ObjectStoreError) in
-            try archive.add(bytes, at: start..<end, under: claim)
-            uploads.add { [self] in confirm(end) }
+            let key: String = try archive.add(bytes, at: start..<end, under: claim)
+            uploads.add { [self] in confirm(key, upTo: end) }
         }
     }
 
-    private func confirm(_ end: Offset) {
+    private func confirm(_ key: String, upTo end: Offset) {
         attempt { () throws(ObjectStoreError) in
-            guard try archive.isNewest(claim) else { return depose() }
+            guard try archive.isNewest(claim, afterStoring: key) else { return depose() }
             let quorum: RaftQuorum? = state.withLock { state in
                 state.storedEnd = end
                 state.isUploading = false

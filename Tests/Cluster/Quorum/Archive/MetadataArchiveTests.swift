@@ -47,6 +47,17 @@ import Testing
         #expect(store.objects.count == 2)
     }
 
+    @Test func `a list that lags neither commits a batch nor starts a controller`() throws {
+        let old = try start()
+        store.faults.listsLag = true
+        let key = try archive.add([1], at: .zero..<Offset(rawValue: 1), under: old)
+        #expect(throws: ObjectStoreError.self) { try archive.isNewest(old, afterStoring: key) }
+        #expect(try archive.claim(as: .zero, at: "a:1") == nil)
+        #expect(throws: ObjectStoreError.self) { try archive.load(after: LeaderEpoch(rawValue: 2)) }
+        store.faults.listsLag = false
+        #expect(try !archive.isNewest(old, afterStoring: key))
+    }
+
     @Test func `a snapshot in the middle of an object keeps the rest of it`() throws {
         let claim = try start()
         try add(0..<2, under: claim)
