@@ -85,11 +85,13 @@ extension Replica.State {
     /// Whether the log is a copy of the partition; a cache is one only between its replay and its leader's resignation.
     var knowsPartition: Bool { backing.keepsLog || isLeading }
 
-    /// Refuses a write during a handover, and that of a client while too much waits for the store.
+    /// Refuses a write during a handover, and that of a client while too much waits for the store or the tier.
     func checkWritable(by origin: AppendOrigin) throws(ReplicaError) {
         guard case .wal(let wal) = backing else { return }
         guard !wal.isDraining else { throw .notLeader(leader: -1, epoch: leaderEpoch) }
-        if origin == .client, wal.observer?.isFull == true { throw .notEnoughReplicas }
+        if origin == .client, wal.isFull || wal.observer?.isFull == true {
+            throw .notEnoughReplicas
+        }
     }
 }
 

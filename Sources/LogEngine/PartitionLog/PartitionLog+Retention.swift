@@ -144,6 +144,13 @@ extension PartitionLog {
         return expired.map(\.file.path)
     }
 
+    /// Removes the snapshots of producers that belong to removed segments, except the two newest.
+    package func removeOldSnapshots() throws(Errno) {
+        guard isInService else { return }
+        try ProducerSnapshots(in: directory, on: disk).removeAll(
+            below: startOffset, butFor: startOffset)
+    }
+
     // MARK: DeleteRecords
 
     /// Moves the start up to `offset`, which must not lie beyond the end; it never goes back.

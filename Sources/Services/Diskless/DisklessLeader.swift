@@ -3,6 +3,7 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import ClusterReplication
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import ObjectStorage
@@ -19,8 +20,8 @@ import Telemetry
 final class DisklessLeader: @unchecked Sendable {
     private let context: WalContext
     private let inbox: WalInbox
-    /// Bounds the memory of all replays together.
-    private let downloads: Semaphore = Semaphore(permits: 1)
+    /// The bytes that all replays have asked for and not appended yet.
+    private let downloads: Tally = Tally()
     private var writer: WalWriter?
     /// Whether a probe has succeeded since the start, and since the last WAL was closed for its failures.
     private var isStoreKnown: Bool = false
@@ -59,7 +60,7 @@ final class DisklessLeader: @unchecked Sendable {
         if writer?.id != wal?.id { replaceWriter(by: wal) }
         let now: Instant = context.runner.now
         if image.hasWalHome, !isStoreKnown || replayFailure != nil && nextProbe ?? now <= now {
-            beginProbe(after: Outage(since: now))
+            beginProbe(after: Outage(since: now), hasFailed: isStoreKnown)
         }
         follow(image)
         var report: AlterWalRequest = AlterWalRequest()
@@ -106,19 +107,25 @@ final class DisklessLeader: @unchecked Sendable {
     private func replaceWriter(by wal: WalImage?) {
         if let failure {
             isStoreKnown = false
-            beginProbe(after: failure)
+            beginProbe(after: failure, hasFailed: true)
         }
         writer?.close()
         writer = wal.map { WalWriter($0.id, context, inbox) }
         floor = nil
     }
 
-    private func beginProbe(after outage: Outage) {
+    /// A path that has failed may still carry small requests, so its probe is as large as the work.
+    private func beginProbe(after outage: Outage, hasFailed: Bool) {
         guard probe == nil else { return }
         probe = outage
+        let byteCount: Int =
+            hasFailed
+            ? context.runner.broker.configuration.diskless.maxBufferBytes
+            : context.limits.probeBytes
         context.runner.startHere { [self] in
             for failures in 1... {
-                guard case .failure(let error) = try await context.probe() else { break }
+                guard case .failure(let error) = try await context.probe(byteCount: byteCount)
+                else { break }
                 probe?.note(error)
                 try await context.backOff(afterFailures: failures)
             }
@@ -138,9 +145,7 @@ final class DisklessLeader: @unchecked Sendable {
         }.map { "\($0.replica.partition)" }
         context.alerts.set(
             .offlineLogs, subject: "replays",
-            problem: slow.min().map {
-                "the write-ahead log of \($0)\(slow.count > 1 ? " and \(slow.count - 1) more" : "") is being replayed"
-            },
+            problem: Self.names(slow).map { "the write-ahead log of \($0) is being replayed" },
             advice: "Clients wait until the new leader has read it from the object store.")
         context.alerts.set(
             .offlineLogs, subject: Self.subject,
@@ -148,9 +153,25 @@ final class DisklessLeader: @unchecked Sendable {
             advice:
                 "Other brokers take over if they can. Check the free space of log.dirs, and this node's log."
         )
+        let stopped: [String] = (writer?.partitions.values.map(\.self) ?? []).filter {
+            now.milliseconds(since: $0.fullSince ?? now) >= WalSealer.maxQuietMs
+        }.map { "\($0.replica.partition)" }
+        context.alerts.set(
+            .fullCache, subject: "transactions",
+            problem: Self.names(stopped).map {
+                "an open transaction keeps too many records of \($0) in the cache, so producers wait"
+            },
+            advice:
+                "End the transaction, which `strom txn list` shows, or give the broker a larger disk."
+        )
         context.report(
             failure ?? replayFailure, as: Self.subject,
             "diskless topics cannot use the object store")
+    }
+
+    /// Names the first partition and counts the others; nil for none.
+    private static func names(_ all: [String]) -> String? {
+        all.min().map { all.count > 1 ? "\($0) and \(all.count - 1) more" : $0 }
     }
 
     // MARK: Partitions

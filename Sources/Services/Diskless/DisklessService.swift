@@ -16,6 +16,7 @@ package import Telemetry
 /// | ``WalWriter`` | brokers | packs new batches into objects, and confirms them |
 /// | ``WalReplay`` | brokers | gives a new leader the records that the tier lacks |
 /// | ``WalSealer`` | the controller | fences and seals closed WALs, and spreads the leaders |
+/// | ``LostObjectWatch`` | the controller | reports lost objects, and elects leaders when they are back |
 ///
 /// None of them exists before the cluster's first diskless topic. docs/internals/diskless.md explains the protocol.
 package final class DisklessService: Service {
@@ -76,8 +77,11 @@ package final class DisklessService: Service {
     /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
     private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
         guard broker.image.usesWals else { return }
-        let free: Int? = broker.partitionSpaces.map { Int($0.available) }.min()
-        inbox.freeBytes.withLock { $0 = free }
+        let space: (total: Int, available: Int)? = broker.partitionSpaces.map {
+            (Int($0.total), Int($0.available))
+        }.min { $0.1 < $1.1 }
+        inbox.space.withLock { $0 = space }
+        let free: Int? = space?.available
         let isDue: Bool = nextTrim.withLock { next in
             guard next ?? round.now <= round.now || free ?? .max < 4 * limits.maxOpenBytes else {
                 return false

@@ -40,6 +40,8 @@ final class LedPartition: @unchecked Sendable {
     var spans: [WalSpan]
     /// How far the replay has come; nil before the log was emptied.
     var replayed: WalPosition?
+    /// The size of the replayed batches, until the tier has them.
+    var replayedBytes: Int = 0
     var lostObject: DisklessImage.LostObject?
     /// Set while the replay fails.
     var outage: Outage?
@@ -50,6 +52,8 @@ final class LedPartition: @unchecked Sendable {
     var queuedBytes: Int?
     /// What the WAL has and the tier lacks, oldest first.
     private(set) var runs: [Run] = []
+    /// Set while clients are refused, because the partition has taken its share of the cache.
+    private(set) var fullSince: Instant?
 
     init(_ replica: Replica, _ partition: PartitionImage, at now: Instant) {
         self.replica = replica
@@ -66,6 +70,22 @@ final class LedPartition: @unchecked Sendable {
 
     /// The run of the active segment, if that has records.
     var openRun: Run? { runs.last.flatMap { $0.isClosed ? nil : $0 } }
+
+    /// The size of the batches that must stay in the cache, because the tier lacks them.
+    var untieredBytes: Int {
+        runs.reduce(replayedBytes + max(queuedBytes ?? 0, 0)) { $0 + $1.byteCount }
+    }
+
+    var hasOpenTransaction: Bool {
+        let status: Replica.Status = replica.status
+        return status.lastStableOffset < status.highWatermark
+    }
+
+    func setFull(_ isFull: Bool, at now: Instant) {
+        guard isFull != (fullSince != nil) else { return }
+        fullSince = isFull ? now : nil
+        replica.setCacheFull(isFull)
+    }
 
     /// Notes that an entry of the object `number` has brought the WAL to `position`.
     func notePacked(
@@ -84,7 +104,10 @@ final class LedPartition: @unchecked Sendable {
     }
 
     /// Forgets the entries that a committed pointer covers.
-    func follow(_ pointer: TierPointer?) { runs.removeAll { $0.position.isCovered(by: pointer) } }
+    func follow(_ pointer: TierPointer?) {
+        runs.removeAll { $0.position.isCovered(by: pointer) }
+        if replayed?.isCovered(by: pointer) == true { replayedBytes = 0 }
+    }
 
     /// Closes the active segment, so that the tier takes it; the next round tries again if the disk refuses.
     func roll() {

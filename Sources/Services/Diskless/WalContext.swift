@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -29,6 +30,7 @@ final class WalContext: Sendable {
     /// Replays have threads of their own, so that they delay no producer.
     private let calls: WorkQueue
     private let replays: WorkQueue
+    private let probeCount: Tally = Tally()
 
     init(
         _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, on broker: BrokerCore,
@@ -49,44 +51,54 @@ final class WalContext: Sendable {
         runner = ServiceRunner(
             on: broker, queue: WorkQueue(name: "strom-wal", .serial, execution: context.execution))
         calls = WorkQueue(
-            name: "strom-wal-put", .background(threads: 3 * WalLimits.maxUnconfirmed),
+            name: "strom-wal-put", .background(threads: 4 * WalLimits.maxUnconfirmed),
             execution: context.execution)
         replays = WorkQueue(
-            name: "strom-wal-get", .background(threads: 32), execution: context.execution)
+            name: "strom-wal-get", .background(threads: 64), execution: context.execution)
     }
 
     /// Runs `body` with the store on a thread that may wait.
     func call<Value: Sendable>(_ body: @escaping @Sendable (any ObjectStore) throws -> Value)
         async throws -> Outcome<Value>
     {
-        try await runner.result { done in calls.add { [self] in done(attempt(body)) } }
+        try await begin(on: calls) { try body(RecheckingStore($0)) }.outcome(on: runner)
     }
 
-    /// Runs `body` for all items side by side, on the threads for replays.
-    func map<Item: Sendable, Value: Sendable>(
-        _ items: [Item], _ body: @escaping @Sendable (Item, any ObjectStore) throws -> Value
-    ) async throws -> [Outcome<Value>] {
-        guard !items.isEmpty else { return [] }
-        let outcomes = Lock<[Int: Outcome<Value>]>([:])
-        try await runner.result { (done: @escaping @Sendable (()) -> Void) in
-            for (index, item) in items.enumerated() {
-                replays.add { [self] in
-                    let outcome: Outcome<Value> = attempt { try body(item, $0) }
-                    let count: Int = outcomes.withLock { outcomes in
-                        outcomes[index] = outcome
-                        return outcomes.count
-                    }
-                    if count == items.count { done(()) }
-                }
+    /// Begins `body` on the threads for replays.
+    func beginRead<Value: Sendable>(_ body: @escaping @Sendable (any ObjectStore) throws -> Value)
+        -> StoreCall<Value>
+    {
+        begin(on: replays) { try body(RecheckingStore($0)) }
+    }
+
+    private func begin<Value: Sendable>(
+        on queue: WorkQueue, _ body: @escaping @Sendable (any ObjectStore) throws -> Value
+    ) -> StoreCall<Value> {
+        StoreCall(on: queue) { [store] in
+            Result { try body(store.get()) }.mapError {
+                $0 as? ObjectStoreError ?? .unavailable("\($0)")
             }
         }
-        return outcomes.withLock { all in items.indices.compactMap { all[$0] } }
     }
 
-    private func attempt<Value>(_ body: (any ObjectStore) throws -> Value) -> Outcome<Value> {
-        Result { try body(store.get()) }.mapError {
-            $0 as? ObjectStoreError ?? .unavailable("\($0)")
+    /// Asks whether a WAL has a fence.
+    ///
+    /// One wrong "no" would acknowledge records behind the seal. So two kinds of request ask side by side, which costs no
+    /// time, and a sixth of the price of the list that ``RecheckingStore`` would add.
+    func isFenced(_ wal: Uuid) async throws -> Bool {
+        let key: String = folder.fence(of: wal)
+        let questions: [StoreCall<Void>] = [
+            begin(on: calls) { _ = try $0.size(of: key) },
+            begin(on: calls) { _ = try $0.read(key, in: 0..<1) },
+        ]
+        metrics.requests.add(questions.count)
+        for question in questions {
+            guard case .failure(let error) = try await question.outcome(on: runner) else {
+                return true
+            }
+            guard error == .notFound else { throw error }
         }
+        return false
     }
 
     func tierFolder(of key: PartitionKey) -> TierFolder {
@@ -103,12 +115,21 @@ final class WalContext: Sendable {
         )
     }
 
-    /// Finds out whether this node has the cluster's store, and can write to it.
-    func probe() async throws -> Outcome<Void> {
-        let key: String = folder.probe(of: runner.broker.nodeID)
+    /// Finds out whether this node has the cluster's store, and can write, read and list an object of this size there.
+    ///
+    /// Each probe has a key of its own, because a bucket may forbid overwrites.
+    func probe(byteCount: Int) async throws -> Outcome<Void> {
+        probeCount.add(1)
+        let key: String = "\(folder.probes)\(runner.broker.incarnation)-\(probeCount.value)"
         return try await call { [self] store in
             try checkHome(in: store)
-            try store.putMark(key)
+            let bytes: [UInt8] = Array(repeating: 0x53, count: byteCount)
+            try store.putAndCheck(key, bytes)
+            // The sweep deletes what stays.
+            defer { try? store.delete([key]) }
+            guard try store.read(key, in: 0..<byteCount) == bytes,
+                try !store.list(key, after: nil).isEmpty
+            else { throw ObjectStoreError.unavailable("it does not show a new object at once") }
         }
     }
 

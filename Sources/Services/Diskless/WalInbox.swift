@@ -21,8 +21,8 @@ final class WalInbox: WalObserver {
 
     /// The bytes that are appended and not confirmed, as the writer has last counted them.
     let backlog: Tally = Tally()
-    /// The free bytes of the fullest data directory, as they were last measured.
-    let freeBytes: Lock<Int?> = Lock(nil)
+    /// The bytes of the fullest data directory, as they were last measured.
+    let space: Lock<(total: Int, available: Int)?> = Lock(nil)
     private let state: Lock<State> = Lock(State())
 
     /// The backlog lies in the cache, which must not fill the disk while the store is away.

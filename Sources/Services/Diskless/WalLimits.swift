@@ -9,6 +9,8 @@ package struct WalLimits: Sendable {
     package var floorIntervalMs: Int64 = 60_000
     /// The store counts as failing for a node after so long without a success.
     package var outageMs: Int64 = 10_000
+    /// The size of a probe, unless the store has failed: then it is as large as the largest objects.
+    package var probeBytes: Int = 64 << 10
 
     /// At most so many objects are unconfirmed, so all before the last eight of a list were confirmed.
     static let maxUnconfirmed: Int = 8

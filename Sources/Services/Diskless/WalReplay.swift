@@ -12,8 +12,9 @@ import Telemetry
 
 /// Replays one span of each of several partitions, all of which lie in the same write-ahead log.
 ///
-/// It reads each index once, and downloads only the batches that the logs lack. A partition leads after its last span.
-/// After an error it waits for the next replay, which skips what the log has by then.
+/// It reads each index once, and downloads only the batches that the logs lack. A read that fails is repeated alone, so
+/// the replay keeps its progress. A partition leads after its last span. After any other error it waits for the next
+/// replay, which skips what the log has by then.
 ///
 /// A lost object may have had records of any partition. But entries join without gaps, so the next entry of a partition
 /// shows whether it lacks something.
@@ -37,26 +38,29 @@ struct WalReplay {
         fileprivate var end: Offset { partition.replayed?.end ?? .zero }
     }
 
-    /// An object, and the part of it that the members need.
-    private struct Download: Sendable {
+    /// An object, and the parts of it that the members need.
+    private struct Download {
         let number: Int64
         /// Nil if the object is lost.
         var index: WalIndex?
-        var front: [UInt8] = []
-        /// The positions, counted from the end of the index.
-        var place: Range<Int> = 0..<0
+        /// The places are counted from the end of the index.
+        var parts: [(place: Range<Int>, read: StoreCall<[UInt8]>)] = []
+
+        var byteCount: Int { parts.reduce(0) { $0 + $1.place.count } }
     }
+
+    private typealias IndexRead = StoreCall<(index: WalIndex, front: [UInt8])>
 
     private let wal: Uuid
     private let members: [PartitionKey: Member]
     private let context: WalContext
-    private let downloads: Semaphore
+    private let downloads: Tally
 
-    /// So many indexes, or so many bytes of batches, are downloaded side by side.
-    private static let maxIndexes: Int = 128
+    /// A replay reads so many objects ahead, and all replays together so many bytes of batches.
+    private static let maxObjects: Int = 128
     private static let maxBytes: Int = 48 << 20
 
-    init(of wal: Uuid, _ members: [Member], _ context: WalContext, _ downloads: Semaphore) {
+    init(of wal: Uuid, _ members: [Member], _ context: WalContext, _ downloads: Tally) {
         self.wal = wal
         self.members = Dictionary(uniqueKeysWithValues: members.map { ($0.partition.key, $0) })
         self.context = context
@@ -95,30 +99,32 @@ struct WalReplay {
     private func emptyLogs() async throws {
         let new: [Member] = active.filter { $0.partition.replayed == nil }
         let now: Timestamp = context.runner.broker.wallTime
-        let outcomes = try await context.map(new.map(\.partition)) { [context] partition, store in
-            let replica: Replica = partition.replica
-            let objects = TierObjects(
-                in: context.tierFolder(of: partition.key), of: store)
-            let producers: ProducerStates?
-            do throws(ObjectStoreError) {
-                producers = try partition.tier.flatMap { pointer throws(ObjectStoreError) in
-                    try objects.producers(atEndOf: objects.manifest(pointer))
+        let calls: [StoreCall<Void>] = new.map(\.partition).map { partition in
+            context.beginRead { [context] store in
+                let replica: Replica = partition.replica
+                let objects = TierObjects(
+                    in: context.tierFolder(of: partition.key), of: store)
+                let producers: ProducerStates?
+                do throws(ObjectStoreError) {
+                    producers = try partition.tier.flatMap { pointer throws(ObjectStoreError) in
+                        try objects.producers(atEndOf: objects.manifest(pointer))
+                    }
+                } catch {
+                    guard error.isLoss else { throw error }
+                    try context.checkHome(in: store)
+                    context.log.error(
+                        "the tier has lost the producers of a partition, so a retried batch may be stored twice",
+                        ["partition": "\(replica.partition)"])
+                    producers = nil
                 }
-            } catch {
-                guard error.isLoss else { throw error }
-                try context.checkHome(in: store)
-                context.log.error(
-                    "the tier has lost the producers of a partition, so a retried batch may be stored twice",
-                    ["partition": "\(replica.partition)"])
-                producers = nil
-            }
-            replica.change {
-                try replica.beginReplay(
-                    at: partition.tier?.endOffset ?? .zero, producers: producers, now: now)
+                replica.change {
+                    try replica.beginReplay(
+                        at: partition.tier?.endOffset ?? .zero, producers: producers, now: now)
+                }
             }
         }
-        for (member, outcome) in zip(new, outcomes) {
-            switch outcome {
+        for (member, call) in zip(new, calls) {
+            switch try await call.outcome(on: context.runner) {
             case .success:
                 member.partition.replayed = WalPosition(
                     end: member.partition.tier?.endOffset ?? .zero)
@@ -129,89 +135,100 @@ struct WalReplay {
 
     // MARK: Objects
 
-    /// Reads the indexes of some objects, and then of each the one range that holds the wanted batches.
+    /// Reads the objects' indexes, and then of each object the ranges that hold the wanted batches.
     ///
-    /// An object mixes all partitions of the former leader, and this broker may have got only some of them. Downloads run
-    /// side by side, but their batches are appended in the order of the objects.
+    /// An object mixes all partitions of the former leader, and this broker may have got only some of them. Both kinds of
+    /// read run ahead of the appends, which follow the order of the objects.
     private func readObjects() async throws {
-        guard let first = active.map(\.objects.lowerBound).min(),
-            let end = active.map(\.objects.upperBound).max(), first < end
+        let wanted: Set<Range<Int64>> = Set(active.map(\.objects).filter { !$0.isEmpty })
+        guard let first = wanted.map(\.lowerBound).min(), let end = wanted.map(\.upperBound).max()
         else { return }
         let sizes: [Int64: Int] = try await context.call { [context, wal] in
             try context.folder.sizes(of: first..<end, of: wal, in: $0)
         }.get()
-        for start in stride(from: first, to: end, by: Self.maxIndexes) {
-            let wanted: Set<Range<Int64>> = Set(active.map(\.objects))
-            let numbers: [Int64] = (start..<end).prefix(Self.maxIndexes).filter { number in
-                wanted.contains { $0.contains(number) }
+        var rest: ArraySlice<Int64> = (first..<end).filter { number in
+            wanted.contains { $0.contains(number) }
+        }[...]
+        var indexes: [(number: Int64, read: IndexRead)] = []
+        var batches: [Download] = []
+        // Most objects of a WAL have indexes of a similar size.
+        var indexBytes: Int = 2048
+        defer { count(-batches.reduce(0) { $0 + $1.byteCount }) }
+        while members.values.contains(where: \.isActive) {
+            while indexes.count < Self.maxObjects, let number = rest.popFirst() {
+                indexes.append(
+                    (number, readIndex(number, size: sizes[number], expecting: indexBytes)))
             }
-            var rest: [Download] = try await readIndexes(numbers, sizes)
-            while !rest.isEmpty {
-                var byteCount: Int = 0
-                let next: [Download] = rest.prefix { download in
-                    guard byteCount < Self.maxBytes else { return false }
-                    byteCount += download.place.count
-                    return true
-                }
-                rest.removeFirst(next.count)
-                try await downloads.withPermit {
-                    context.memory.enter(byteCount)
-                    defer { context.memory.enter(-byteCount) }
-                    try await readBatches(next)
-                }
+            let hasRoom: Bool = batches.count < Self.maxObjects && downloads.value < Self.maxBytes
+            if let next = indexes.first, batches.isEmpty || hasRoom && next.read.isDone {
+                let found = try await value(of: indexes.removeFirst().read)
+                indexBytes = max(indexBytes, found?.index.byteCount ?? 0)
+                let download: Download =
+                    found.map { readBatches(next.number, $0.index, front: $0.front) }
+                    ?? Download(number: next.number)
+                count(download.byteCount)
+                batches.append(download)
+            } else if let next = batches.first {
+                try await append(next)
+                count(-batches.removeFirst().byteCount)
+            } else {
+                return
             }
         }
     }
 
-    private func readIndexes(_ numbers: [Int64], _ sizes: [Int64: Int]) async throws -> [Download] {
-        let outcomes = try await context.map(numbers) { [context, wal] number, store in
-            try Self.unlessLost {
-                try WalIndex.read(
-                    number, of: wal, size: sizes[number] ?? 0, in: context.folder, store)
-            }
-        }
-        return try zip(numbers, outcomes).map { number, outcome in
-            guard let (index, front) = try outcome.get() else { return Download(number: number) }
-            let places: [Range<Int>] = entries(of: index, in: number).filter {
-                $0.offsets.upperBound > $1.end
-            }.map(\.0.place)
-            return Download(
-                number: number, index: index, front: front,
-                place: (places.first?.lowerBound ?? 0)..<(places.last?.upperBound ?? 0))
+    private func count(_ byteCount: Int) {
+        downloads.add(byteCount)
+        context.memory.enter(byteCount)
+    }
+
+    /// `size` is nil if the list has lacked the object, which alone does not make it a lost one.
+    private func readIndex(_ number: Int64, size: Int?, expecting byteCount: Int) -> IndexRead {
+        context.beginRead { [folder = context.folder, wal] store in
+            try WalIndex.read(
+                number, of: wal, size: size ?? store.size(of: folder.key(number, of: wal)),
+                expectedBytes: byteCount, in: folder, store)
         }
     }
 
-    private func readBatches(_ all: [Download]) async throws {
-        let outcomes = try await context.map(all) { [context, wal] download, store -> [UInt8]? in
-            guard let start = download.index?.byteCount, !download.place.isEmpty else { return nil }
+    private func readBatches(_ number: Int64, _ index: WalIndex, front: [UInt8]) -> Download {
+        let key: String = context.folder.key(number, of: wal)
+        let places: [Range<Int>] = entries(of: index, in: number).filter {
+            $0.offsets.upperBound > $1.end
+        }.map(\.0.place)
+        let parts = places.joinedForDownload().map { place in
             let range: Range<Int> =
-                start + download.place.lowerBound..<start + download.place.upperBound
+                index.byteCount + place.lowerBound..<index.byteCount + place.upperBound
             // The read of the index may have brought these batches already.
-            guard range.upperBound > download.front.count else {
-                return Array(download.front[range])
-            }
-            return try Self.unlessLost {
-                try store.read(context.folder.key(download.number, of: wal), in: range)
-            }
+            let known: [UInt8]? = range.upperBound <= front.count ? Array(front[range]) : nil
+            return (
+                place,
+                known.map { StoreCall(.success($0)) }
+                    ?? context.beginRead { try $0.read(key, in: range) }
+            )
         }
-        for (download, outcome) in zip(all, outcomes) {
-            append(download, try outcome.get())
-            // The writer shares this queue.
-            if download.place.count > 1 << 20 { try await context.runner.yield() }
-        }
+        return Download(number: number, index: index, parts: parts)
     }
 
-    /// Returns nil for a lost object; other errors get two more attempts, because one of thousands of reads often fails.
-    private static func unlessLost<Value>(attempts: Int = 3, _ read: () throws -> Value) throws
-        -> Value?
-    {
-        do {
-            return try read()
-        } catch let error as ObjectStoreError {
-            guard !error.isLoss else { return nil }
-            guard attempts > 1 else { throw error }
-            return try unlessLost(attempts: attempts - 1, read)
+    /// Waits for a read, and repeats it for as long as a member needs it; nil if its object is lost.
+    private func value<Value>(of first: StoreCall<Value>) async throws -> Value? {
+        var read: StoreCall<Value> = first
+        var outage: Outage = Outage(since: context.runner.now)
+        for failures in 0... {
+            switch try await read.outcome(on: context.runner) {
+            case .failure(let error) where !error.isLoss:
+                guard !active.isEmpty else { throw error }
+                outage.note(error)
+                for member in active { member.partition.outage = outage }
+                // One of thousands of reads often fails, and its first repetition needs no pause.
+                if failures > 0 { try await context.backOff(afterFailures: failures) }
+                read = read.repeated()
+            case let outcome:
+                for member in failures > 0 ? active : [] { member.partition.outage = nil }
+                return try? outcome.get()
+            }
         }
+        return nil
     }
 
     /// Returns the entries of an object that belong to the members' spans.
@@ -228,7 +245,13 @@ struct WalReplay {
         }
     }
 
-    private func append(_ download: Download, _ bytes: [UInt8]?) {
+    private func append(_ download: Download) async throws {
+        var parts: [(place: Range<Int>, bytes: [UInt8])] = []
+        for (place, read) in download.parts {
+            if let bytes = try await value(of: read) { parts.append((place, bytes)) }
+        }
+        // The writer shares this queue.
+        if download.byteCount > 256 << 10 { try await context.runner.yield() }
         context.runner.preconditionOnQueue()
         let number: Int64 = download.number
         guard let index = download.index else {
@@ -241,15 +264,19 @@ struct WalReplay {
         for (entry, member) in entries(of: index, in: number) {
             var batches: ArraySlice<UInt8> = []
             if entry.offsets.upperBound > member.end {
-                batches =
-                    bytes?.dropFirst(entry.place.lowerBound - download.place.lowerBound).prefix(
-                        entry.place.count) ?? []
+                if let (place, bytes) = parts.first(where: {
+                    $0.place.contains(entry.place.lowerBound)
+                }) {
+                    batches = bytes.dropFirst(entry.place.lowerBound - place.lowerBound).prefix(
+                        entry.place.count)
+                }
                 let checksum: UInt32 = CRC32C.checksum(unsafe batches.span.bytes)
                 guard entry.offsets.lowerBound <= member.end, checksum == entry.checksum else {
                     member.doubt = member.doubt ?? number
                     continue
                 }
                 member.partition.replayed?.end = entry.offsets.upperBound
+                member.partition.replayedBytes += batches.count
             }
             // This entry joins the log, so the lost objects before it had no records that the log lacks.
             member.doubt = nil

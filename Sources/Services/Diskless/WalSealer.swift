@@ -27,7 +27,7 @@ final class WalSealer: @unchecked Sendable {
     private var waits: [Job: Outage] = [:]
     /// The leaders that were asked to resign, and since when this controller knows that.
     private var handovers: [PartitionKey: (wal: Uuid, epoch: LeaderEpoch, since: Instant)] = [:]
-    private var lostKeys: Set<String> = []
+    private let lostObjects: LostObjectWatch
     private var nextReview: Instant
 
     /// A handover, a seal or a replay that takes longer is overdue.
@@ -40,6 +40,7 @@ final class WalSealer: @unchecked Sendable {
 
     init(_ context: WalContext) {
         self.context = context
+        lostObjects = LostObjectWatch(context)
         nextReview = context.runner.now
     }
 
@@ -69,7 +70,8 @@ final class WalSealer: @unchecked Sendable {
             image.hasWalHome
                 ? "the write-ahead log of broker \(writers) cannot be sealed in the object store"
                 : "the controller cannot write to the object store")
-        review(image, at: now)
+        noteHandovers(in: image, at: now)
+        lostObjects.review(image)
         guard image.usesWals else { return }
         // The next review repeats what the metadata log refuses, here and below.
         try? broker.controller.spreadDisklessLeaders(now: broker.wallTime)
@@ -128,6 +130,15 @@ final class WalSealer: @unchecked Sendable {
     static func end(of wal: WalImage, in folder: WalFolder, _ store: any ObjectStore)
         throws(ObjectStoreError) -> Int64
     {
+        let end: Int64 = try listedEnd(of: wal, in: folder, store)
+        // A list that lags would drop acknowledged records, so the object is also asked for by its name.
+        guard try store.has(folder.key(end, of: wal.id)) else { return end }
+        throw .unavailable("it does not list \(folder.key(end, of: wal.id)) yet")
+    }
+
+    private static func listedEnd(of wal: WalImage, in folder: WalFolder, _ store: any ObjectStore)
+        throws(ObjectStoreError) -> Int64
+    {
         let sizes: [Int64: Int] = try folder.sizes(of: wal.floor..<Int64.max, of: wal.id, in: store)
         guard let (last, size) = sizes.max(by: { $0.key < $1.key }) else { return wal.floor }
         func gap(from first: Int64) -> Int64 {
@@ -151,45 +162,18 @@ final class WalSealer: @unchecked Sendable {
 
     // MARK: Leaders
 
-    /// Notes which leaders are to resign, and raises an alert for each lost object.
-    private func review(_ image: MetadataImage, at now: Instant) {
+    /// Notes which leaders are to resign.
+    private func noteHandovers(in image: MetadataImage, at now: Instant) {
         let known = exchange(&handovers, with: [:])
-        var lost: [String: [String]] = [:]
         for topic in image.disklessTopics {
             for (index, partition) in topic.partitions.enumerated() {
-                guard let state = partition.diskless else { continue }
+                guard let state = partition.diskless, state.successor != nil, partition.hasLeader
+                else { continue }
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
-                if state.successor != nil, partition.hasLeader {
-                    handovers[key] =
-                        known[key]?.epoch == partition.leaderEpoch
-                        ? known[key] : (state.wal, partition.leaderEpoch, now)
-                }
-                if let object = state.lostObject,
-                    let span = state.spans.first(where: { $0.epoch == object.epoch })
-                {
-                    let name: String =
-                        object.number == DisklessImage.LostObject.inTier
-                        ? "of the tier in \(context.tierFolder(of: key).path)"
-                        : context.folder.key(object.number, of: span.wal)
-                    lost[name, default: []].append(
-                        "\(topic.name):\(index)")
-                }
+                handovers[key] =
+                    known[key]?.epoch == partition.leaderEpoch
+                    ? known[key] : (state.wal, partition.leaderEpoch, now)
             }
-        }
-        for key in lostKeys where lost[key] == nil {
-            context.alerts.clear(.lostObjects, subject: key)
-        }
-        lostKeys = Set(lost.keys)
-        for (key, names) in lost {
-            let alert = NodeAlert(
-                .lostObjects, subject: key,
-                problem: "the object \(key) is missing or damaged, so \(names[0])"
-                    + (names.count > 1 ? " and \(names.count - 1) more have" : " has")
-                    + " no leader",
-                advice:
-                    "Put it back, and run `strom topic elect TOPIC`. With --unclean that gives up its records and others, as the manual explains.",
-                stopsWrites: true)
-            if context.alerts.raise(alert) { context.log.error(alert.problem) }
         }
     }
 
@@ -215,7 +199,7 @@ final class WalSealer: @unchecked Sendable {
     /// which both need the store.
     private func closeStuckWals() async throws {
         let time: Range<Instant> = context.runner.next(Self.maxProbeMs)
-        try await context.probe().get()
+        try await context.probe(byteCount: context.limits.probeBytes).get()
         guard time.contains(context.runner.now) else { return }
         let suspects: [Uuid] = stuckWals.map(\.id)
         try await context.runner.sleep(until: context.runner.next(Self.graceMs).upperBound)

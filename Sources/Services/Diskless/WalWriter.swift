@@ -35,8 +35,11 @@ final class WalWriter: @unchecked Sendable {
     private let inbox: WalInbox
     private let settings: DisklessConfiguration
 
-    /// After this time the oldest object is uploaded a second time, because stores have a few very slow requests.
-    private static let maxAttemptMs: Int64 = 1000
+    /// How long the last upload has taken.
+    private var lastUploadMs: Int64 = 0
+
+    /// An upload that takes less is never a straggler.
+    private static let minStragglerMs: Int64 = 1000
 
     init(_ id: Uuid, _ context: WalContext, _ inbox: WalInbox) {
         self.id = id
@@ -99,14 +102,23 @@ final class WalWriter: @unchecked Sendable {
             context.memory.enter(object.bytes.count)
             context.runner.startHere { [self] in try await upload(object) }
         }
-        if let oldest = unconfirmed.first, !oldest.hasSecondAttempt,
-            now.milliseconds(since: oldest.outage.since) >= Self.maxAttemptMs
-        {
-            oldest.hasSecondAttempt = true
-            context.runner.startHere { [self] in try await upload(oldest) }
-        }
+        repeatStraggler(at: now)
         countBacklog()
+        shareCache(at: now)
         waitForWork(at: now)
+    }
+
+    /// Uploads the oldest object a second time if later ones wait for it, and it is far slower than they were.
+    ///
+    /// On a link that is too small all uploads are slow, and a second one would only take room from the others.
+    private func repeatStraggler(at now: Instant) {
+        guard let oldest = unconfirmed.first, !oldest.hasSecondAttempt,
+            unconfirmed.contains(where: \.isStored),
+            now.milliseconds(since: oldest.outage.since)
+                >= max(Self.minStragglerMs, 3 * lastUploadMs)
+        else { return }
+        oldest.hasSecondAttempt = true
+        context.runner.startHere { [self] in try await upload(oldest) }
     }
 
     private var hasRoom: Bool { isStoreKnown && unconfirmed.count < WalLimits.maxUnconfirmed }
@@ -142,18 +154,18 @@ final class WalWriter: @unchecked Sendable {
     /// Tries until the object is stored, because a skipped number would end the WAL.
     private func upload(_ object: WalObject) async throws {
         let key: String = context.folder.key(object.number, of: id)
-        let fence: String = context.folder.fence(of: id)
         var failures: Int = 0
         while !isClosed, !object.isStored {
             do {
+                let began: Instant = context.runner.now
                 context.metrics.requests.add(1)
                 try await context.call { try $0.putAndCheck(key, object.bytes) }.get()
-                context.metrics.requests.add(1)
-                let isFenced: Bool = try await context.call { try $0.has(fence) }.get()
+                let isFenced: Bool = try await context.isFenced(id)
                 guard !isClosed else { return }
                 // The seal may or may not include this object, so its records must not be acknowledged.
                 guard !isFenced else { return close() }
                 object.isStored = true
+                lastUploadMs = context.runner.now.milliseconds(since: began)
                 confirmStored()
             } catch let error as ObjectStoreError {
                 object.outage.note(error)
@@ -186,6 +198,23 @@ final class WalWriter: @unchecked Sendable {
 
     // MARK: Staying short
 
+    /// Stops the partitions whose open transactions would fill the cache, and lets the others go on.
+    ///
+    /// The tier takes no record behind an open transaction, so these cannot leave the cache. Together they get a quarter
+    /// of its room, which leaves enough for the other partitions, and for the replay of another broker's.
+    private func shareCache(at now: Instant) {
+        guard let space = inbox.space.withLock({ $0 }) else { return }
+        let total: Int = partitions.values.reduce(0) { $0 + $1.untieredBytes }
+        var excess: Int = total - max(min(space.total, space.available + total) / 4, 1 << 20)
+        guard excess > 0 || partitions.values.contains(where: { $0.fullSince != nil }) else {
+            return
+        }
+        for partition in partitions.values.sorted(by: { $0.untieredBytes > $1.untieredBytes }) {
+            partition.setFull(excess > 0 && partition.hasOpenTransaction, at: now)
+            excess -= partition.untieredBytes
+        }
+    }
+
     /// Closes the segments that would make a replay long, or fill the disk.
     func rollSegments() {
         context.runner.preconditionOnQueue()
@@ -207,7 +236,7 @@ final class WalWriter: @unchecked Sendable {
         }
         context.metrics.floorAgeMs.set(Int(floorAgeMs))
         // The disk must keep room for closed segments, and for the replay of another broker's share.
-        let room: Int = max((inbox.freeBytes.withLock { $0 } ?? .max) / 4, 1 << 20)
+        let room: Int = max((inbox.space.withLock { $0?.available } ?? .max) / 4, 1 << 20)
         var excess: Int = open.reduce(-min(limits.maxOpenBytes, room)) { $0 + $1.byteCount }
         guard excess > 0 else { return }
         for (partition, byteCount) in open.sorted(by: { $0.byteCount > $1.byteCount })

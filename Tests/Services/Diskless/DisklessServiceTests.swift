@@ -7,8 +7,10 @@ import ClusterReplication
 import Configuration
 import Diskless
 import KafkaProtocol
+import LogEngine
 import LogTier
 import StorageSimulation
+import Telemetry
 import Testing
 import Tiering
 
@@ -69,6 +71,57 @@ import Tiering
         pass()
         #expect(fenced.status.highWatermark.rawValue < 2)
         #expect(try consumed() == ["a", "b"])
+    }
+
+    @Test func `one wrong answer does not hide a fence`() throws {
+        let fenced: Replica = try world.replica("t")
+        store.objects[folder.fence(of: wal)] = Array("strom\n".utf8)
+        store.denyOnce([folder.fence(of: wal)])
+        try produce("b")
+        #expect(fenced.status.highWatermark.rawValue < 2)
+    }
+
+    @Test func `a seal waits for a list that has all confirmed objects`() throws {
+        store.faults.listsLag = true
+        try produce("b")
+        try world.broker.controller.closeWal(wal, now: world.now)
+        pass()
+        store.faults.listsLag = false
+        pass()
+        #expect(try consumed() == ["a", "b"])
+    }
+
+    @Test func `a replay gets over a wrong 404 without another election`() throws {
+        store.denyOnce([folder.key(0, of: wal)])
+        try world.broker.controller.closeWal(wal, now: world.now)
+        pass()
+        #expect(try consumed() == ["a"])
+        #expect(try world.replica("t").leaderEpoch.rawValue <= 2)
+    }
+
+    @Test(arguments: [nil, [1, 2, 3]] as [[UInt8]?])
+    func `a partition returns when its object does`(remains: [UInt8]?) throws {
+        try produce("b")
+        let bytes = store.objects[folder.key(0, of: wal)]
+        store.objects[folder.key(0, of: wal)] = remains
+        try world.broker.controller.closeWal(wal, now: world.now)
+        for _ in 0..<4 { pass() }
+        #expect(world.broker.alerts.all(of: .lostObjects).count == 1)
+        store.objects[folder.key(0, of: wal)] = bytes
+        for _ in 0..<4 { pass() }
+        #expect(try consumed() == ["a", "b"])
+        #expect(world.broker.alerts.all(of: .lostObjects).isEmpty)
+    }
+
+    @Test func `a cache keeps few snapshots of the segments that it has dropped`() throws {
+        for number in 0..<8 {
+            try world.append(["\(number)"], to: world.replica("t"), sequence: Int32(number))
+            pass()
+            try world.replica("t").withLog { log throws(LogError) in try log.roll() }
+        }
+        for _ in 0..<12 { pass() }
+        #expect(
+            world.disk.files.keys.count { $0.hasPrefix("t-0/") && $0.hasSuffix(".snapshot") } == 2)
     }
 
     @Test(arguments: [false, true])

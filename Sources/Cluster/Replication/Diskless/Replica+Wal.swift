@@ -49,6 +49,9 @@ extension Replica {
         }
     }
 
+    /// Refuses the records of clients, or takes them again; markers always pass.
+    package func setCacheFull(_ isFull: Bool) { state.withLock { $0.wal?.isFull = isFull } }
+
     /// Acknowledges nothing more, because the next leader may begin at any time.
     package func resign() {
         let loops: [LoopWatch] = state.withLock { state in
@@ -79,7 +82,10 @@ extension Replica {
             }
             return log.segmentCount > 1
         }
-        if isDue { _ = applyRetention(now: now) }
+        guard isDue else { return }
+        _ = applyRetention(now: now)
+        // A cache has no checkpoints, which do this for other logs. The next call tries again after an error.
+        state.withLock { try? $0.log?.removeOldSnapshots() }
     }
 }
 

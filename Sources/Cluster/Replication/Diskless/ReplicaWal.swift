@@ -39,6 +39,8 @@ final class ReplicaWal {
     var reported: (byteCount: Int, start: Offset) = (0, .zero)
     /// The leader is about to resign, and takes no more writes.
     var isDraining: Bool = false
+    /// The partition has taken its share of the cache, and takes no records from clients.
+    var isFull: Bool = false
     /// The cache may drop the segments before the first offset now, and before the second at the next call.
     var evictable: (now: Offset, next: Offset) = (.zero, .zero)
     /// The batches of the tier, which were downloaded for a coordinator, and the offset behind them.

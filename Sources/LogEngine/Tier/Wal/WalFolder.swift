@@ -3,7 +3,8 @@ package import ObjectStorage
 
 /// The keys of the write-ahead logs of a cluster.
 package struct WalFolder: Sendable {
-    private let path: String
+    /// The beginning of all its keys.
+    package let path: String
 
     /// `cluster` is the cluster's name in the object store.
     package init(of cluster: String) { path = "\(cluster)/wal/" }
@@ -11,8 +12,8 @@ package struct WalFolder: Sendable {
     /// The object by which nodes recognize their cluster's store.
     package var home: String { path + "home" }
 
-    /// The object that a node stores to find out whether its uploads work.
-    package func probe(of node: Int32) -> String { "\(path)probe-\(node)" }
+    /// The beginning of the keys of the objects with which nodes test the store.
+    package var probes: String { path + "probe-" }
 
     /// The object that tells the writer of a WAL that it was closed.
     package func fence(of wal: Uuid) -> String { "\(path)\(wal)/fence" }

@@ -26,8 +26,8 @@ package struct WalIndex: Sendable, Equatable {
 
     private static let headerByteCount: Int = 44
     private static let entryByteCount: Int = 56
-    /// The first read takes this much, which is enough for 500 entries, and for the whole object of a quiet broker.
-    private static let firstReadBytes: Int = 32 << 10
+    /// The first read takes the whole object up to this size, which is enough for those of a quiet broker.
+    private static let maxWholeBytes: Int = 32 << 10
 
     package init(confirmedEnd: Int64) { self.confirmedEnd = confirmedEnd }
 
@@ -101,11 +101,16 @@ package struct WalIndex: Sendable, Equatable {
     }
 
     /// Downloads the index of an object of `size` bytes, and returns it with all the bytes that were read.
+    ///
+    /// An index of more than `expectedBytes` takes a second request.
     package static func read(
-        _ number: Int64, of wal: Uuid, size: Int, in folder: WalFolder, _ store: any ObjectStore
+        _ number: Int64, of wal: Uuid, size: Int, expectedBytes: Int = 32 << 10,
+        in folder: WalFolder, _ store: any ObjectStore
     ) throws(ObjectStoreError) -> (index: WalIndex, front: [UInt8]) {
         let key: String = folder.key(number, of: wal)
-        var front: [UInt8] = size == 0 ? [] : try store.read(key, in: 0..<min(size, firstReadBytes))
+        let first: Int =
+            size <= maxWholeBytes ? size : min(size, max(expectedBytes, headerByteCount))
+        var front: [UInt8] = size == 0 ? [] : try store.read(key, in: 0..<first)
         let end: Int = min(byteCount(in: front), size)
         if end > front.count { front += try store.read(key, in: front.count..<end) }
         guard let index = WalIndex(front, as: number, of: wal) else {

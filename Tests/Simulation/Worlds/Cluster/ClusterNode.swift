@@ -132,7 +132,7 @@ final class ClusterNode {
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
             environment throws(Failure) in
-            equip(&environment, on: stage)
+            equip(&environment, on: stage, world.store)
             if let journal = world.journal { environment.journalLimits = journal }
             let link = world.diskless == nil ? nil : StoreLink(from: self, in: world)
             environment.services = Services.all(
@@ -150,7 +150,9 @@ final class ClusterNode {
     }
 
     /// Gives a broker the stage's network and clock, and events in the place of threads.
-    private func equip(_ environment: inout BrokerEnvironment, on stage: ClusterStage) {
+    private func equip(
+        _ environment: inout BrokerEnvironment, on stage: ClusterStage, _ store: SimulatedStore?
+    ) {
         let node = index
         let number = lives
         let disks = disks
@@ -170,7 +172,10 @@ final class ClusterNode {
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
         }
         environment.serviceWork = { work in
-            stage.add(to: (node, number), within: 0..<100_000) { _ in work() }
+            stage.add(
+                to: (node, number),
+                within: store?.hangs() == true ? 2_000_000..<2_100_000 : 0..<100_000
+            ) { _ in work() }
         }
     }
 

@@ -22,6 +22,8 @@ final class DisklessCluster {
     private let faultRate: Double
     /// The producers of a topic whose records are deleted, and expire, while batches are being repeated.
     private var trimmed: RecordClients?
+    /// The objects that have got their one wrong 404.
+    private var denied: Set<String> = []
 
     var nodeCount: Int { hasArchive ? 3 : 4 }
 
@@ -35,6 +37,7 @@ final class DisklessCluster {
         limits.maxOpenBytes = random.pick([2000, 1 << 30])
         limits.floorIntervalMs = 500
         limits.outageMs = 1500
+        limits.probeBytes = 100
     }
 
     func takeStep(in world: ClusterWorld) throws {
@@ -43,7 +46,9 @@ final class DisklessCluster {
         try checker.sweep(store)
         if random.happens(0.15) { store.faults.isGone = false }
         // Faults before the first records would only delay them.
-        guard trimmed != nil, random.happens(faultRate) else { return }
+        guard trimmed != nil else { return }
+        spoilDay(of: store, in: world)
+        guard random.happens(faultRate) else { return }
         let node = random.pick(world.nodes)
         switch random.number(in: 0..<12) {
         case 0, 1: wipe([node], in: world)
@@ -64,6 +69,26 @@ final class DisklessCluster {
             world.note("\(moves.map(\.partition)) are handed to \(node.name)")
             try world.atController { _ = try? $0.reassign(moves, now: $1) }
         }
+    }
+
+    /// Lets lists lag, the quota run out and requests hang, and has some objects denied once, also future fences.
+    private func spoilDay(of store: SimulatedStore, in world: ClusterWorld) {
+        var faults = store.faults
+        faults.listsLag = random.happens(faults.listsLag ? 0.6 : 0.12)
+        faults.isFull = random.happens(faults.isFull ? 0.5 : 0.03)
+        faults.hangs = random.happens(0.2) ? 0.02 : 0
+        store.faults = faults
+        let fences = checker.image.sortedWals.map { checker.folder.fence(of: $0.id) }
+        let keys = (store.objects.keys.sorted() + fences).filter { key in
+            let isLog =
+                key.contains("/wal/") || key.hasPrefix("strom-metadata/")
+                || TierObjectName(key) != nil
+            return isLog && random.happens(0.2) && denied.insert(key).inserted
+        }
+        store.denyOnce(keys)
+        world.note(
+            "lists lag: \(faults.listsLag), full: \(faults.isFull), \(keys.count) objects are denied once"
+        )
     }
 
     private func wipe(_ nodes: [ClusterNode], in world: ClusterWorld) {
@@ -125,6 +150,7 @@ final class DisklessCluster {
     /// Lets deposed controllers go on, so that they find the higher claim.
     func endFaults(in world: ClusterWorld) {
         world.store?.setLandingChance(0.3)
+        world.store?.forgetDenials()
         for machine in world.machines where !machine.isMember {
             machine.reachesStore = true
             world.resume(machine)

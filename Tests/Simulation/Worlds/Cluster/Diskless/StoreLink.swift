@@ -19,7 +19,7 @@ final class StoreLink: ObjectStore, @unchecked Sendable {
     static func excuses(_ reason: String) -> Bool {
         [
             "nothing answers", "503 ", "400 ", "the answer was lost", "the time is up",
-            "lacks all or a part", "at the same time",
+            "lacks all or a part", "at the same time", "403 ", "does not list",
         ]
         .contains { reason.contains($0) }
     }
