@@ -10,6 +10,13 @@ import ObjectStorage
 import Syscalls
 import Telemetry
 
+/// A pass that is to begin.
+struct DueSweep: Sendable {
+    let time: Timestamp
+    /// Whether it counts as one of an orphan's two passes; the others delete only ``FinalOrphans``.
+    let isFull: Bool
+}
+
 /// Deletes the objects that brokers have uploaded and no partition refers to any more; it runs on the active
 /// controller.
 ///
@@ -37,19 +44,20 @@ final class OrphanSweeper: Sendable {
     ///
     /// The pass ends when `isAlone` no longer says that this is the only history.
     func sweep(
-        on broker: BrokerCore, now: Timestamp, while isAlone: @escaping @Sendable () -> Bool
+        on broker: BrokerCore, _ due: DueSweep, while isAlone: @escaping @Sendable () -> Bool
     ) {
         jobs.run(.sweep) { [weak broker, self] in
             guard let broker, let name = broker.image.tierName else { return }
             // Entries with an @ name histories of this cluster, not other clusters.
             let inherited = jobs.configuration.inheritedClusters.filter { !$0.contains("@") }
-            let others = OtherClusters(beside: name, inherited: inherited, in: tier.store, now: now)
+            let others = OtherClusters(
+                beside: name, inherited: inherited, in: tier.store, now: due.time)
             for cluster in Set([name] + inherited).sorted() {
                 do throws(ObjectStoreError) {
                     if cluster != name, try !mayInherit(cluster, by: broker.image, others) {
                         continue
                     }
-                    try sweep(cluster, on: broker, now: now, others, isAlone)
+                    try sweep(cluster, on: broker, due, others, isAlone)
                 } catch {
                     guard !broker.isStopping else { return }
                     log.warning(
@@ -86,19 +94,20 @@ final class OrphanSweeper: Sendable {
     }
 
     private func sweep(
-        _ cluster: String, on broker: BrokerCore, now: Timestamp, _ others: OtherClusters,
+        _ cluster: String, on broker: BrokerCore, _ due: DueSweep, _ others: OtherClusters,
         _ isAlone: () -> Bool
     ) throws(ObjectStoreError) {
-        var sweep =
-            sweeps.withLock { $0[cluster] } ?? OrphanSweep(tier.store, prefix: cluster + "/")
-        defer { sweeps.withLock { [sweep] in $0[cluster] = sweep } }
+        let earlier: OrphanSweep? = due.isFull ? sweeps.withLock { $0[cluster] } : nil
+        var sweep = earlier ?? OrphanSweep(tier.store, prefix: cluster + "/")
+        defer { if due.isFull { sweeps.withLock { [sweep] in $0[cluster] = sweep } } }
         // An operator who names another history gives up its uploads.
         let givesUp = jobs.configuration.inheritedClusters.contains { $0.contains("@") }
         let isOwn = cluster == broker.image.tierName
         let unknown = isOwn && !givesUp ? UnknownUploads(in: tier.store, starts: starts.known) : nil
-        let result = try sweep.pass(at: now) { key in
-            WalFolder(of: cluster).object(at: key) != nil
-        } references: { keys throws(ObjectStoreError) in
+        let final: FinalOrphans = FinalOrphans(
+            of: cluster, on: broker, jobs.configuration, others, in: tier.store)
+        let result = try sweep.pass(at: due.time, finalAgeMs: final.ageMs) {
+            keys throws(ObjectStoreError) in
             try references(to: keys, of: cluster, on: broker, others, unknown, isAlone)
         }
         if let unknown {
@@ -129,7 +138,7 @@ final class OrphanSweeper: Sendable {
         var used: Set<String> = []
         var partitions: [TierFolder: [String]] = [:]
         let needed: [Uuid: Int64] = image.firstNeededObjects
-        for key in keys {
+        for key in keys where !key.hasPrefix(WalFolder(of: cluster).probes) {
             if let (wal, number) = WalFolder(of: cluster).object(at: key) {
                 if number >= needed[wal] ?? .max { used.insert(key) }
                 continue

@@ -90,7 +90,8 @@ final class OtherClusters {
         return isThere
     }
 
-    private func image(of cluster: String) throws(ObjectStoreError) -> MetadataImage? {
+    /// Returns the metadata in the catalog of any cluster.
+    func image(of cluster: String) throws(ObjectStoreError) -> MetadataImage? {
         if let known = images[cluster] { return known }
         let image = try TierCatalog(of: cluster, in: store)
             .read(MetadataPage.name) { MetadataPage.image(in: $0, of: cluster) }.contents.first

@@ -19,6 +19,9 @@ struct TieringConfiguration: Sendable, Equatable {
     var cacheBytes: Int
     /// Milliseconds between two writes of the catalog.
     var catalogIntervalMs: Int64
+    /// How old an expired segment, and an object of a write-ahead log, must be before the sweep deletes it.
+    var segmentDelayMs: Int64
+    var walDelayMs: Int64
     /// Other clusters whose objects this one may delete.
     var inheritedClusters: [String]
 
@@ -36,6 +39,8 @@ struct TieringConfiguration: Sendable, Equatable {
         busyFetchBytesPerSecond = busy > 0 ? busy : nil
         cacheBytes = values.number("remote.log.index.file.cache.total.size.bytes")
         catalogIntervalMs = values.number("strom.tier.catalog.interval.ms")
+        segmentDelayMs = values.number("strom.tier.delete.delay.ms")
+        walDelayMs = values.number("strom.diskless.delete.delay.ms")
         inheritedClusters = values.list("strom.tier.inherited.clusters")
     }
 }

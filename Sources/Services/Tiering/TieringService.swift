@@ -47,7 +47,7 @@ package final class TieringService: Service {
     ) throws(Errno) {
         let clock = context.clock
         let log = context.log
-        let store = MonitoredStore(store, clock: clock)
+        let store = MonitoredStore(RecheckingStore(store), clock: clock)
         let memoryBytes = context.memory.ceiling / 16
         let jobs = TierJobs(context, memoryBytes: memoryBytes)
         let lostObjects = LostObjects(reportingTo: context.alerts)
@@ -79,7 +79,7 @@ package final class TieringService: Service {
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         let configuration = jobs.configuration
-        return [
+        return history.sweeps + [
             PeriodicTask(everyMs: configuration.intervalMs) { [self] round in
                 configure(from: broker)
                 for replica in broker.replicas.inUse {
@@ -93,9 +93,6 @@ package final class TieringService: Service {
                 for replica in broker.replicas.inUse where replica.configuration.isDiskless {
                     uploader.proceed(with: TieredPartition(replica), on: broker, round)
                 }
-            },
-            PeriodicTask(everyMs: OrphanSweep.intervalMs) { [self] round in
-                history.sweep(at: round.trustedTime)
             },
             PeriodicTask { [self] round in
                 // The other history's catalog will be deleted, so all pages are due again.

@@ -5,7 +5,7 @@ package import Syscalls
 /// An object is uploaded before the metadata that refers to it, so a crash in between leaves an orphan.
 /// The sweep lists the store and asks the caller which objects are referenced. It deletes an object
 /// only if that is older than ``graceMs``, and two consecutive passes have found no reference to it.
-/// This protects slow uploads, and readers with an old manifest. The passes are an hour apart.
+/// This protects slow uploads, and readers with an old manifest. The passes are at least ten minutes apart.
 package struct OrphanSweep: Sendable {
     /// The time between two passes, in milliseconds.
     package static let intervalMs: Int64 = 3_600_000
@@ -43,10 +43,10 @@ package struct OrphanSweep: Sendable {
     /// `references` must return each of the given keys that it cannot prove to be an orphan. If it
     /// throws, or the store cannot list, the pass ends, and the remaining objects need two more passes.
     ///
-    /// Orphans for which `isFinal` holds never get a reference again. There may be millions, so they are deleted in
-    /// the first pass, a page at a time.
+    /// Some orphans never get a reference again, and for these `finalAgeMs` returns how old they must be. There may be
+    /// millions, so they are deleted in the first pass, a page at a time.
     package mutating func pass(
-        at now: Timestamp, isFinal: (String) -> Bool = { _ in false },
+        at now: Timestamp, finalAgeMs: (StoredObject) -> Int64? = { _ in nil },
         references: ([String]) throws(ObjectStoreError) -> Set<String>
     ) throws(ObjectStoreError) -> Result {
         let limit = Timestamp(rawValue: now.rawValue - Self.graceMs)
@@ -56,10 +56,14 @@ package struct OrphanSweep: Sendable {
         var last: String?
         while case let page = try store.list(prefix, after: last), let end = page.last?.key {
             last = end
-            let old = page.filter { $0.modified < limit }.map(\.key)
-            let used = old.isEmpty ? [] : try references(old)
-            try delete(old.filter { !used.contains($0) && isFinal($0) }, &result)
-            for key in old where !used.contains(key) && !isFinal(key) {
+            let old: [(key: String, isFinal: Bool)] = page.compactMap { object in
+                let ageMs: Int64? = finalAgeMs(object)
+                let isOld: Bool = now.rawValue - object.modified.rawValue > ageMs ?? Self.graceMs
+                return isOld ? (object.key, ageMs != nil) : nil
+            }
+            let used = old.isEmpty ? [] : try references(old.map(\.key))
+            try delete(old.filter { !used.contains($0.key) && $0.isFinal }.map(\.key), &result)
+            for (key, isFinal) in old where !used.contains(key) && !isFinal {
                 if before.contains(key) {
                     try delete([key], &result)
                 } else if suspects.count < Self.maxSuspects {

@@ -66,6 +66,18 @@ import Testing
         #expect((kept + old).filter { tiered.store.objects[$0] != nil } == kept)
     }
 
+    @Test func `a controller sweeps within twenty minutes of its start`() throws {
+        let tiered = try TieredBroker()
+        tiered.tick(4)
+        let orphan = try #require(tiered.world.broker.image.tierName) + Self.orphan
+        tiered.store.objects[orphan] = [1]
+        try tiered.world.restart()
+        tiered.tick(10, everyMs: 60_000)
+        #expect(tiered.store.objects[orphan] != nil)
+        tiered.tick(10, everyMs: 60_000)
+        #expect(tiered.store.objects[orphan] == nil)
+    }
+
     @Test func `a partition whose manifest is lost keeps its objects, and others are swept`() throws
     {
         let tiered = try TieredBroker()

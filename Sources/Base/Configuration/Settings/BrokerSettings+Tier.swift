@@ -64,6 +64,10 @@ extension BrokerSettings {
             "Interval at which the broker writes changed topics, settings and group offsets to the object store, for `strom cluster restore`."
         ),
         Setting(
+            "strom.tier.delete.delay.ms", .long, "86400000", in: .between(60_000, 86_400_000),
+            "Time after its upload for which the object store keeps a segment that has expired, or whose topic was deleted. Segments of compacted topics always stay for a day. The controller's value counts."
+        ),
+        Setting(
             "strom.tier.inherited.clusters", .list, "",
             "The clusters from which this one was restored, as `strom cluster restore` names them. The controller deletes those of their objects that no other cluster in the store uses. A cluster that was not restored deletes none. Name a cluster only if it will never run or be restored again."
         ),

@@ -58,6 +58,10 @@ extension BrokerSettings {
             "Size at which a broker uploads the new records of diskless topics at once. It keeps up to eight such objects in memory."
         ),
         Setting(
+            "strom.diskless.delete.delay.ms", .long, "3600000", in: .atLeast(60_000),
+            "Time after its upload for which the object store keeps an object of a write-ahead log whose records are in the tier. The controller's value counts."
+        ),
+        Setting(
             DisklessConfiguration.metadataSetting, .boolean, "false",
             "If true, the controller keeps the cluster's metadata in the object store, so that it needs no durable disk. It can be set only for a new cluster, and needs CLUSTER_ID, node.id and exactly one voter in controller.quorum.voters."
         ),

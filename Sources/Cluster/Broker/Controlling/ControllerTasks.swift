@@ -73,3 +73,8 @@ enum ControllerTasks {
         ]
     }
 }
+
+extension BrokerCore {
+    /// Whether this node keeps the metadata in the object store, and cannot upload it.
+    package var isArchiveRefused: Bool { quorum.uploader?.isRefused == true }
+}

@@ -30,8 +30,8 @@ final class HistoryCheck: Sendable {
         var hasFailed = false
         /// The mark that is not committed yet.
         var drawn: Int64?
-        /// The time for a sweep that waits for the check.
-        var sweepTime: Timestamp?
+        /// The sweep that waits for the check.
+        var sweep: DueSweep?
         /// Processes whose marks have left the store.
         var gone: [Uuid] = []
         /// The ``MetadataImage/topicsVersion`` of the last mark.
@@ -62,11 +62,30 @@ final class HistoryCheck: Sendable {
 
     func repeatIfFailed() { state.withLock { if $0.hasFailed { $0.isWanted = true } } }
 
+    /// The tasks that ask for sweeps.
+    ///
+    /// The first two passes come soon after the start, so that a controller that often restarts sweeps too. Further passes
+    /// come between the hourly ones if the settings let objects go after less than an hour.
+    var sweeps: [PeriodicTask] {
+        let (minute, century): (Int64, Int64) = (60_000, 36_500 * OrphanSweep.graceMs)
+        let delayMs: Int64 = min(jobs.configuration.segmentDelayMs, jobs.configuration.walDelayMs)
+        let full: [PeriodicTask] = [(OrphanSweep.intervalMs, 15 * minute), (century, 5 * minute)]
+            .map {
+                PeriodicTask(everyMs: $0, first: $1) { [self] in
+                    sweep(at: $0.trustedTime, isFull: true)
+                }
+            }
+        guard delayMs < OrphanSweep.intervalMs else { return full }
+        return full + [
+            PeriodicTask(everyMs: delayMs) { [self] in sweep(at: $0.trustedTime, isFull: false) }
+        ]
+    }
+
     /// Asks for a check, and for a sweep if that finds no other history.
-    func sweep(at time: Timestamp) {
+    private func sweep(at time: Timestamp, isFull: Bool) {
         state.withLock {
             $0.isWanted = true
-            $0.sweepTime = time
+            $0.sweep = DueSweep(time: time, isFull: isFull || $0.sweep?.isFull == true)
         }
     }
 
@@ -96,7 +115,9 @@ final class HistoryCheck: Sendable {
             state.topicsVersion = topicsVersion
         }
         if let number = state.withLock({ $0.drawn }) {
-            guard TierHistory(broker.image).marks[process] == number else { return }
+            guard TierHistory(broker.image).marks[process] == number else {
+                return sweepWithoutMark(name, on: broker)
+            }
             state.withLock { $0.drawn = nil }
             jobs.run(.history) { [weak broker, self] in
                 if let broker { run(number, of: name, for: broker, now: now) }
@@ -115,13 +136,33 @@ final class HistoryCheck: Sendable {
         }
     }
 
+    /// Sweeps although the mark is not committed, if the store that has the metadata takes no uploads.
+    ///
+    /// It may be full, and only the sweep can make room. A later controller would have left a mark that this one lacks.
+    private func sweepWithoutMark(_ name: String, on broker: BrokerCore) {
+        guard broker.isArchiveRefused,
+            let due = state.withLock({ $0.sweep.take() })
+        else { return }
+        jobs.run(.history) { [weak broker, self] in
+            guard let broker, let versions = try? TierCatalog(of: name, in: tier.store).versions()
+            else { return }
+            let history: TierHistory = TierHistory(broker.image)
+            guard history.leader == nil, versions.allSatisfy({ !$0.isMark || history.has($0) }),
+                later(versions, than: broker.image).isEmpty
+            else { return }
+            sweeper.sweep(on: broker, due) {
+                self.state.withLock { $0.verdict ?? .alone == .alone }
+            }
+        }
+    }
+
     private func run(
         _ number: Int64, of name: String, for broker: BrokerCore,
         now: Timestamp
     ) {
         let store = tier.store
         let catalog = TierCatalog(of: name, in: tier.store)
-        let sweepTime = state.withLock { $0.sweepTime.take() }
+        let due: DueSweep? = state.withLock { $0.sweep.take() }
         do throws(ObjectStoreError) {
             let versions = try catalog.versions()
             let history = TierHistory(broker.image)
@@ -136,9 +177,7 @@ final class HistoryCheck: Sendable {
                 $0.gone = Array(gone)
             }
             // A store that is full takes no mark, and must be swept all the same.
-            if verdict == .alone, let sweepTime {
-                sweeper.sweep(on: broker, now: sweepTime) { self.isAlone }
-            }
+            if verdict == .alone, let due { sweeper.sweep(on: broker, due) { self.isAlone } }
             if verdict != .alone { sweeper.forgetOrphans() }
             let nothing = ByteBuffer()
             try catalog.add(
