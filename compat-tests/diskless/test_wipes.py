@@ -1,5 +1,8 @@
 """Nodes lose their directories."""
 
+import json
+import signal
+
 from confluent_kafka import Producer
 from lib import clients, commands
 from lib.api import SERVED
@@ -100,7 +103,6 @@ def test_object_put_back():
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         path, content = lose_object(cluster)
         path.write_bytes(content)
-        cluster.strom("topic elect t")
         cluster.check()
         cluster.await_health()
 
@@ -181,3 +183,31 @@ def test_restore():
         cluster.check()
         node.restart()
         cluster.check()
+
+
+def test_restore_replays_write_ahead_logs():
+    """The newest records of two leaders come back, and the transaction that was open among them is aborted."""
+    with Nodes("log.diskless.enable=true", *records.SETTINGS, identity=None) as cluster:
+        node, store = cluster.add().start(), [f"strom.tier=file://{cluster.bucket}"]
+        cluster.create("-c segment.ms=3600000", partitions=2)
+        until(lambda: '"t"' in json.dumps(records.offline(store, "cluster", "restore", "--dry-run")[1]), "the catalog", pause=0.3)
+        node.restart()
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "a", "log_level": 0})
+        producer.init_transactions()
+        for value in "1000", "open":
+            producer.begin_transaction()
+            producer.produce("t", value, partition=0)
+            assert producer.flush(60) == 0
+            if value != "open":
+                producer.commit_transaction()
+        cluster.write()
+        cluster.wipe()
+        code, told = records.offline(store, "cluster", "restore", "--data-dir", node.data)
+        assert code == 0 and sum(each["restored"]["endOffset"] for each in told["partitions"]) == 63, told
+        node.settings = [*store, "log.diskless.enable=true"]
+        for _ in range(2):
+            node.start()
+            found = cluster.strom("consume t --isolation-level read_committed").split()
+            assert sorted(map(int, found)) == [*cluster.written, 1000], found
+            cluster.write()
+            node.end(signal.SIGKILL)

@@ -16,7 +16,8 @@ package import Syscalls
 /// Restores a lost cluster into a new one-broker cluster, from the catalog and manifests in the object store (TI6).
 ///
 /// It recreates the metadata, the schemas and the group offsets. Segments are not copied: each partition gets a new
-/// manifest that refers to the old cluster's objects, and a leader epoch above the stored ones.
+/// manifest that refers to the old cluster's objects, and a leader epoch above the stored ones. Diskless partitions
+/// also get what the write-ahead logs have (``StoredWals``).
 package struct ClusterRestorer {
     private let broker: LocalBroker
     private let tier: Tier
@@ -134,12 +135,36 @@ package struct ClusterRestorer {
             }
         }
         let epoch = DeclaredRestore.epoch(after: stored.image, now: now)
+        let spans: [PartitionKey: [WalSpan]]
+        do throws(ObjectStoreError) {
+            spans =
+                stored.wals.tails.isEmpty
+                ? [:]
+                : try stored.wals.copy(to: name, in: tier.store, abortingIn: tier.newID(), now: now)
+        } catch {
+            throw .storage("the write-ahead logs cannot be copied: \(error.reason)")
+        }
+        records += Self.sealedWals(of: spans.values.joined())
         for partition in stored.partitions {
-            records.append(.partition(try record(of: partition, in: stored, as: name, epoch)))
+            records.append(
+                .partition(
+                    try record(
+                        of: partition, in: stored, as: name, epoch, spans[partition.key] ?? [])))
         }
         // It comes last: only a whole restore allows the sweep of the old cluster's objects.
         let origin = ConfigRecord(.cluster, name: TierHistory.originKey, value: stored.name)
         return records + [.config(origin)]
+    }
+
+    private static func sealedWals(of spans: some Sequence<WalSpan>) -> [MetadataRecord] {
+        Dictionary(grouping: spans, by: \.wal).map { id, spans in
+            var record: WalRecord = WalRecord()
+            record.walId = id
+            record.brokerId = -1
+            record.isOpen = false
+            record.seal = spans.compactMap(\.end).max() ?? 0
+            return .wal(record)
+        }
     }
 
     /// Marks the lake tables as inherited: the old cluster may still write to them, so each topic starts a new table.
@@ -155,14 +180,14 @@ package struct ClusterRestorer {
 
     private func record(
         of partition: StoredCluster.Partition, in old: StoredCluster, as name: String,
-        _ epoch: LeaderEpoch
+        _ epoch: LeaderEpoch, _ spans: [WalSpan]
     ) throws(ClusterError) -> PartitionRecord {
         let nodeID = broker.nodeID
         let image = broker.image
         let topic = partition.objects.folder.topicID
         let index = partition.name.partition
         // A manifest can be newer than the catalog.
-        let uploaded = partition.pointer?.lastEpoch ?? .none
+        let uploaded = max(partition.pointer?.lastEpoch ?? .none, spans.last?.epoch ?? .none)
         var new = PartitionImage(
             replicas: [nodeID], isr: [nodeID], leader: nodeID,
             leaderEpoch: max(epoch, LeaderEpoch(rawValue: uploaded.rawValue + 1)),
@@ -173,7 +198,7 @@ package struct ClusterRestorer {
         }
         if old.image.topics[topic]?.isDiskless == true, partition.name.topic != SchemasTopic.name {
             new.leader = -1
-            new.diskless = DisklessImage()
+            new.diskless = DisklessImage(spans: spans)
         }
         if let pointer = partition.pointer {
             do throws(ObjectStoreError) {

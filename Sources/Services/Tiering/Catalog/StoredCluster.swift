@@ -1,6 +1,7 @@
 import Bytes
 package import ClusterGroups
 import ClusterMetadata
+import ClusterReplication
 import Configuration
 package import KafkaProtocol
 package import LogEngine
@@ -21,11 +22,18 @@ package struct StoredCluster: Sendable {
 
         /// The catalog itself has the records before this offset; it has only those of `_schemas`.
         fileprivate let cataloged: Offset
+        /// What the write-ahead logs have behind the tier, once they were read.
+        fileprivate var tail: WalTail?
+
+        var key: PartitionKey {
+            PartitionKey(topic: objects.folder.topicID, partition: name.partition.rawValue)
+        }
 
         /// The offsets in the object store.
         package var stored: Range<Offset> {
             let tiered = pointer.map { $0.startOffset..<$0.endOffset } ?? .zero ..< .zero
-            return tiered.lowerBound..<max(tiered.upperBound, cataloged)
+            let end: Offset = max(tiered.upperBound, cataloged, tail?.end ?? .zero)
+            return min(max(tiered.lowerBound, tail?.start ?? .zero), end)..<end
         }
 
         /// The offsets that are known to have been only on the disks; later ones may have existed too.
@@ -50,6 +58,8 @@ package struct StoredCluster: Sendable {
     package let modified: Timestamp
     /// The keys of damaged pages, in whose place older ones were read.
     package let damagedPages: [String]
+
+    private(set) var wals: StoredWals = StoredWals()
 
     /// Whether a backup or copy has used the name too.
     private let isShared: Bool
@@ -143,6 +153,24 @@ package struct StoredCluster: Sendable {
                     cataloged: schemas.flatMap {
                         $0.topicID == topic.id && number == 0 ? $0.end : nil
                     } ?? .zero))
+        }
+    }
+
+    /// Adds the records of diskless topics that only write-ahead logs have.
+    ///
+    /// It leaves them out if two histories have written there, because their entries cannot be told apart. The schemas
+    /// come from the catalog.
+    package mutating func readWals(in store: any ObjectStore) throws(ObjectStoreError) {
+        let diskless: [Partition] = partitions.filter {
+            image.topics[$0.key.topic]?.isDiskless == true && $0.name.topic != SchemasTopic.name
+        }
+        guard !diskless.isEmpty, !isShared else { return }
+        wals = try StoredWals(
+            of: name,
+            behind: Dictionary(uniqueKeysWithValues: diskless.map { ($0.key, $0.pointer) }),
+            in: RecheckingStore(store))
+        for index in partitions.indices {
+            partitions[index].tail = wals.tails[partitions[index].key]
         }
     }
 

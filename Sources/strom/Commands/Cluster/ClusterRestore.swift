@@ -19,9 +19,11 @@ struct ClusterRestore: ParsableCommand {
         discussion: """
             The command fills an empty data directory with the topics, settings, ACLs,
             quotas and group offsets of the lost cluster. Tiered records stay in the object
-            store, and the new cluster reads them there. Other records are lost, and the
-            command lists their offsets. Users and tokens are not restored. A retention
-            that came from the old brokers' settings is set on each topic.
+            store, and the new cluster reads them there. Diskless topics also get the
+            records of their write-ahead logs, whose open transactions are aborted. Other
+            records are lost, and the command lists their offsets. Users and tokens are not
+            restored. A retention that came from the old brokers' settings is set on each
+            topic.
 
             Share groups are not restored. Use `strom group reset --share` before their
             consumers start, or these may skip records.
@@ -60,8 +62,9 @@ struct ClusterRestore: ParsableCommand {
         var damaged = cluster.damagedPages
         do throws(ObjectStoreError) {
             damaged += try cluster.replaceLostManifests().map { "the manifest of \($0)" }
+            try cluster.readWals(in: store)
         } catch {
-            throw Failure(to: "read the manifests", error)
+            throw Failure(to: "read the manifests and write-ahead logs", error)
         }
         let report = RestoreReport(
             cluster: cluster, damaged: damaged, store: from,
