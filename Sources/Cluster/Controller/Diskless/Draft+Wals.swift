@@ -1,5 +1,6 @@
 import Bytes
 import ClusterMetadata
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 
@@ -20,9 +21,12 @@ extension Draft {
         // Partitions that move together wait for each other's replay.
         var movesLeft: Int = spreads ? 200 : 0
         for topic in image.disklessTopics {
-            let candidates: [Int32] = placement.candidates(
-                for: image.overrides(of: .topic(topic.name)))
-            let isPinned: Bool = image.isPinned(topic.name)
+            let overrides: [String: String] = image.overrides(of: .topic(topic.name))
+            let candidates: [Int32] = placement.candidates(for: overrides)
+            // A new leader builds its index anew, which even numbers are not worth.
+            let isPinned: Bool =
+                image.isPinned(topic.name)
+                || overrides[IndexedField.setting].flatMap(IndexedField.list) != nil
             for (index, partition) in topic.partitions.enumerated() {
                 guard let state = partition.diskless, state.lostObject == nil else { continue }
                 guard room > 2 else { return true }

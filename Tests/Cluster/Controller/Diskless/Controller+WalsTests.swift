@@ -57,6 +57,7 @@ import Testing
     @Test func `a new broker gets its share of each topic by the fewest moves`() throws {
         try create("t", 12)
         try create("pinned", 2, [("strom.pinned", "true")])
+        try create("indexed", 6, [("strom.index", "key"), ("cleanup.policy", "compact")])
         #expect(try spread() == 0)
         try world.join(3)
         #expect(try spread() == 4)
