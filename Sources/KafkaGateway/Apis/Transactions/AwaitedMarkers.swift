@@ -1,4 +1,5 @@
 import ClusterCoordination
+import ClusterMetadata
 import ClusterReplication
 import ClusterTransactions
 import Configuration
@@ -8,7 +9,7 @@ import Syscalls
 /// Holds the first request of a client's transaction while the markers of its last one are written.
 ///
 /// Kafka answers CONCURRENT_TRANSACTIONS at once, and the client then pauses for 20 ms or more, though markers take a
-/// few milliseconds. The client still gets that code after `add.partitions.to.txn.retry.backoff.max.ms`.
+/// few milliseconds. The client still gets that code after ``LoopContext/maxMarkerWaitMs``.
 struct AwaitedMarkers: Prerequisite {
     let deadline: Instant
     private let id: String
@@ -23,7 +24,7 @@ struct AwaitedMarkers: Prerequisite {
         begin: @escaping () -> Outcome
     ) -> Outcome {
         guard let transactions = try? context.transactions(of: id) else { return begin() }
-        let waitMs: Int64 = context.loop.configuration.transactions.verificationBackoffMaxMs
+        let waitMs: Int64 = context.loop.maxMarkerWaitMs
         var markers: AwaitedMarkers = AwaitedMarkers(
             deadline: context.loop.now.advanced(byMilliseconds: waitMs), id: id, producer: producer,
             transactions: transactions)
@@ -54,5 +55,17 @@ struct AwaitedMarkers: Prerequisite {
         } catch {
             return error == .concurrent
         }
+    }
+}
+
+extension LoopContext {
+    /// How long a transaction's first request waits for the markers of the last one.
+    ///
+    /// That is `add.partitions.to.txn.retry.backoff.max.ms`, unless markers may need several uploads to an object store.
+    /// A refusal would then be the rule: Java sends its batches again, and librdkafka dies if it aborts meanwhile.
+    var maxMarkerWaitMs: Int64 {
+        max(
+            configuration.transactions.verificationBackoffMaxMs,
+            image.usesWals ? configuration.requests.timeoutMs / 2 : 0)
     }
 }

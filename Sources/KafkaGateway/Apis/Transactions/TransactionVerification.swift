@@ -19,7 +19,7 @@ struct TransactionVerification: Prerequisite {
     private let partitions: [TopicPartition]
     private let renewGuards: (Timestamp) -> Bool
     private let producer: TransactionalProducer
-    /// Until when a transaction that is being ended is waited for (`add.partitions.to.txn.retry.backoff.max.ms`).
+    /// Until when a transaction that is being ended is waited for.
     private let retryDeadline: Instant
     /// When the coordinator counts as gone.
     private let limit: Instant
@@ -46,7 +46,7 @@ struct TransactionVerification: Prerequisite {
         self.partitions = partitions
         self.renewGuards = renewGuards
         self.producer = producer
-        let waitMs = loop.configuration.transactions.verificationBackoffMaxMs
+        let waitMs = loop.maxMarkerWaitMs
         retryDeadline = loop.now.advanced(byMilliseconds: producer.client == .implicit ? waitMs : 0)
         limit = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
         step = .asking(loop.now)
