@@ -42,6 +42,7 @@ package final class ConnectionInfo {
     var shareQuotaEnd: Instant?
     /// The bound of that quota; a higher one ends the delay.
     var shareQuotaBound: Double = 0
+    var defaultBatches: DefaultBatches = DefaultBatches()
     /// The fetch session of the follower that replicates over this connection.
     var copied: CopiedPartitions?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.

@@ -341,6 +341,9 @@ extension Produce.Pending {
                         .judge(in: context.loop)
                 }
                 context.loop.noteAppend(of: asked.records.byteCount, to: replica)
+                if DefaultBatches.fullBytes ~= asked.records.byteCount {
+                    context.noteFullBatch(in: replica)
+                }
                 note(batch, in: replica, at: place, &entry)
             } catch {
                 guard error.awaitsVerdict, case .success(let topic) = found else { throw error }
