@@ -20,7 +20,8 @@ enum StorageCalls {
     private static func tier(_ call: ApiCall) throws -> JSON {
         let (poll, partitions) = try call.pollOfTopics()
         return poll.list(
-            "partitions", try TieredPartition.all(among: partitions, by: poll).map(\.json))
+            "partitions",
+            try TieredPartition.all(among: partitions, by: poll, call.client).map(\.json))
     }
 
     private static func tables(_ call: ApiCall) throws -> JSON {

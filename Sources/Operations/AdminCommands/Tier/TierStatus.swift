@@ -48,7 +48,7 @@ struct TierStatus: ParsableCommand {
         }
         let client = try options.client()
         let rows = try TieredPartition.all(
-            among: TopicSelection.places(of: topics, by: client), by: client)
+            among: TopicSelection.places(of: topics, by: client), by: client, client)
         guard !options.json else { return try Output.print(.array(rows.map(\.json))) }
         var table = Table("TOPIC", "PARTITION", "TIERED", "LOCAL", "END", "WAITING")
         for row in rows {
@@ -57,6 +57,9 @@ struct TierStatus: ParsableCommand {
                 "\(row.end)", "\(row.waiting)")
         }
         try Output.print(table.lines)
+        if rows.contains(where: { $0.isDiskless && $0.waiting > 0 }) {
+            Notice.print(
+                "the waiting records of diskless topics are in the store too, in write-ahead logs")
+        }
     }
-
 }

@@ -1,6 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
+import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
@@ -67,6 +68,11 @@ struct TopicCreate: ParsableCommand {
                     assignment: replicaAssignment?.brokers ?? [], configs: configs,
                     onlyValidating: dryRun)
                 results.append(.object([("topic", .string(name)), ("id", .string("\(id)"))]))
+                if replicas ?? 1 > 1, isDiskless(name, configs, by: client) {
+                    Notice.print(
+                        "\(name) is diskless, so it gets one replica; the object store keeps its records"
+                    )
+                }
                 if KafkaOutput.isWanted, !dryRun {
                     try notify("Created topic \(name).")
                 } else {
@@ -78,6 +84,15 @@ struct TopicCreate: ParsableCommand {
         } end: {
             if options.json { try Output.print(.array(results)) }
         }
+    }
+
+    /// The brokers' default can make a topic diskless too, which shows only when it exists.
+    private func isDiskless(_ name: String, _ configs: [(String, String)], by client: KafkaClient)
+        -> Bool
+    {
+        TopicSettings.isDiskless(Dictionary(configs) { $1 })
+            || (try? client.configs([TopicSettings.disklessName], ofTopics: [name]))?[name]?
+                .saysDiskless == true
     }
 
     private func notify(_ line: String) throws {

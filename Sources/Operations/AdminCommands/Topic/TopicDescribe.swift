@@ -69,10 +69,10 @@ struct TopicDescribe: ParsableCommand {
 
     private var isFiltered: Bool { underReplicated || unavailable || underMinIsr || atMinIsr }
 
-    private func isShown(_ partition: TopicDescription.Partition, minimum: Int) -> Bool {
+    private func isShown(_ partition: TopicDescription.Partition, minimum: Int?) -> Bool {
         let inSync = partition.isrNodes.count
         return (!underReplicated || inSync < partition.replicaNodes.count)
-            && (!unavailable || partition.leaderId < 0) && (!underMinIsr || inSync < minimum)
+            && (!unavailable || partition.leaderId < 0) && (!underMinIsr || inSync < minimum ?? 0)
             && (!atMinIsr || inSync == minimum)
     }
 

@@ -9,6 +9,9 @@ extension TopicDescription {
         var lines = ["topic       \(name)"]
         if !topic.topicId.isZero { lines.append("id          \(topic.topicId)") }
         lines.append("partitions  \(topic.partitions.count)")
+        if isDiskless {
+            lines.append("storage     diskless; the object store has every acknowledged record")
+        }
         for config in configs ?? [] {
             lines.append("config      \(config.name)=\(config.value ?? "")")
         }

@@ -1,3 +1,4 @@
+import Configuration
 package import Encoding
 package import KafkaClient
 package import KafkaProtocol
@@ -7,15 +8,19 @@ package struct TieredPartition: Equatable {
     package let partition: PartitionName
     let start: Offset
     package let localStart: Offset
-    /// The first offset that is not in the object store.
+    /// The first offset that is not in a segment of the object store.
     let pending: Offset
     package let end: Offset
+    /// Whether the records from `pending` on are in the store too, in a write-ahead log.
+    package var isDiskless: Bool = false
 
     package var tiered: Range<Offset> { start..<max(start, pending) }
     package var waiting: Int64 { max(0, end.rawValue - pending.rawValue) }
 
     /// Those of the partitions that have tiered storage, in order.
-    package static func all(among partitions: [PartitionName], by source: any OffsetSource) throws
+    package static func all(
+        among partitions: [PartitionName], by source: any OffsetSource, _ client: KafkaClient
+    ) throws
         -> [TieredPartition]
     {
         let pending = try source.offsets(.firstPendingUpload, of: partitions)
@@ -23,12 +28,15 @@ package struct TieredPartition: Equatable {
         let starts = try source.offsets(.beginning, of: tiered)
         let localStarts = try source.offsets(.firstLocal, of: tiered)
         let ends = try source.offsets(.end, of: tiered)
+        let settings = try client.configs(
+            [TopicSettings.disklessName], ofTopics: Set(tiered.map(\.topic)).sorted())
         return tiered.compactMap { partition in
             guard let start = starts[partition]?.offset, let local = localStarts[partition]?.offset,
                 let end = ends[partition]?.offset, let pending = pending[partition]?.offset
             else { return nil }
             return TieredPartition(
-                partition: partition, start: start, localStart: local, pending: pending, end: end)
+                partition: partition, start: start, localStart: local, pending: pending, end: end,
+                isDiskless: settings[partition.topic]?.saysDiskless == true)
         }
     }
 
@@ -39,7 +47,7 @@ package struct TieredPartition: Equatable {
             ("startOffset", JSON(start.rawValue)),
             ("localStartOffset", JSON(localStart.rawValue)),
             ("pendingOffset", JSON(pending.rawValue)), ("endOffset", JSON(end.rawValue)),
-            ("waitingRecords", JSON(waiting)),
+            ("waitingRecords", JSON(waiting)), ("diskless", .bool(isDiskless)),
         ])
     }
 }

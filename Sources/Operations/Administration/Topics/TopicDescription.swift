@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 package import Encoding
 package import KafkaClient
 package import KafkaMessages
@@ -14,12 +15,14 @@ package struct TopicDescription {
     package let partitions: [Partition]
     /// The topic's own settings; nil if the client may not read them.
     package let configs: [SettingReport]?
+    /// Whether the object store has its only copy; false if the client may not read the settings.
+    package let isDiskless: Bool
     private let ranges: [PartitionName: Range<Int64>]
 
     /// Describes a topic; this waits for each leader, and needs the right to read the topic's settings.
     package init(
         of name: String, by client: KafkaClient,
-        showing isShown: (Partition, _ minimum: Int) -> Bool
+        showing isShown: (Partition, _ minimum: Int?) -> Bool
     ) throws(ClientError) {
         let topic = try client.topic(name, fresh: true)
         let settings = try client.configs(of: .topic(name))
@@ -34,10 +37,10 @@ package struct TopicDescription {
         }
     }
 
-    /// Looks up the offsets of the partitions that are shown.
+    /// Looks up the offsets of the partitions that are shown; a diskless topic has no `minimum` of replicas in sync.
     package init(
         _ topic: MetadataResponse.Topics, settings: [SettingReport]?, offsets: any OffsetSource,
-        showing isShown: (Partition, _ minimum: Int) -> Bool = { _, _ in true }
+        showing isShown: (Partition, _ minimum: Int?) -> Bool = { _, _ in true }
     ) throws(ClientError) {
         let name = topic.name ?? ""
         self.name = name
@@ -46,8 +49,10 @@ package struct TopicDescription {
         let minimum = settings?.first { $0.name == "min.insync.replicas" }?.value.flatMap {
             Int($0)
         }
+        let isDiskless: Bool = settings?.saysDiskless == true
+        self.isDiskless = isDiskless
         partitions = topic.partitions.sorted { $0.partitionIndex < $1.partitionIndex }
-            .filter { isShown($0, minimum ?? 1) }
+            .filter { isShown($0, isDiskless ? nil : minimum ?? 1) }
         ranges = try offsets.ranges(of: partitions.map { PartitionName(name, $0.partitionIndex) })
     }
 
@@ -87,5 +92,14 @@ package struct TopicDescription {
             ("losses", JSON(partition.lossCount)),
         ])
     }
+}
 
+extension [SettingReport] {
+    /// Whether these settings of a topic make it diskless.
+    package var saysDiskless: Bool {
+        contains {
+            $0.name == TopicSettings.disklessName
+                && TopicSettings.isDiskless([$0.name: $0.value ?? ""])
+        }
+    }
 }

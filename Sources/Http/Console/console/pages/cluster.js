@@ -55,11 +55,23 @@ async function tier(view) {
     return () => [
         incomplete(unreachable),
         table(view, "partitions", partitions, [
-            { title: "Topic", value: (p) => p.topic, cell: (p) => link("topics", p.topic) },
+            {
+                title: "Topic",
+                value: (p) => p.topic,
+                cell: (p) => [link("topics", p.topic), p.diskless && badge("diskless")],
+            },
             { title: "Partition", value: (p) => p.partition, format: String },
-            { title: "In the object store", cell: (p) => range(p.startOffset, p.pendingOffset) },
+            {
+                title: "In the object store",
+                cell: (p) => range(p.startOffset, p.diskless ? p.endOffset : p.pendingOffset),
+            },
             { title: "On the disk", cell: (p) => range(p.localStartOffset, p.endOffset), classes: "minor" },
-            { title: "Not yet copied", value: (p) => p.waitingRecords, format: count, classes: "minor" },
+            {
+                title: "Not yet copied",
+                value: (p) => p.diskless ? 0 : p.waitingRecords,
+                format: count,
+                classes: "minor",
+            },
         ], {
             none: empty(
                 "No topic is tiered",

@@ -15,6 +15,7 @@ export function health(offline, behind) {
 /** @param {Api.Topic["configs"]} configs */
 export const traits = (configs) => [
     configs?.["cleanup.policy"]?.includes("compact") && badge("compacted"),
+    configs?.["diskless.enable"]?.toLowerCase() === "true" && badge("diskless"),
     configs?.["remote.storage.enable"] === "true" && badge("tiered"),
     configs?.["strom.lake"] && badge("table"),
 ];
