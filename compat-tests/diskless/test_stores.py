@@ -3,9 +3,12 @@
 import os
 import subprocess
 import time
+from contextlib import contextmanager
+from pathlib import Path
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from lib import commands
 from lib.cluster import until
 from lib.stores import BUCKET
 from tier.link import Link
@@ -113,25 +116,95 @@ def test_shared_uploads():
         assert (count := len(list(cluster.bucket.glob("*/wal/*/0*")))) < 25, count
 
 
+@contextmanager
+def small_disk(node):
+    os.makedirs(node.data)
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=60m", "strom-test", node.data], check=False).returncode:
+        pytest.skip("needs root, to give the node a small disk")
+    try:
+        yield
+    finally:
+        subprocess.run(["umount", "--lazy", node.data], check=True)
+
+
 @pytest.mark.root
 def test_small_cache():
     """A disk that is smaller than one segment takes three times its size."""
-    with Nodes(*WITHOUT_VOLUMES) as cluster:
-        node = cluster.add()
-        os.makedirs(node.data)
-        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=60m", "strom-test", node.data], check=False).returncode:
-            pytest.skip("needs root, to give the node a small disk")
-        try:
-            node.start()
-            cluster.create()
-            producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
-            for _ in range(1800):
-                producer.produce("large", bytes(100_000))
-            assert producer.flush(120) == 0
-            assert " 1800 " in cluster.strom("tier status large")
-            cluster.check()
-        finally:
-            subprocess.run(["umount", "--lazy", node.data], check=True)
+    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk(node := cluster.add()):
+        node.start()
+        cluster.create()
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
+        for _ in range(1800):
+            producer.produce("large", bytes(100_000))
+        assert producer.flush(120) == 0
+        assert " 1800 " in cluster.strom("tier status large")
+        cluster.check()
+
+
+@pytest.mark.root
+def test_open_transaction_stops_only_its_partition():
+    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk(node := cluster.add()):
+        node.start()
+        cluster.create()
+        client = {"bootstrap.servers": cluster.bootstrap, "log_level": 0}
+        forgetful = Producer(client | {"transactional.id": "a", "transaction.timeout.ms": 600_000})
+        forgetful.init_transactions()
+        forgetful.begin_transaction()
+        forgetful.produce("large", "open", partition=0)
+        assert forgetful.flush(60) == 0
+        steady = Producer(client | {"enable.idempotence": True})
+        for _ in range(800):
+            steady.produce("large", bytes(100_000), partition=0)
+        cluster.await_problem("an open transaction keeps too many records of large-0")
+        cluster.check()
+        forgetful.commit_transaction()
+        assert steady.flush(120) == 0
+        cluster.await_health()
+
+
+def test_abort_soon_after_a_commit():
+    """The markers of the commit take several uploads, during which librdkafka must not be refused its next partition."""
+    with Nodes("log.diskless.enable=true", "diskless.append.commit.interval.ms=250") as cluster:
+        cluster.add().start()
+        cluster.strom("topic create t -p 2")
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "a", "log_level": 0})
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("t", "kept", partition=0)
+        producer.commit_transaction()
+        producer.begin_transaction()
+        producer.produce("t", "dropped", partition=1)
+        # This is long enough for the client to ask for the partition, and too short for the markers.
+        producer.flush(0.02)
+        producer.abort_transaction()
+        assert cluster.strom("consume t --isolation-level read_committed") == "kept\n"
+
+
+def test_small_batches_get_advice_once():
+    with Nodes() as cluster:
+        node = cluster.add().start()
+        cluster.create(partitions=1)
+        for topic in "classic", "t":
+            producer = Producer({"bootstrap.servers": cluster.bootstrap, "client.software.name": "apache-kafka-java",
+                                 "client.id": f"to-{topic}", "batch.size": 16384, "log_level": 0})
+            for _ in range(250):
+                producer.produce(topic, bytes(15_000), partition=0)
+            assert producer.flush(60) == 0
+        lines = until(lambda: [line for line in Path(node.home, "log").read_text().splitlines() if "batch.size=" in line], "advice")
+        assert len(lines) == 1 and "client=to-t" in lines[0], lines
+
+
+def test_commands_know_a_diskless_topic():
+    with Nodes("min.insync.replicas=2") as cluster:
+        cluster.add().start()
+        cluster.add().start()
+        done = commands.run(cluster, "topic", "create", "t", "--replicas", "2", "-c", "diskless.enable=true")
+        assert done.returncode == 0 and "t is diskless, so it gets one replica" in done.stderr, done
+        cluster.strom("topic create classic --replicas 1 -c min.insync.replicas=2")
+        cluster.write()
+        assert [each["topic"] for each in cluster.json("topic describe --under-min-isr")] == ["classic"]
+        assert "the object store has every acknowledged record" in cluster.strom("topic describe t")
+        assert [each["diskless"] for each in cluster.json("tier status")] == [True]
 
 
 def wal_requests(link):
