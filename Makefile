@@ -72,9 +72,11 @@ clients:
 	compat-tests/setup
 
 # `--build-tests` would also build every tool, and the plug-ins of other packages.
+# The test of the man page needs a program that can dump its help, which `make release` then replaces.
 test-build:
 	$(TEST_BUILD) --product stromPackageTests
 	$(TEST_BUILD) --product strom
+	$(if $(TESTABLE),cp $(RELEASE)/strom $(RELEASE)/strom-with-foundation)
 
 # The tests load these libraries. The packages are resolved once, before two builds need them.
 test-dependencies:
