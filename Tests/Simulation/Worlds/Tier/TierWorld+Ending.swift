@@ -14,6 +14,8 @@ internal import Tiering
 extension TierWorld {
     /// TI12: a broker without news does not call the object store.
     func checkIdle() throws {
+        // All sweeps that are due soon after a start run now, and the next one in an hour.
+        pass(1, stepMs: OrphanSweep.intervalMs)
         pass(30, stepMs: 5_000)
         let calls = store.calls
         pass(10, stepMs: 5_000)
