@@ -76,7 +76,7 @@ struct TierTest: ParsableCommand {
         try step("list in order") { () throws(ObjectStoreError) in
             // Twelve keys are in order by chance once in 479 million times.
             let more: [String] = [7, 2, 9, 0, 5, 3, 8, 1, 6, 4].map { "\(folder)/order-\($0)" }
-            defer { try? store.deleteInAnyOrder(more) }
+            defer { try? store.delete(more) }
             for key in more { try store.put(key, Array("strom".utf8)) }
             guard try store.list(folder + "/", after: nil).map(\.key) == (keys + more).sorted(),
                 try store.list(folder + "/", after: more[4]).count == 5,
