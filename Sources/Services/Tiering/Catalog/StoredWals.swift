@@ -141,24 +141,16 @@ struct StoredWals: Sendable {
         _ items: [Item], threads: Int,
         _ body: @escaping @Sendable (Item) throws(ObjectStoreError) -> Value
     ) throws(ObjectStoreError) -> [Value] {
-        let state = Lock<(rest: [Item], values: [Value], error: ObjectStoreError?)>(
-            (items, [], nil))
-        let queue: WorkQueue = WorkQueue(
-            name: "strom-restore", .background(threads: threads), execution: .threads)
-        for _ in 0..<min(threads, items.count) {
-            queue.add {
-                while let item = state.withLock({ $0.error == nil ? $0.rest.popLast() : nil }) {
-                    do throws(ObjectStoreError) {
-                        let value: Value = try body(item)
-                        state.withLock { $0.values.append(value) }
-                    } catch {
-                        state.withLock { $0.error = error }
-                    }
-                }
+        let state = Lock<(values: [Value], error: ObjectStoreError?)>(([], nil))
+        ThreadGroup.forEach(items.count, threads: threads, name: "strom-restore") { index in
+            guard state.withLock({ $0.error == nil }) else { return }
+            do throws(ObjectStoreError) {
+                let value: Value = try body(items[index])
+                state.withLock { $0.values.append(value) }
+            } catch {
+                state.withLock { $0.error = error }
             }
         }
-        queue.finish()
-        queue.stop()
         if let error = state.withLock({ $0.error }) { throw error }
         return state.withLock { $0.values }
     }
