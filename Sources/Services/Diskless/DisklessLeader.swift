@@ -203,7 +203,9 @@ final class DisklessLeader: @unchecked Sendable {
                 breakdowns.append(now)
             }
             if isBroken || partition.lostObject != nil
-                || state.diskless?.successor != nil && partition.replica.drain()
+                || state.diskless?.successor != nil
+                    && partition.prepareHandover(context.limits, at: now)
+                    && partition.replica.drain()
             {
                 partition.resign(confirmedEnd: writer.confirmedEnd)
             }

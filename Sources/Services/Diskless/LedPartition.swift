@@ -54,6 +54,11 @@ final class LedPartition: @unchecked Sendable {
     private(set) var runs: [Run] = []
     /// Set while clients are refused, because the partition has taken its share of the cache.
     private(set) var fullSince: Instant?
+    /// When a handover stops waiting for the tier; nil before one was asked for.
+    private var handoverDue: Instant?
+
+    /// A stop gives a handover three seconds, and the controller five.
+    private static let maxTieringMs: Int64 = 2000
 
     init(_ replica: Replica, _ partition: PartitionImage, at now: Instant) {
         self.replica = replica
@@ -116,6 +121,19 @@ final class LedPartition: @unchecked Sendable {
         else { return }
         runs[runs.count - 1].isClosed = true
         replica.requestSync()
+    }
+
+    /// Returns whether the leader should take no more writes, now that it has a successor.
+    ///
+    /// Clients wait during the successor's replay. So a long span is first given to the tier, while they are still served.
+    func prepareHandover(_ limits: WalLimits, at now: Instant) -> Bool {
+        let isLong: Bool =
+            endObject - (runs.first?.firstObject ?? endObject) > limits.maxHandoverObjects
+        if handoverDue == nil {
+            if isLong { roll() }
+            handoverDue = now.advanced(byMilliseconds: isLong ? Self.maxTieringMs : 0)
+        }
+        return !isLong || handoverDue ?? now <= now
     }
 
     /// Ends the epoch for good; all that was acknowledged lies before the object `confirmedEnd`.

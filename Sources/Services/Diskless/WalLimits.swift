@@ -5,6 +5,8 @@ package struct WalLimits: Sendable {
     package var maxSegmentObjects: Int64 = 4000
     /// The largest segments are closed while the open ones of a broker have more, which a failover would replay.
     package var maxOpenBytes: Int = 1 << 30
+    /// A partition whose successor would read more objects goes to the tier before it is handed over.
+    package var maxHandoverObjects: Int64 = 500
     /// The shortest time between two floors, each of which is a record of the metadata log.
     package var floorIntervalMs: Int64 = 60_000
     /// The store counts as failing for a node after so long without a success.

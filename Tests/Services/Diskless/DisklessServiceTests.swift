@@ -1,7 +1,6 @@
 import BrokerSimulation
 import Bytes
 import ClusterBroker
-import ClusterController
 import ClusterMetadata
 import ClusterReplication
 import Configuration
@@ -14,6 +13,8 @@ import Telemetry
 import Testing
 import Tiering
 
+@testable import ClusterController
+
 /// Each test begins with the diskless topic `t`, whose record "a" is in object 0 of the broker's WAL.
 @Suite struct DisklessServiceTests {
     private let store = SimulatedStore()
@@ -23,7 +24,11 @@ import Tiering
     private let wal: Uuid
 
     init() throws {
-        let services = [TieringService.factory(store), DisklessService.factory(store)]
+        var limits = WalLimits()
+        limits.maxHandoverObjects = 2
+        let services = [
+            TieringService.factory(store), DisklessService.factory(store, limits: limits),
+        ]
         world = try BrokerWorld(services: services, { $0.tierQuickly() }, equip: stage.equip)
         let topic: TopicImage = try world.create("t", configs: [("diskless.enable", "true")])
         folder = WalFolder(of: world.broker.image.tierName ?? "")
@@ -71,6 +76,20 @@ import Tiering
         pass()
         #expect(fenced.status.highWatermark.rawValue < 2)
         #expect(try consumed() == ["a", "b"])
+    }
+
+    @Test(arguments: [0, 2])
+    func `a long span is tiered before its partition is handed over`(more: Int) throws {
+        for _ in 0..<more { try produce("b") }
+        let leader: Replica = try world.replica("t")
+        _ = try world.broker.controller.decide(now: world.now) {
+            $0.handOver(PartitionKey(leader), to: 1)
+        }
+        _ = store.takeMovedBytes()
+        for _ in 0..<2 { pass() }
+        #expect(!leader.status.isLeader)
+        #expect((store.takeMovedBytes()[folder.key(0, of: wal)] == nil) == (more > 0))
+        #expect(try world.replica("t").status.highWatermark.rawValue == 1 + Int64(more))
     }
 
     @Test func `one wrong answer does not hide a fence`() throws {

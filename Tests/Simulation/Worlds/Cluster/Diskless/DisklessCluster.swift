@@ -38,6 +38,7 @@ final class DisklessCluster {
         limits.floorIntervalMs = 500
         limits.outageMs = 1500
         limits.probeBytes = 100
+        limits.maxHandoverObjects = seed % 3 == 0 ? 3 : 500
     }
 
     func takeStep(in world: ClusterWorld) throws {
