@@ -1,6 +1,7 @@
 """An S3 server in memory, on the port of its argument. A PUT takes 100 ms, and any other request 25 ms.
 
 It checks nothing, so that it takes little CPU. `GET /` returns the requests by kind, and the bytes that were read.
+After `GET /?hang`, the next read of an object of a write-ahead log gets no answer.
 """
 import hashlib
 import json
@@ -19,6 +20,7 @@ objects: dict[str, tuple[bytes, str]] = {}
 parts: dict[str, dict[int, bytes]] = {}
 counts: Counter[str] = Counter()
 counting = threading.Lock()
+hangs = threading.Semaphore(0)
 
 
 def result(content: str) -> Answer:
@@ -68,6 +70,10 @@ class Handler(BaseHTTPRequestHandler):
         """Returns the kind of the request, as Amazon bills it, and the answer."""
         path, _, text = self.path.partition("?")
         key, query = unquote(path[1:].partition("/")[2]), dict(parse_qsl(text, keep_blank_values=True))
+        if "hang" in query:
+            hangs.release()
+        if self.command == "GET" and re.search(r"/wal/.*/\d+$", key) and hangs.acquire(blocking=False):
+            time.sleep(100)
         if path == "/":
             return "own", (200, json.dumps(counts).encode())
         if self.command == "DELETE" or "delete" in query:

@@ -22,7 +22,7 @@ SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
 FORMATS = ("bytes", "avro", "protobuf", "json")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "warm_up": 0, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
-         "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000}
+         "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20}
 
 
 def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
@@ -51,7 +51,10 @@ FEATURES = [
     feature("copies-join", "copies:join", "a node that joins a cluster with 100 topics", dict(partitions=1000)),
     feature("diskless-latency", "diskless:latency", "latency beside three replicas", dict(rate=2000, seconds=30)),
     feature("diskless-producer", "diskless:producer", "one idempotent producer with batches of 1 MB", dict(seconds=30)),
-    feature("diskless-move", "diskless:move", "a planned move under load", dict(rate=2000, seconds=30)),
+    feature("diskless-move", "diskless:move", "a planned move under load", dict(rate=2000, seconds=30, objects=0)),
+    feature("diskless-long-move", "diskless:move", "a planned move out of a write-ahead log of 14 minutes",
+            dict(rate=100, seconds=1, objects=3360)),
+    feature("diskless-recipes", "diskless:recipes", "Java and librdkafka with small and large batches", dict(seconds=12)),
     feature("diskless-failover", "diskless:failover", "kill -9 of the leader of 32 partitions", dict(mebibytes=1024)),
     feature("diskless-wipe", "diskless:wipe", "a start with wiped disks", dict(partitions=1000)),
     feature("diskless-transaction", "diskless:transaction", "one transaction after the other, on three brokers", dict(seconds=30)),

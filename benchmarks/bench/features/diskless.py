@@ -11,6 +11,7 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import sys
 import threading
 import time
@@ -21,6 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from confluent_kafka import Consumer, Message, Producer, TopicPartition
+from java import jars
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import strom
 from lib.stores import Server
@@ -39,18 +41,18 @@ class Store(Server):
         self.run("store", sys.executable, "-I", f"{tools.HERE}/bench/store.py", str(self.port))
         self.wait(PATIENCE)
 
-    def counts(self) -> Counter[str]:
-        with urllib.request.urlopen(self.url) as answer:
+    def counts(self, query: str = "") -> Counter[str]:
+        with urllib.request.urlopen(f"{self.url}/?{query}") as answer:
             return Counter(json.load(answer))
 
 
 class Diskless(Cluster):
     """A controller, which is node 0, and its brokers."""
 
-    def __init__(self, store: Store, is_in_tier: bool):
+    def __init__(self, store: Store, is_in_tier: bool, *settings: str):
         (port,) = free_ports(1)
         self.store = store
-        self.shared = [*store.settings(), "log.diskless.enable=true",
+        self.shared = [*store.settings(), "log.diskless.enable=true", *settings,
                        f"strom.metadata.in.tier={json.dumps(is_in_tier)}", "controller.listener.names=CONTROLLER",
                        f"controller.quorum.voters=0@127.0.0.1:{port}"]
         own = ["node.id=0", "process.roles=controller", f"listeners=CONTROLLER://127.0.0.1:{port}"]
@@ -66,9 +68,9 @@ class Diskless(Cluster):
 
 
 @contextlib.contextmanager
-def running(brokers: int, is_in_tier: bool = True) -> Iterator[Diskless]:
+def running(brokers: int, is_in_tier: bool = True, *settings: str) -> Iterator[Diskless]:
     os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
-    with Store() as store, Diskless(store, is_in_tier) as cluster:
+    with Store() as store, Diskless(store, is_in_tier, *settings) as cluster:
         for _ in range(brokers):
             cluster.add()
         yield cluster
@@ -78,12 +80,13 @@ class Topic:
     """A new topic with one record in each partition, and its producer. A pinned topic is on broker 1."""
 
     def __init__(self, cluster: Diskless, partitions: int, *options: str, is_pinned: bool = False, linger: int = 5,
-                 is_idempotent: bool = True):
+                 is_idempotent: bool = True, batch_bytes: int = 1_000_000):
         self.cluster, self.partitions, self.record = cluster, partitions, RECORD
         pinned = ["--replica-assignment", ",".join("1" * partitions), "--config", "strom.pinned=true"]
         strom(cluster, "topic", "create", "t", *(pinned if is_pinned else ["--partitions", str(partitions)]), *options)
         self.client = CLIENT | {"bootstrap.servers": cluster.bootstrap}
-        self.producer = Producer(self.client | {"enable.idempotence": is_idempotent, "linger.ms": linger})
+        self.producer = Producer(self.client | {"enable.idempotence": is_idempotent, "linger.ms": linger,
+                                                "batch.size": batch_bytes, "message.max.bytes": batch_bytes})
         self.latencies: list[float] = []
         self.times: list[float] = []
         self.write(partitions)
@@ -166,27 +169,52 @@ def producer(run: Any, given: Any) -> Figures:
             yield f"records of {size:,} bytes, MB/s (goal: 12)", rate
 
 
+def recipes(run: Any, given: Any) -> Figures:
+    """The producers have idempotence, which limits their requests in flight."""
+    jars.install()
+    for partitions, large in itertools.product((1, 12), (False, True)):
+        name = f"{partitions} partitions, {'large batches' if large else 'defaults'}, MB/s"
+        with running(1) as cluster:
+            topic = Topic(cluster, partitions, "--config", "max.message.bytes=5000000", linger=100 if large else 5,
+                          batch_bytes=4_000_000 if large else 1_000_000)
+            settings = ["batch.size=1000000", "linger.ms=100"] if large else []
+            java = [*jars.JAVA, "-cp", jars.LIBRARIES, f"{tools.HERE}/bench/features/Flood.java", str(given.seconds)]
+            yield f"Java, {name}", float(subprocess.check_output([*java, f"bootstrap.servers={cluster.bootstrap}", *settings]))
+            topic.times, end = [], time.monotonic() + given.seconds
+            for number in itertools.takewhile(lambda _, end=end: time.monotonic() < end, itertools.count()):
+                topic.send(number)
+            topic.producer.poll(0)
+            yield f"librdkafka, {name}", len(topic.times) * len(RECORD) / 1e6 / given.seconds
+            topic.write(0)
+
+
 def move(run: Any, given: Any) -> Figures:
-    with running(2) as cluster:
-        topic = Topic(cluster, 1, is_pinned=True)
+    """Fourteen minutes of a steady trickle are 3,360 objects. A short interval makes them in a minute."""
+    with running(2, True, *["diskless.append.commit.interval.ms=1"] * (given.objects > 0)) as cluster:
+        topic = Topic(cluster, 1, is_pinned=True, is_idempotent=not given.objects)
         with topic.loaded(given.rate):
             time.sleep(given.seconds)
+            until(lambda: cluster.store.counts()["PUT"] >= given.objects, "the objects", PATIENCE, 0.2)
             strom(cluster, "topic", "reassign", "t", "--to", "2")
             until(lambda: topic.led_by(2), "the move", PATIENCE, 0.1)
         gap = max(later - earlier for earlier, later in itertools.pairwise(topic.times))
-        yield "longest gap of acknowledgements, s (goal: 2)", gap
+        yield "longest gap of acknowledgements, s (goal: 1)", gap
 
 
 def failover(run: Any, given: Any) -> Figures:
-    with running(3) as cluster:
-        # No segment fills up, so the records stay out of the tier.
-        topic = Topic(cluster, 32, is_pinned=True, linger=100)
-        topic.write(given.mebibytes * 1024)
-        before, begun = cluster.store.counts(), time.monotonic()
-        cluster.node(1).end(signal.SIGKILL)
-        topic.write(32)
-        yield "until all partitions take records, s (goal: 10 for 1 GiB)", time.monotonic() - begun
-        yield "read by the two other brokers meanwhile, MiB", (cluster.store.counts() - before)["bytes"] / MIB
+    for name, query in ("", ""), (", with a read that hangs", "hang"):
+        with running(3) as cluster:
+            # No segment fills up, so the records stay out of the tier.
+            topic = Topic(cluster, 32, is_pinned=True, linger=100)
+            topic.write(given.mebibytes * 1024)
+            before, begun = cluster.store.counts(query), time.monotonic()
+            cluster.node(1).end(signal.SIGKILL)
+            until(lambda cluster=cluster: "fenced" in cluster.nodes[0].last_words(), "the fencing", PATIENCE, 0.01)
+            fenced = time.monotonic()
+            topic.write(32)
+            yield f"from the kill until all partitions take records{name}, s", time.monotonic() - begun
+            yield f"from the fencing on{name}, s (goal: {7 if query else 4} for 1 GiB)", time.monotonic() - fenced
+            yield f"read by the two other brokers{name}, MiB", (cluster.store.counts() - before)["bytes"] / MIB
 
 
 def wipe(run: Any, given: Any) -> Figures:
