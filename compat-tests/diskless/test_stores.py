@@ -152,10 +152,17 @@ def test_open_transaction_stops_only_its_partition():
         forgetful.begin_transaction()
         forgetful.produce("large", "open", partition=0)
         assert forgetful.flush(60) == 0
-        steady = Producer(client | {"enable.idempotence": True})
-        for _ in range(800):
-            steady.produce("large", bytes(100_000), partition=0)
-        cluster.await_problem("an open transaction keeps too many records of large-0")
+        steady, megabytes = Producer(client | {"enable.idempotence": True}), []
+
+        def is_stopped():
+            if not steady.flush(0.2):
+                for _ in range(10):
+                    steady.produce("large", bytes(100_000), partition=0)
+                megabytes.append(1)
+            return "keeps too many records of large-0" in str(cluster.json("cluster status")["problems"])
+
+        until(is_stopped, "the alert", 180)
+        assert len(megabytes) < 22, "the partition has taken more than a quarter of the disk"
         cluster.check()
         forgetful.commit_transaction()
         assert steady.flush(120) == 0
