@@ -13,7 +13,7 @@ struct TopicPage {
 
     /// The settings that say what kind of topic it is.
     private static let settings: [String] = [
-        "cleanup.policy", "remote.storage.enable", "strom.lake",
+        "cleanup.policy", "diskless.enable", "remote.storage.enable", "strom.lake",
     ]
 
     private let poll: BrokerPoll
