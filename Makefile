@@ -116,7 +116,7 @@ simulate-build:
 	$(RELEASE_BUILD) --product Simulate
 
 compat: $(PROGRAM) clients probes ## Tests the release build with real clients, the conformance cases and hostile input.
-	compat-tests/all outside alone
+	STROM=$(or $(STROM),$(RELEASE)/strom) compat-tests/all outside alone
 
 containers: release ## Builds the image with podman, starts it by Testcontainers, and validates the Kubernetes manifests.
 	compat-tests/containers/engine
