@@ -1,5 +1,6 @@
 """The parts of `make check`, `make test` and `make test-long`: builds, and the runs of tests that need them."""
 
+import platform
 from collections.abc import Sequence
 from enum import Enum
 from pathlib import Path
@@ -168,10 +169,14 @@ def isolated(part: Part) -> Part:
     return part._replace(kind=Kind.ALONE) if is_timed else part
 
 
+#: Each build removes the links `release` and `debug` for a moment, so tests that run beside one must not use them.
+TRIPLE: str = f"{platform.machine()}-unknown-linux-gnu"
+
+
 class Suite(NamedTuple):
     parts: list[Part]
     #: The broker under test, unless $STROM names another.
-    binary: str = ".build/release/strom"
+    binary: str = f".build/{TRIPLE}/release/strom"
     #: Whether seeds are random and limits on wall time are tight.
     is_long: bool = False
     #: Whether the unit tests share the release build.
@@ -179,7 +184,7 @@ class Suite(NamedTuple):
 
 
 SUITES = {
-    "check": Suite(CHECK, ".build-test/debug/strom"),
-    "test": Suite(ONE_BUILD + OUTSIDE, ".build-test/release/strom", is_testable=True),
+    "check": Suite(CHECK, f".build-test/{TRIPLE}/debug/strom"),
+    "test": Suite(ONE_BUILD + OUTSIDE, f".build-test/{TRIPLE}/release/strom", is_testable=True),
     "long": Suite([isolated(part) for part in TWO_BUILDS + LONG], is_long=True),
 }
