@@ -51,6 +51,17 @@ def test_racks():
         cluster.await_leaders({2: 6})
 
 
+def test_look_up_waits_for_the_index_of_a_new_leader():
+    """The index lacks so many records that a look-up in a classic topic would fail at once."""
+    with Nodes() as cluster:
+        _, second = cluster.add().start(), cluster.add().start()
+        cluster.strom("topic create t -c diskless.enable=true -c strom.index=key")
+        cluster.strom("topic reassign t --to 2 --wait")
+        cluster.strom("produce t -K :", text="".join(f"{number}:{number}\n" for number in range(260_000)))
+        cluster.wipe(second)
+        assert cluster.strom("get t 259999 --timeout 240", seconds=None) == "259999\n"
+
+
 def test_services_after_a_move():
     """Look-ups and the table have the records from before and after a move."""
     with Nodes(*SERVED, "log.diskless.enable=true") as cluster:

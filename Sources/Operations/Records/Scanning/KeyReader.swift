@@ -318,32 +318,52 @@ package final class KeyReader {
 
 extension KafkaClient {
     /// Sends the request to the leaders of all partitions, and retries while leaders change.
+    ///
+    /// The new leader of a diskless partition has no index, so it also waits for that one, as long as the client may.
     package func askLeaders(_ pattern: LookUpKeysRequest) throws(ClientError)
         -> [LookUpKeysResponse]
     {
         var isRepeated = false
-        return try retrying { () throws(ClientError) -> [LookUpKeysResponse] in
-            defer { isRepeated = true }
-            let partitions = try topic(pattern.topic, fresh: isRepeated).partitions
-            var answers: [LookUpKeysResponse] = []
-            for leader in Set(partitions.map(\.leaderId)).sorted() {
-                var request = pattern
-                request.partitions = partitions.filter { $0.leaderId == leader }.map(
-                    \.partitionIndex)
-                guard leader >= 0 else {
-                    throw .noLeader(topic: request.topic, partition: request.partitions[0])
-                }
-                let answer = try ask(request, of: .broker(leader))
-                if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
-                    throw answer.refusal(of: request.topic)
-                }
-                guard answer.partitionCount <= partitions.count else {
-                    throw .noLeader(topic: request.topic, partition: Int32(partitions.count))
-                }
-                answers.append(answer)
+        var unfinished: [LookUpKeysResponse]?
+        do throws(ClientError) {
+            return try retrying { () throws(ClientError) -> [LookUpKeysResponse] in
+                defer { isRepeated = true }
+                let answers: [LookUpKeysResponse] = try askLeadersOnce(pattern, fresh: isRepeated)
+                guard
+                    let late = answers.first(where: {
+                        $0.code == .offsetNotAvailable && $0.isRebuiltAfterMoves
+                    })
+                else { return answers }
+                unfinished = answers
+                throw late.refusal(of: pattern.topic)
             }
-            return answers
+        } catch {
+            guard let unfinished, error.isRetriable else { throw error }
+            return unfinished
         }
+    }
+
+    private func askLeadersOnce(_ pattern: LookUpKeysRequest, fresh: Bool) throws(ClientError)
+        -> [LookUpKeysResponse]
+    {
+        let partitions = try topic(pattern.topic, fresh: fresh).partitions
+        var answers: [LookUpKeysResponse] = []
+        for leader in Set(partitions.map(\.leaderId)).sorted() {
+            var request = pattern
+            request.partitions = partitions.filter { $0.leaderId == leader }.map(\.partitionIndex)
+            guard leader >= 0 else {
+                throw .noLeader(topic: request.topic, partition: request.partitions[0])
+            }
+            let answer = try ask(request, of: .broker(leader))
+            if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
+                throw answer.refusal(of: request.topic)
+            }
+            guard answer.partitionCount <= partitions.count else {
+                throw .noLeader(topic: request.topic, partition: Int32(partitions.count))
+            }
+            answers.append(answer)
+        }
+        return answers
     }
 }
 

@@ -20,6 +20,7 @@ package struct LookUpKeysResponse: ResponseMessage {
     package var hasSchemaKeys: Bool = false
     package var listedTerms: Int32 = 0
     package var nextChange: Int64 = -1
+    package var isRebuiltAfterMoves: Bool = false
 
     package init() {}
 
@@ -39,6 +40,7 @@ package struct LookUpKeysResponse: ResponseMessage {
             case 1: hasSchemaKeys = reader.bool()
             case 2: listedTerms = reader.int32()
             case 3: nextChange = reader.int64()
+            case 4: isRebuiltAfterMoves = reader.bool()
             default: break
             }
         }
@@ -72,6 +74,11 @@ package struct LookUpKeysResponse: ResponseMessage {
         if nextChange != -1 {
             writer.begin(3, &tags)
             writer.int64(nextChange)
+            writer.end(&tags)
+        }
+        if isRebuiltAfterMoves {
+            writer.begin(4, &tags)
+            writer.bool(isRebuiltAfterMoves)
             writer.end(&tags)
         }
     }

@@ -86,6 +86,7 @@ struct Lookup {
         refusal.errorCode = code.rawValue
         refusal.errorMessage = reason
         refusal.partitions = response.partitions
+        refusal.isRebuiltAfterMoves = response.isRebuiltAfterMoves
         return refusal
     }
 
@@ -224,6 +225,9 @@ struct Lookup {
             }
             if goals.count == place { goals.append(min(log.end, ChangeSearch.goal(of: request))) }
             var next = mark?.next ?? log.start
+            if next < min(goals[place], log.end), replica.evictsEarly {
+                response.isRebuiltAfterMoves = true
+            }
             if let rest = mark?.unreviewed, !rest.isEmpty,
                 searchedPart != nil || marks.reviewsKeys && needsIdentities
             {
