@@ -162,15 +162,20 @@ package struct TierRound: Sendable {
         }
     }
 
-    /// Reads a manifest; nil if it is lost, and a diskless partition, which cannot leave the tier, has deleted its records.
+    /// Reads a manifest; nil if it is lost, and the partition has deleted its records.
     private func manifest(of pointer: TierPointer) throws(TierFailure) -> TierManifest? {
         try TierFailure.ofStore { () throws(ObjectStoreError) in
             do throws(ObjectStoreError) {
                 return try log.manifest(pointer)
             } catch {
-                guard error.isLoss, configuration.isDiskless, startOffset >= pointer.endOffset,
-                    try log.tier.store.has(WalFolder(of: log.folder.cluster).home)
-                else { throw error }
+                guard error.isLoss, startOffset >= pointer.endOffset else { throw error }
+                // A wrong store lacks the manifest too, but also everything else.
+                guard try log.tier.store.list(log.folder.path, after: nil).isEmpty else {
+                    return nil
+                }
+                guard try log.tier.store.has(WalFolder(of: log.folder.cluster).home) else {
+                    throw error
+                }
                 return nil
             }
         }

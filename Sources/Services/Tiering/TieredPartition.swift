@@ -191,10 +191,8 @@ private final class Work: TierObserver {
         guard view.isOnline, let local = view.log else { return nil }
         if let proposal = copying.takeOverdue(at: now) { return .ask(proposal) }
         let configuration = view.configuration
-        // Deleting its records is how a diskless partition gives up a lost manifest.
-        if configuration.isDiskless, let end = view.pointer?.endOffset, view.startOffset >= end {
-            view.confirmedEnd = end
-        }
+        // Deleting its records is how a partition gives up a lost manifest.
+        if let end = view.pointer?.endOffset, view.startOffset >= end { view.confirmedEnd = end }
         let unconfirmed = view.pointer.flatMap {
             $0.endOffset > view.confirmedEnd && nextConfirmation ?? now <= now ? $0 : nil
         }

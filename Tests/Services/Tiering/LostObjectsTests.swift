@@ -28,6 +28,23 @@ import Testing
         #expect(problems(tiered).isEmpty)
     }
 
+    @Test func `one partition gives up its lost manifest, and is tiered again`() throws {
+        let tiered = try TieredBroker()
+        try tiered.append(20)
+        tiered.tick(4)
+        tiered.store.objects = tiered.store.objects.filter { !$0.key.contains("/manifest-") }
+        try tiered.world.restart()
+        _ = try? tiered.world.values(in: tiered.replica)
+        #expect(!problems(tiered).isEmpty)
+        _ = try tiered.world.broker.checkpoints.deleteRecords(of: tiered.replica, before: nil)
+        #expect(problems(tiered).isEmpty)
+        try tiered.append(20)
+        #expect(problems(tiered).isEmpty)
+        #expect(try tiered.localStart > 30)
+        #expect(
+            try tiered.world.values(in: tiered.replica, from: 20) == Array(tiered.values[20...]))
+    }
+
     @Test func `the alert ends when the records are given up`() throws {
         let tiered = try TieredBroker()
         try tiered.append(20)
