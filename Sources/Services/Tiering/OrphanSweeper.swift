@@ -164,9 +164,11 @@ final class OrphanSweeper: Sendable {
             let swept = TierFolder(
                 cluster: cluster, topicID: folder.topicID, partition: folder.partition)
             used.formUnion(try others.references(to: left, in: swept))
-            guard let unknown, let topic, let partition,
-                partition.tier != nil || broker.configuration(of: topic).remoteStorageEnable
-            else { continue }
+            guard let unknown, let topic, let partition else { continue }
+            // A topic that is not tiered may have become so after the snapshot from which this cluster has started.
+            let settings: TopicConfiguration = broker.configuration(of: topic)
+            let isGivenUp: Bool = !settings.remoteStorageEnable && settings.remoteLogDeleteOnDisable
+            guard partition.tier != nil || !isGivenUp else { continue }
             used.formUnion(
                 try unknown.references(to: left, in: folder, of: topic.name, at: partition.tier))
         }

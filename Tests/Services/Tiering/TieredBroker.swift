@@ -67,10 +67,10 @@ final class TieredBroker {
         }
     }
 
-    func alter(_ name: String, _ value: String) throws {
+    func alter(_ name: String, _ value: String, of topic: String = "t") throws {
         let change = ConfigChange(name, .set, value)
         let decision = try world.broker.controller.incrementalAlterConfigs(
-            [ResourceChange(.topic("t"), [change])], now: world.now)
+            [ResourceChange(.topic(topic), [change])], now: world.now)
         #expect(decision.value.allSatisfy { $0.error == nil })
         world.settle()
     }

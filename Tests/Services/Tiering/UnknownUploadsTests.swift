@@ -78,6 +78,28 @@ import Testing
         #expect(lost.isDisjoint(with: store.objects.keys))
     }
 
+    @Test func `uploads stay although the snapshot is from before their topic was tiered`() throws {
+        let store = SimulatedStore()
+        let original = try TieredBroker(store: store)
+        try original.world.create("late", configs: [("segment.bytes", "1048576")])
+        original.tick(8)
+        let (snapshot, before) = (try original.world.disk.copy(seed: 9), store.objects)
+        try original.alter("remote.storage.enable", "true", of: "late")
+        for _ in 0..<8 {
+            try original.world.append(
+                [String(repeating: "x", count: 300_000)], to: original.world.replica("late"))
+        }
+        original.tick(8)
+        let uploads = store.objects.filter { !$0.key.hasPrefix(TierCatalog.root) }
+        store.objects = before.merging(uploads) { $1 }
+        let segments = Set(uploads.keys.filter { $0.hasSuffix(".segment") })
+        let copy = try TieredBroker(store: store, seed: 50, backup: snapshot)
+        copy.tick(3)
+        copy.tick(4, everyMs: OrphanSweep.intervalMs)
+        #expect(!segments.isEmpty)
+        #expect(segments.isSubset(of: store.objects.keys))
+    }
+
     @Test func `an operator can give them up`() throws {
         try goOn(start(["strom.tier.inherited.clusters": "name@uploads"]))
         #expect(lost.isDisjoint(with: store.objects.keys))
