@@ -12,7 +12,7 @@ import Telemetry
 /// Checks whether another history, such as a started backup, uses the cluster's name in the object store.
 ///
 /// The active controller checks when it begins to lead, after each change of the catalog's metadata, at once when
-/// topics come or go, and before each sweep. A check draws a mark (``TierHistory``), waits until the mark is committed,
+/// topics come or go or diskless leaders change, and before each sweep. A check draws a mark (``TierHistory``), waits until the mark is committed,
 /// compares the store's marks with the metadata log, and stores its own.
 final class HistoryCheck: Sendable {
     private enum Verdict {
@@ -34,8 +34,9 @@ final class HistoryCheck: Sendable {
         var sweep: DueSweep?
         /// Processes whose marks have left the store.
         var gone: [Uuid] = []
-        /// The ``MetadataImage/topicsVersion`` of the last mark.
-        var topicsVersion: Int64?
+        /// The offset of the last image that was looked at, and what a backup of it would know.
+        var offset: Offset?
+        var landmarks: [Int64] = []
     }
 
     private let state = Lock(State())
@@ -108,12 +109,7 @@ final class HistoryCheck: Sendable {
             broker.alerts.clear(.unknownUploads, subject: name)
         }
         guard epoch != nil else { return }
-        // A snapshot cannot tell the uploads of a topic that it does not know from those of a deleted one.
-        let topicsVersion = broker.image.topicsVersion
-        state.withLock { state in
-            state.isWanted = state.isWanted || state.topicsVersion != topicsVersion
-            state.topicsVersion = topicsVersion
-        }
+        follow(broker.image)
         if let number = state.withLock({ $0.drawn }) {
             guard TierHistory(broker.image).marks[process] == number else {
                 return sweepWithoutMark(name, on: broker)
@@ -133,6 +129,22 @@ final class HistoryCheck: Sendable {
         state.withLock {
             $0.drawn = number?.value
             $0.hasFailed = number == nil
+        }
+    }
+
+    /// Asks for a mark after the changes that make an earlier snapshot lose records.
+    ///
+    /// It would take the uploads of a new topic for those of a deleted one. And it would not replay what the new leader
+    /// of a diskless partition writes.
+    private func follow(_ image: MetadataImage) {
+        guard state.withLock({ $0.offset != image.offset }) else { return }
+        let epochs: Int64 = image.disklessTopics.lazy.flatMap(\.partitions).reduce(0) {
+            $0 + Int64($1.leaderEpoch.rawValue)
+        }
+        let landmarks: [Int64] = [image.topicsVersion, epochs]
+        state.withLock { state in
+            state.isWanted = state.isWanted || state.landmarks != landmarks
+            (state.offset, state.landmarks) = (image.offset, landmarks)
         }
     }
 
