@@ -279,7 +279,9 @@ extension Broker {
             watch.wait(for: "the object store to give the metadata")
             environment.archive = try takeover.run {
                 watch.wait(for: "a broker to call, before this controller takes over")
-                while !listeners.contains(where: \.hasCaller) { Thread.sleep(milliseconds: 20) }
+                while !listeners.contains(where: { $0.takeCallOfNode() }) {
+                    Thread.sleep(milliseconds: 20)
+                }
                 watch.wait(for: "the object store to give the metadata")
             } pause: {
                 Thread.sleep(milliseconds: $0)

@@ -47,7 +47,7 @@ def test_diskless_objects_are_valid_and_claim_no_volume(release):
     assert (controller["replicas"], controller["strategy"]["type"]) == (1, "Recreate")
     pod = controller["template"]["spec"]
     assert [each["tolerationSeconds"] for each in pod["tolerations"]] == [10, 10]
-    # The controller would take a probe of its Kafka listener for a broker.
+    # A controller of version 0.3.0 would take a probe of its Kafka listener for a broker.
     assert {probe["httpGet"]["port"] for key, probe in pod["containers"][0].items() if "Probe" in key} == {"admin"}
 
 

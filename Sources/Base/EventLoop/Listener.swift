@@ -6,11 +6,6 @@ package final class ListeningSocket: Sendable {
     package let address: SocketAddress
     fileprivate let socket: Socket
 
-    /// Whether a connection waits to be accepted.
-    package var hasCaller: Bool {
-        (try? socket.descriptor.waitUntilReadable(milliseconds: 0)) == true
-    }
-
     /// Binds the address; see ``Socket/listening(on:backlog:alsoVersion4:buffers:)``.
     package init(
         on address: SocketAddress, backlog: Int32, alsoVersion4: Bool = false,
@@ -21,11 +16,16 @@ package final class ListeningSocket: Sendable {
         self.address = try socket.localAddress()
     }
 
+    /// Accepts a connection outside any loop, non-blocking; nil if none waits.
+    package func takeCaller() -> Socket? {
+        guard let (descriptor, _) = try? socket.accept() else { return nil }
+        return Socket(FileDescriptor(owning: descriptor))
+    }
+
     /// Closes the connections that wait to be accepted, up to a limit; any thread may call it.
     package func refuseCallers(atMost count: Int) {
         for _ in 0..<count {
-            guard let (descriptor, _) = try? socket.accept() else { return }
-            _ = FileDescriptor(owning: descriptor)
+            guard case .some = takeCaller() else { return }
         }
     }
 

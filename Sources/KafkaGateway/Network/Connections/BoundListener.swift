@@ -12,11 +12,6 @@ package struct BoundListener: Sendable {
     /// The certificates of a listener with TLS.
     package let tls: ListenerTLS?
 
-    /// Whether a connection waits to be accepted.
-    package var hasCaller: Bool {
-        sockets.contains(where: \.hasCaller)
-    }
-
     /// Binds the endpoint's addresses.
     ///
     /// An empty host, 0.0.0.0 and :: take connections to every address of the machine, with IPv4 and IPv6.
