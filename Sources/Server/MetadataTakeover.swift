@@ -4,6 +4,7 @@ package import ClusterRaft
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 package import ObjectStorage
 package import Syscalls
 import Telemetry
@@ -13,12 +14,15 @@ import Telemetry
 /// A claim deposes the running controller, so all that can be checked is checked before.
 package struct MetadataTakeover {
     private let archive: MetadataArchive
+    private let store: any ObjectStore
     private let startup: Startup
     private let directory: DataDirectory
     private let address: String
 
     private static let maxAttempts: Int = 5
-    /// An empty file that says that the directory's metadata log is only a copy of the archive.
+    /// The clocks of a store's servers may differ by so much.
+    private static let maxSkewMs: Int64 = 60_000
+    /// A file that says that the directory's metadata log is only a copy of the archive; it has the last claim's number.
     private static let mark: String = "metadata.in.tier"
 
     /// Returns nil unless this node keeps the metadata in the store.
@@ -33,6 +37,7 @@ package struct MetadataTakeover {
             return nil
         }
         archive = MetadataArchive(of: directories.properties.clusterID, in: store)
+        self.store = store
         self.startup = startup
         directory = directories.first
         address = "\(own)"
@@ -67,7 +72,7 @@ package struct MetadataTakeover {
     {
         var random = startup.host.random()
         var reason: String = "another controller starts at the same time"
-        for _ in 0..<Self.maxAttempts {
+        for number in 0..<Self.maxAttempts {
             do {
                 if let claimed = try attempt(as: .random(using: &random), awaitBroker) {
                     return claimed
@@ -76,14 +81,41 @@ package struct MetadataTakeover {
                 throw failure
             } catch {
                 reason = (error as? ObjectStoreError)?.reason ?? "\(error)"
+                if number == 1 { try? makeRoom() }
             }
             pause(.random(in: 0..<500, using: &random))
         }
         throw Failure(
             "cannot take over the metadata in the object store: \(reason)",
             advice:
-                "`strom tier test` tests the store. Put a missing or damaged object back from an earlier version or a backup."
+                "`strom tier test` tests the store. If it is full, raise its quota. Put a missing or damaged object back from an earlier version or a backup."
         )
+    }
+
+    /// Deletes the objects of write-ahead logs that no leader needs, because a full bucket takes no claim.
+    ///
+    /// A list may lag. So only objects go that are older than the metadata which it shows, and whose WALs that knows.
+    private func makeRoom() throws(ObjectStoreError) {
+        guard let (image, time) = try archive.loadWithTime(), let name = image.tierName else {
+            return
+        }
+        let (folder, needed) = (WalFolder(of: name), image.firstNeededObjects)
+        var sweep: OrphanSweep = OrphanSweep(store, prefix: folder.path)
+        _ = try sweep.pass(at: time) { _ in
+            Self.maxSkewMs
+        } references: { keys in
+            Set(
+                keys.filter {
+                    folder.object(at: $0).map { $1 >= needed[$0] ?? .max } ?? true
+                })
+        }
+    }
+
+    /// The number of the last claim that was made with this directory; version 0.3.0 left the mark empty.
+    private var ownClaim: Int32? {
+        startup.host.contents(of: "\(directory.path)/\(Self.mark)").flatMap {
+            Int32(String(decoding: $0.dropLast(), as: UTF8.self))
+        }
     }
 
     /// Returns nil if a rival has come in between.
@@ -100,9 +132,9 @@ package struct MetadataTakeover {
         let image: MetadataImage =
             found ?? MetadataImage(clusterID: directory.log.properties.clusterID)
         guard try archive.add(snapshot: image, under: claim) else { return nil }
-        var files: Replacements = Replacements(on: directory.disk)
-        try files.add(Self.mark, [])
-        try files.place()
+        let hadRival: Bool = image.epoch.rawValue > ownClaim ?? .max
+        try CheckpointFile.replace(
+            Self.mark, with: Array("\(claim.rawValue)\n".utf8), on: directory.disk)
         startup.logs.log("broker").info(
             found == nil
                 ? "founded a cluster in the object store"
@@ -111,7 +143,7 @@ package struct MetadataTakeover {
                 "folder": archive.path, "epoch": "\(claim.rawValue)",
                 "topics": "\(image.topics.count)",
             ])
-        return ClaimedArchive(archive, claim: claim, image: image)
+        return ClaimedArchive(archive, claim: claim, image: image, hadRival: hadRival)
     }
 
     private func checkAddress(_ last: String) throws(Failure) {

@@ -1,6 +1,15 @@
 """Settings that cannot work are refused with the reason."""
 
-from lib.cluster import free_ports
+import shutil
+import socket
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from lib import commands
+from lib.certificates import Certificates
+from lib.cluster import free_ports, until
 
 from .nodes import WITHOUT_VOLUMES, Nodes, cluster_id, refuses
 
@@ -69,6 +78,64 @@ def test_empty_store():
         voter.settings.append("strom.require.data=true")
         refuses(voter, "the object store has no metadata", empty)
         voter.start()
+        cluster.check()
+
+
+def test_empty_store_beside_a_broker():
+    """A voter that founds a new cluster by mistake serves no client while a broker of the old one calls."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        voter, _ = cluster.add().start(), cluster.add().start()
+        cluster.create()
+        cluster.wipe(voter)
+        voter.settings.append(f"strom.tier=file://{cluster.bucket}/empty")
+        voter.start()
+        until(lambda: "serves no clients" in Path(voter.home, "log").read_text(), "the doubt")
+        assert "the voter's strom.tier" in Path(voter.home, "log").read_text()
+        cluster.wipe(voter)
+        voter.settings.pop()
+        voter.start()
+        cluster.check()
+
+
+def test_two_installations():
+    """A voter whose metadata another directory has controlled meanwhile says so."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        voter = cluster.add().start()
+        cluster.create()
+        voter.restart()
+        cluster.await_health()
+        voter.end()
+        shutil.move(voter.data, f"{voter.home}/first")
+        voter.start()
+        cluster.await_health()
+        cluster.wipe()
+        shutil.move(f"{voter.home}/first", voter.data)
+        voter.start()
+        cluster.await_problem("a controller with another data directory")
+
+
+@pytest.mark.parametrize("protocol", ["PLAINTEXT", "SSL"])
+def test_only_a_broker_wakes_the_controller(protocol, tmp_path):
+    certificates = Certificates(tmp_path)
+    tls = [f"ssl.keystore.location={certificates.broker('127.0.0.1')}", f"ssl.truststore.location={certificates.authority}",
+           f"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:{protocol}"]
+    with Nodes(*WITHOUT_VOLUMES, "controller.listener.names=CONTROLLER", *tls) as cluster, ThreadPoolExecutor() as pool:
+        voter = cluster.add("process.roles=controller", f"listeners=CONTROLLER://127.0.0.1:{cluster.voter_port}")
+        broker = cluster.add("process.roles=broker")
+        cluster.start()
+        cluster.create()
+        cluster.wipe()
+        claims, started = set(cluster.bucket.glob("strom-metadata/*/claims/*")), pool.submit(voter.start)
+        for words in b"", b"GET / HTTP/1.0\r\n\r\n":
+            with until(lambda: socket.create_connection(("127.0.0.1", cluster.voter_port), 60), "the port", 60) as caller:
+                caller.sendall(words)
+                with suppress(ConnectionResetError):
+                    while caller.recv(100):
+                        pass
+        assert commands.run(voter, "topic", "list", "--timeout", "1").returncode
+        assert set(cluster.bucket.glob("strom-metadata/*/claims/*")) == claims
+        broker.start()
+        started.result()
         cluster.check()
 
 

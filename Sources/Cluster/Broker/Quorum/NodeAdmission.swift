@@ -132,7 +132,10 @@ final class NodeAdmission: Sendable {
     // MARK: A cluster that should not have been founded
 
     private func doubtFounding(after request: RaftRequest) {
-        guard request.voter?.rawValue == core.nodeID, !core.isClustered else { return }
+        // The only voter of a cluster without volumes is called by brokers, whose requests name no voter.
+        guard request.voter?.rawValue == core.nodeID || core.configuration.archivesMetadata,
+            !core.isClustered
+        else { return }
         let hasTopics = core.image.topics.count > 0
         let now = core.clock()
         guard admission.founding.withLock({ $0.noteCall(hasTopics: hasTopics, at: now) }) else {

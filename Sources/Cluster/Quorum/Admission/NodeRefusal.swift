@@ -54,7 +54,8 @@ package enum NodeRefusal: CaseIterable, Equatable, Sendable {
                 + "directory, and start it with --join or the voters' addresses. That deletes the records that "
                 + "it has taken meanwhile. If most voters have lost their "
                 + "disks, stop all nodes, and first run `strom cluster recover` on one that has the data. "
-                + "Otherwise correct the address or the data directory."
+                + "Otherwise correct the address or the data directory. With strom.metadata.in.tier, first check "
+                + "that the voter's strom.tier names the cluster's store."
         case .diverged:
             "Voters were restored from backups, or the cluster was recovered from older metadata. To keep the "
                 + "newer metadata, stop all nodes, run `strom cluster recover` on the node that has it, and move "

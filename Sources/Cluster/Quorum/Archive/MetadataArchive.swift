@@ -3,7 +3,7 @@ package import ClusterMetadata
 package import KafkaProtocol
 package import ObjectStorage
 import Raft
-import Syscalls
+package import Syscalls
 
 /// The metadata log of a cluster in the object store, which is the disk of its only voter.
 ///
@@ -151,7 +151,17 @@ package struct MetadataArchive: Sendable {
         if let claim, claims(in: all).last?.number ?? 0 < claim.rawValue {
             throw .unavailable("the store does not list the claim \(claim) yet")
         }
-        let objects: [StoredObject] = all.filter { $0.key.hasPrefix(logs) }
+        return try image(in: all.filter { $0.key.hasPrefix(logs) })
+    }
+
+    /// Replays the archive as ``load(after:)`` does, and also returns when its newest object was stored.
+    package func loadWithTime() throws(ObjectStoreError) -> (MetadataImage, Timestamp)? {
+        let objects: [StoredObject] = try store.listAll(logs)
+        guard let image = try image(in: objects), let last = objects.last else { return nil }
+        return (image, last.modified)
+    }
+
+    private func image(in objects: [StoredObject]) throws(ObjectStoreError) -> MetadataImage? {
         let folderLength: Int = logs.count + 21
         func name(_ object: StoredObject) -> String { String(object.key.dropFirst(folderLength)) }
         // Batches follow a snapshot that counted, so those in a later folder show that one is missing.
@@ -206,8 +216,13 @@ package struct ClaimedArchive: Sendable {
     let archive: MetadataArchive
     let claim: LeaderEpoch
     let image: MetadataImage
+    /// Whether a process with another data directory has been the controller since this directory was last used.
+    let hadRival: Bool
 
-    package init(_ archive: MetadataArchive, claim: LeaderEpoch, image: MetadataImage) {
+    package init(
+        _ archive: MetadataArchive, claim: LeaderEpoch, image: MetadataImage, hadRival: Bool
+    ) {
+        self.hadRival = hadRival
         self.archive = archive
         self.claim = claim
         self.image = image

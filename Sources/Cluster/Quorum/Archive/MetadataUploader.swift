@@ -27,6 +27,7 @@ package final class MetadataUploader: Sendable {
 
     private let archive: MetadataArchive
     private let claim: LeaderEpoch
+    private let hadRival: Bool
     private let log: MetadataLog
     private let uploads: WorkQueue
     private let upkeep: WorkQueue
@@ -38,10 +39,18 @@ package final class MetadataUploader: Sendable {
     private static let maxObjects: Int = 64
     private static let maxStallMs: Int64 = 5000
     private static let subject: String = "metadata"
+    private static let rival: NodeAlert = NodeAlert(
+        .otherHistory, subject: subject,
+        problem:
+            "a controller with another data directory has used this cluster's metadata in the object store",
+        advice:
+            "If a second installation has the same CLUSTER_ID and strom.tier, stop it now: the two take over each other's "
+            + "topics. A restart of this node ends the alert.")
 
     init(_ claimed: ClaimedArchive, of log: MetadataLog, _ execution: Execution) {
         archive = claimed.archive
         claim = claimed.claim
+        hadRival = claimed.hadRival
         self.log = log
         uploads = WorkQueue(name: "strom-archive", .serial, execution: execution)
         upkeep = WorkQueue(name: "strom-archive", .background(threads: 1), execution: execution)
@@ -133,6 +142,7 @@ package final class MetadataUploader: Sendable {
     package func tend(_ image: MetadataImage, at now: Instant, _ alerts: NodeAlerts) {
         proceed()
         reportStall(at: now, to: alerts)
+        if hadRival { alerts.raise(Self.rival) }
         let isDue: Bool = state.withLock { state in
             guard state.nextUpkeep <= now else { return false }
             state.nextUpkeep = .distantFuture
