@@ -34,6 +34,20 @@ extension Replica {
     /// Whether even recent records may be only in the tier.
     package var evictsEarly: Bool { state.withLock { !$0.backing.keepsLog } }
 
+    /// The size of the partition's records in the object store; nil unless it is tiered, and this broker leads it.
+    package var storedByteCount: Int64? {
+        state.withLock { state in
+            guard state.isLeading, state.isTiered, let log = state.log else { return nil }
+            let pointer: TierPointer? = state.tier?.pointer
+            guard !state.backing.keepsLog else { return pointer?.byteCount ?? 0 }
+            // A write-ahead log has what the tier lacks.
+            let copied: Int64 =
+                log.closedByteCount(after: .zero)
+                - log.closedByteCount(after: pointer?.endOffset ?? .zero)
+            return (pointer?.byteCount ?? 0) + Int64(log.size) - copied
+        }
+    }
+
     /// Ends the commits that come from outside the local log, which goes out of service.
     func endCommits() {
         if state.withLock({ !$0.backing.keepsLog }) { resign() }
@@ -84,6 +98,11 @@ extension Replica.State {
 extension Replica.State {
     /// Whether the log is a copy of the partition; a cache is one only between its replay and its leader's resignation.
     var knowsPartition: Bool { backing.keepsLog || isLeading }
+
+    /// Whether the log is a cache whose replay is given to the tier piece by piece, before the replica leads.
+    var tiersReplay: Bool {
+        if case .wal(let wal) = backing { wal.tiersReplay && !wal.isDraining } else { false }
+    }
 
     /// Refuses a write during a handover, and that of a client while too much waits for the store or the tier.
     func checkWritable(by origin: AppendOrigin) throws(ReplicaError) {

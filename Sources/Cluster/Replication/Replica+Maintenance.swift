@@ -146,7 +146,7 @@ extension Replica {
     package func applyRetention(now: Timestamp) -> Bool {
         assertInTests(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
-            state.isOnline && state.hasPast && state.knowsPartition
+            state.isOnline && state.hasPast && (state.knowsPartition || state.tiersReplay)
                 ? state.log.map {
                     (
                         $0.view(), $0.configuration.retentionMs,

@@ -20,6 +20,7 @@ import Telemetry
 final class DisklessLeader: @unchecked Sendable {
     private let context: WalContext
     private let inbox: WalInbox
+    private let ends: ConfirmedEnds
     /// The bytes that all replays have asked for and not appended yet.
     private let downloads: Tally = Tally()
     private var writer: WalWriter?
@@ -37,19 +38,23 @@ final class DisklessLeader: @unchecked Sendable {
     /// When caches have broken lately, at most once for each ``retryMs``.
     private var breakdowns: [Instant] = []
 
-    private static let subject: String = "write-ahead log"
+    /// The subject of the alerts about the whole broker.
+    static let subject: String = "write-ahead log"
     /// A report is repeated after this time, and a broken cache is given up no more often.
     private static let retryMs: Int64 = 1000
 
-    init(_ context: WalContext, _ inbox: WalInbox) {
+    init(_ context: WalContext, _ inbox: WalInbox, _ ends: ConfirmedEnds) {
         self.context = context
         self.inbox = inbox
+        self.ends = ends
     }
 
     func proceed() {
         context.runner.preconditionOnQueue()
         let broker: BrokerCore = context.runner.broker
         let image: MetadataImage = broker.image
+        if let writer { ends.note(writer.confirmedEnd, of: writer.id) }
+        ends.review(image, context)
         // The image may still show this broker's former process, whose WAL this one must not write.
         guard let own = image.brokers[broker.nodeID], own.incarnation == broker.incarnation else {
             return

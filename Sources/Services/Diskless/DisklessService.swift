@@ -1,7 +1,11 @@
+import Bytes
 package import ClusterBroker
 package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
+import KafkaProtocol
+import LogEngine
+import LogTier
 package import ObjectStorage
 import Scheduling
 import ServiceToolkit
@@ -29,7 +33,9 @@ package final class DisklessService: Service {
     private let store: (any ObjectStore)?
     private let limits: WalLimits
     private let context: ServiceContext
-    private let inbox: WalInbox = WalInbox()
+    private let room: CacheRoom = CacheRoom()
+    private let inbox: WalInbox
+    private let ends: ConfirmedEnds
     private let parts: Lock<Parts?> = Lock(nil)
     private let nextTrim: Lock<Instant?> = Lock(nil)
 
@@ -44,6 +50,8 @@ package final class DisklessService: Service {
         self.store = store
         self.limits = limits
         self.context = context
+        inbox = WalInbox(room)
+        ends = ConfirmedEnds(on: context.files.disk)
     }
 
     deinit { parts.withLock { $0 }?.context.runner.cancelTasks() }
@@ -55,6 +63,7 @@ package final class DisklessService: Service {
         [
             PeriodicTask { [self] _ in proceed(on: broker) },
             PeriodicTask(everyMs: 1000) { [self] round in trimCache(on: broker, round) },
+            PeriodicTask(everyMs: 5000) { [ends] _ in ends.store() },
         ]
     }
 
@@ -72,7 +81,46 @@ package final class DisklessService: Service {
         (parts.withLock { $0 }?.context.metrics ?? WalMetrics()).write(to: &page)
     }
 
-    package func stop() { parts.withLock { $0 }?.context.stop() }
+    /// A broker whose caches keep failing can lead no diskless partition.
+    package var whyNotReady: String? {
+        context.alerts.all(of: .offlineLogs).first { $0.subject == DisklessLeader.subject }?.problem
+    }
+
+    package func stop() {
+        parts.withLock { $0 }?.context.stop()
+        ends.store()
+    }
+
+    /// Uploads what a command has appended to the new diskless partitions of a stopped broker.
+    ///
+    /// The next start seals this WAL, and replays it. The caller waits for the store.
+    package func uploadCaches(of broker: BrokerCore) throws(ClusterError) {
+        precondition(!isServing, "a WAL has two writers")
+        let image: MetadataImage = broker.image
+        guard let store, let name = image.tierName, let wal = image.openWal(of: broker.nodeID)?.id
+        else { return }
+        let now: Instant = context.clock()
+        var queue: [LedPartition] = broker.replicas.all.compactMap { replica in
+            let key: PartitionKey = PartitionKey(replica)
+            return image.topics[key.topic]?.partition(key.partition).flatMap {
+                $0.diskless?.wal == wal ? LedPartition(replica, $0, at: now) : nil
+            }
+        }
+        var number: Int64 = 0
+        while let object = WalObject(
+            number, of: wal, confirmedEnd: number, from: &queue,
+            maxBytes: context.configuration.diskless.maxBufferBytes, at: now)
+        {
+            do throws(ObjectStoreError) {
+                try store.putAndCheck(WalFolder(of: name).key(number, of: wal), object.bytes)
+            } catch {
+                throw .storage("the write-ahead log cannot be stored: \(error.reason)")
+            }
+            number += 1
+        }
+        guard let broken = broker.replicas.all.first(where: \.hasBrokenCache) else { return }
+        throw .storage("the log of \(broken.partition) cannot be read")
+    }
 
     /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
     private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
@@ -80,7 +128,7 @@ package final class DisklessService: Service {
         let space: (total: Int, available: Int)? = broker.partitionSpaces.map {
             (Int($0.total), Int($0.available))
         }.min { $0.1 < $1.1 }
-        inbox.space.withLock { $0 = space }
+        room.note(space)
         let free: Int? = space?.available
         let isDue: Bool = nextTrim.withLock { next in
             guard next ?? round.now <= round.now || free ?? .max < 4 * limits.maxOpenBytes else {
@@ -100,9 +148,10 @@ package final class DisklessService: Service {
         guard image.usesWals, isServing, let name = image.tierName else { return }
         let parts: Parts = parts.withLock { parts in
             if let parts { return parts }
-            let shared = WalContext(store, of: name, limits, on: broker, context)
+            let shared = WalContext(store, of: name, limits, room, on: broker, context)
             let made = Parts(
-                context: shared, leader: DisklessLeader(shared, inbox), sealer: WalSealer(shared))
+                context: shared, leader: DisklessLeader(shared, inbox, ends),
+                sealer: WalSealer(shared))
             parts = made
             return made
         }

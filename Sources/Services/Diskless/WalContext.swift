@@ -22,6 +22,7 @@ final class WalContext: Sendable {
     /// The cluster's name in the store.
     let cluster: String
     let limits: WalLimits
+    let room: CacheRoom
     let metrics: WalMetrics = WalMetrics()
     let memory: ServiceAccount
     let log: Log
@@ -33,8 +34,8 @@ final class WalContext: Sendable {
     private let probeCount: Tally = Tally()
 
     init(
-        _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, on broker: BrokerCore,
-        _ context: ServiceContext
+        _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, _ room: CacheRoom,
+        on broker: BrokerCore, _ context: ServiceContext
     ) {
         let problem: String? = context.configuration.diskless.storeProblem
         if let store, problem == nil {
@@ -44,6 +45,7 @@ final class WalContext: Sendable {
         }
         self.cluster = cluster
         self.limits = limits
+        self.room = room
         folder = WalFolder(of: cluster)
         memory = context.memory.openAccount("diskless")
         log = context.log

@@ -15,26 +15,36 @@ final class WalInbox: WalObserver {
         var arrivals: [Arrival] = []
         var growth: [PartitionKey: Int] = [:]
         var byteCount: Int = 0
+        /// Whether a producer can send nothing more before the next upload.
+        var isAwaited: Bool = false
         var alarm: (byteCount: Int, wake: @Sendable () -> Void)?
         var isRoundQueued: Bool = false
     }
 
-    /// The bytes that are appended and not confirmed, as the writer has last counted them.
-    let backlog: Tally = Tally()
-    /// The bytes of the fullest data directory, as they were last measured.
-    let space: Lock<(total: Int, available: Int)?> = Lock(nil)
+    /// The bytes that are appended and not confirmed; it changes only under the lock of ``state``.
+    private let backlog: Tally = Tally()
+    private let room: CacheRoom
     private let state: Lock<State> = Lock(State())
 
-    /// The backlog lies in the cache, which must not fill the disk while the store is away.
-    private static let maxBacklogBytes: Int = 256 << 20
+    init(_ room: CacheRoom) { self.room = room }
 
-    var isFull: Bool { backlog.value > Self.maxBacklogBytes }
+    /// The backlog lies in the cache, which must not fill the disk while the store is away, or the writer lags.
+    var isFull: Bool { backlog.value > room.forBacklog }
+
+    /// Takes the writer's count of what it has not confirmed.
+    func setBacklog(_ byteCount: Int) {
+        state.withLock { backlog.set(byteCount + $0.byteCount) }
+    }
+
+    /// The batch is reported at the end of the loop's turn, which then wakes the writer.
+    func producerWaits() { state.withLock { $0.isAwaited = true } }
 
     func replicaChanged(_ replica: Replica, byteCount: Int) {
         let key = PartitionKey(replica)
         wakeIfDue { state in
             state.growth[key, default: 0] += byteCount
             state.byteCount += byteCount
+            backlog.add(byteCount)
         }
     }
 
@@ -47,17 +57,21 @@ final class WalInbox: WalObserver {
         let wake: (@Sendable () -> Void)? = state.withLock { state in
             change(&state)
             let isDue: Bool =
-                !state.growth.isEmpty && state.byteCount >= state.alarm?.byteCount ?? .max
+                !state.growth.isEmpty
+                && (state.isAwaited || state.byteCount >= state.alarm?.byteCount ?? .max)
             return isDue ? state.alarm.take()?.wake : nil
         }
         wake?()
     }
 
-    /// Returns the new bytes of each replica that has changed.
-    func takeGrowth() -> [PartitionKey: Int] {
+    /// Returns the new bytes of each replica that has changed, and whether a producer waits for their upload.
+    func takeGrowth() -> (growth: [PartitionKey: Int], isAwaited: Bool) {
         state.withLock { state in
             state.byteCount = 0
-            return exchange(&state.growth, with: Dictionary(minimumCapacity: state.growth.count))
+            return (
+                exchange(&state.growth, with: Dictionary(minimumCapacity: state.growth.count)),
+                exchange(&state.isAwaited, with: false)
+            )
         }
     }
 

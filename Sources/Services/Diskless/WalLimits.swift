@@ -7,6 +7,8 @@ package struct WalLimits: Sendable {
     package var maxOpenBytes: Int = 1 << 30
     /// A partition whose successor would read more objects goes to the tier before it is handed over.
     package var maxHandoverObjects: Int64 = 500
+    /// A replay gives its records to the tier after so many bytes, even if the disk has room for more.
+    package var maxReplayBytes: Int = .max
     /// The shortest time between two floors, each of which is a record of the metadata log.
     package var floorIntervalMs: Int64 = 60_000
     /// The store counts as failing for a node after so long without a success.

@@ -16,6 +16,8 @@ import Telemetry
 /// the replay keeps its progress. A partition leads after its last span. After any other error it waits for the next
 /// replay, which skips what the log has by then.
 ///
+/// It need not fit on the disk: when it has taken half of the free space, it waits until the tier has these records.
+///
 /// A lost object may have had records of any partition. But entries join without gaps, so the next entry of a partition
 /// shows whether it lacks something.
 struct WalReplay {
@@ -59,6 +61,8 @@ struct WalReplay {
     /// A replay reads so many objects ahead, and all replays together so many bytes of batches.
     private static let maxObjects: Int = 128
     private static let maxBytes: Int = 48 << 20
+    /// A tier that takes nothing must not hold up a replay whose rest may fit.
+    private static let maxTieringMs: Int64 = 60_000
 
     init(of wal: Uuid, _ members: [Member], _ context: WalContext, _ downloads: Tally) {
         self.wal = wal
@@ -153,6 +157,7 @@ struct WalReplay {
         var batches: [Download] = []
         // Most objects of a WAL have indexes of a similar size.
         var indexBytes: Int = 2048
+        var pieceBytes: Int = 0
         defer { count(-batches.reduce(0) { $0 + $1.byteCount }) }
         while members.values.contains(where: \.isActive) {
             while indexes.count < Self.maxObjects, let number = rest.popFirst() {
@@ -169,11 +174,37 @@ struct WalReplay {
                 count(download.byteCount)
                 batches.append(download)
             } else if let next = batches.first {
+                if pieceBytes > min(context.room.forReplay, context.limits.maxReplayBytes) {
+                    try await tierPiece()
+                    pieceBytes = 0
+                }
                 try await append(next)
                 count(-batches.removeFirst().byteCount)
+                context.room.take(next.byteCount)
+                pieceBytes += next.byteCount
             } else {
                 return
             }
+        }
+    }
+
+    /// Has the tier take what was replayed so far, and removes that from the disk.
+    ///
+    /// Internal topics keep their records, because their coordinators will load all of them.
+    private func tierPiece() async throws {
+        var pieces: [(member: Member, end: Offset)] = []
+        for member in active where !TopicName.isInternal(member.partition.replica.partition.topic) {
+            let replica: Replica = member.partition.replica
+            replica.change { pieces.append((member, try replica.tierReplayed())) }
+        }
+        try await context.runner.wait(during: context.runner.next(Self.maxTieringMs)) {
+            pieces.removeAll { member, end in
+                let replica: Replica = member.partition.replica
+                defer { member.partition.replayedBytes = Int(replica.status.byteCount) }
+                return !member.isActive
+                    || replica.dropReplayed(before: end, now: context.runner.broker.wallTime)
+            }
+            return pieces.isEmpty
         }
     }
 

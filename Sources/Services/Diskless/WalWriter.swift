@@ -30,7 +30,10 @@ final class WalWriter: @unchecked Sendable {
     /// The partitions that may have something new, in the order of their turns.
     private var queue: [LedPartition] = []
     private var nextDeparture: Instant
-    private var hasTimer: Bool = false
+    /// The next departure if a producer can send nothing before it.
+    private var earlyDeparture: Instant
+    /// When the next timer ends.
+    private var timer: Instant?
     private let context: WalContext
     private let inbox: WalInbox
     private let settings: DisklessConfiguration
@@ -47,6 +50,7 @@ final class WalWriter: @unchecked Sendable {
         self.inbox = inbox
         settings = context.runner.broker.configuration.diskless
         nextDeparture = context.runner.now
+        earlyDeparture = nextDeparture
     }
 
     /// The wait of the oldest unconfirmed object.
@@ -84,9 +88,11 @@ final class WalWriter: @unchecked Sendable {
     func proceed() {
         context.runner.preconditionOnQueue()
         guard !isClosed else { return }
-        for (key, count) in inbox.takeGrowth() {
+        let (growth, isAwaited) = inbox.takeGrowth()
+        for (key, count) in growth {
             if let partition = partitions[key] { enqueue(partition, byteCount: count) }
         }
+        if isAwaited { nextDeparture = earlyDeparture }
         let now: Instant = context.runner.now
         while hasRoom, now >= nextDeparture || queuedBytes >= settings.maxBufferBytes,
             let object = WalObject(
@@ -95,6 +101,7 @@ final class WalWriter: @unchecked Sendable {
                 maxBytes: settings.maxBufferBytes, at: now)
         {
             nextDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs)
+            earlyDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs / 2)
             unconfirmed.append(object)
             precondition(
                 unconfirmed.count <= WalLimits.maxUnconfirmed,
@@ -104,7 +111,7 @@ final class WalWriter: @unchecked Sendable {
         }
         repeatStraggler(at: now)
         countBacklog()
-        shareCache(at: now)
+        context.room.limitTransactions(in: partitions.values, at: now)
         waitForWork(at: now)
     }
 
@@ -126,8 +133,9 @@ final class WalWriter: @unchecked Sendable {
     private var queuedBytes: Int { queue.reduce(0) { $0 + max($1.queuedBytes ?? 0, 0) } }
 
     private func countBacklog() {
-        inbox.backlog.set(unconfirmed.reduce(queuedBytes) { $0 + $1.bytes.count })
-        context.metrics.unconfirmedBytes.set(inbox.backlog.value)
+        let byteCount: Int = unconfirmed.reduce(queuedBytes) { $0 + $1.bytes.count }
+        inbox.setBacklog(byteCount)
+        context.metrics.unconfirmedBytes.set(byteCount)
     }
 
     /// Has the first append wake an idle writer; one with a queue waits for its timer or for a full object.
@@ -137,13 +145,14 @@ final class WalWriter: @unchecked Sendable {
             guard let self else { return }
             context.runner.run { self.proceed() }
         }
-        guard !queue.isEmpty, hasRoom, !hasTimer else { return }
-        hasTimer = true
-        context.runner.broker.later(withinMs: nextDeparture.milliseconds(since: now) + 1) {
+        let due: Instant = nextDeparture
+        guard !queue.isEmpty, hasRoom, timer ?? .distantFuture > due else { return }
+        timer = due
+        context.runner.broker.later(withinMs: due.milliseconds(since: now) + 1) {
             [weak self] in
             guard let self else { return }
             context.runner.run {
-                self.hasTimer = false
+                if self.timer == due { self.timer = nil }
                 self.proceed()
             }
         }
@@ -198,23 +207,6 @@ final class WalWriter: @unchecked Sendable {
 
     // MARK: Staying short
 
-    /// Stops the partitions whose open transactions would fill the cache, and lets the others go on.
-    ///
-    /// The tier takes no record behind an open transaction, so these cannot leave the cache. Together they get a quarter
-    /// of its room, which leaves enough for the other partitions, and for the replay of another broker's.
-    private func shareCache(at now: Instant) {
-        guard let space = inbox.space.withLock({ $0 }) else { return }
-        let total: Int = partitions.values.reduce(0) { $0 + $1.untieredBytes }
-        var excess: Int = total - max(min(space.total, space.available + total) / 4, 1 << 20)
-        guard excess > 0 || partitions.values.contains(where: { $0.fullSince != nil }) else {
-            return
-        }
-        for partition in partitions.values.sorted(by: { $0.untieredBytes > $1.untieredBytes }) {
-            partition.setFull(excess > 0 && partition.hasOpenTransaction, at: now)
-            excess -= partition.untieredBytes
-        }
-    }
-
     /// Closes the segments that would make a replay long, or fill the disk.
     func rollSegments() {
         context.runner.preconditionOnQueue()
@@ -235,9 +227,8 @@ final class WalWriter: @unchecked Sendable {
             }
         }
         context.metrics.floorAgeMs.set(Int(floorAgeMs))
-        // The disk must keep room for closed segments, and for the replay of another broker's share.
-        let room: Int = max((inbox.space.withLock { $0?.available } ?? .max) / 4, 1 << 20)
-        var excess: Int = open.reduce(-min(limits.maxOpenBytes, room)) { $0 + $1.byteCount }
+        let room: Int = min(limits.maxOpenBytes, context.room.forOpenSegments)
+        var excess: Int = open.reduce(-room) { $0 + $1.byteCount }
         guard excess > 0 else { return }
         for (partition, byteCount) in open.sorted(by: { $0.byteCount > $1.byteCount })
         where excess > 0 {

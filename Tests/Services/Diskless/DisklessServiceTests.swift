@@ -26,6 +26,7 @@ import Tiering
     init() throws {
         var limits = WalLimits()
         limits.maxHandoverObjects = 2
+        limits.maxReplayBytes = 10_000
         let services = [
             TieringService.factory(store), DisklessService.factory(store, limits: limits),
         ]
@@ -38,10 +39,10 @@ import Tiering
     }
 
     /// Lets three seconds pass, which is more than the longest pause between two attempts.
-    private func pass() {
-        for _ in 0..<30 {
-            world.wall += 100
-            stage.tick(100, on: world.broker, wallTime: world.now)
+    private func pass(ticks: Int = 30, of milliseconds: Int64 = 100) {
+        for _ in 0..<ticks {
+            world.wall += milliseconds
+            stage.tick(milliseconds, on: world.broker, wallTime: world.now)
             while stage.takeStep(orElse: world.settle) {}
         }
     }
@@ -90,6 +91,54 @@ import Tiering
         #expect(!leader.status.isLeader)
         #expect((store.takeMovedBytes()[folder.key(0, of: wal)] == nil) == (more > 0))
         #expect(try world.replica("t").status.highWatermark.rawValue == 1 + Int64(more))
+    }
+
+    @Test func `a long replay goes through the tier, and keeps only its last piece`() throws {
+        let values = (0..<5).map { "\($0)" + String(repeating: "x", count: 20_000) }
+        for value in values { try produce(value) }
+        try world.broker.controller.closeWal(wal, now: world.now)
+        var largest: Int64 = 0
+        for _ in 0..<200 {
+            pass(ticks: 1)
+            largest = max(largest, (try? world.replica("t"))?.status.byteCount ?? 0)
+        }
+        #expect(20_000..<40_000 ~= largest)
+        #expect(try world.replica("t").status.isLeader)
+        #expect(try world.replica("t").storedByteCount ?? 0 > 100_000)
+        #expect(try world.replica("t").status.highWatermark.rawValue == 6)
+    }
+
+    @Test(arguments: [false, true])
+    func `a producer that can send no more halves the wait for the next upload`(waits: Bool) throws
+    {
+        let replica: Replica = try world.replica("t")
+        try world.append(["b"], to: replica)
+        pass(ticks: 1, of: 10)
+        if waits { replica.hurryUpload() }
+        try world.append(["c"], to: replica)
+        pass(ticks: 18, of: 10)
+        #expect(replica.status.highWatermark.rawValue == (waits ? 3 : 2))
+    }
+
+    @Test(arguments: [false, true])
+    func `a restarted writer reports that its newest object was deleted`(isDeleted: Bool) throws {
+        try produce("b")
+        pass()
+        if isDeleted { store.objects[folder.key(1, of: wal)] = nil }
+        try world.crash(.kill)
+        pass()
+        #expect(
+            world.broker.alerts.all(of: .lostObjects).map(\.subject)
+                == (isDeleted ? [folder.key(1, of: wal)] : []))
+    }
+
+    @Test func `a new leader leaves a mark that an older backup would find`() throws {
+        let marks = { store.objects.keys.filter { $0.contains("/history/") } }
+        pass()
+        let before = marks()
+        try world.broker.controller.closeWal(wal, now: world.now)
+        pass(ticks: 4, of: 1)
+        #expect(marks() != before)
     }
 
     @Test func `one wrong answer does not hide a fence`() throws {

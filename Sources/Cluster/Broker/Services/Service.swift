@@ -38,6 +38,9 @@ package protocol Service: AnyObject, Sendable {
     /// Throws if this broker cannot serve the cluster; it is called only before a broker's very first registration.
     func checkFirstJoin(of image: MetadataImage) throws(ClusterError)
 
+    /// Why clients should not be sent to this broker; `/readyz` tells it to anybody, so it names no topic.
+    var whyNotReady: String? { get }
+
     /// Returns the service's HTTP routes, which follow the broker's own; it is not called without an admin listener.
     func routes(of broker: BrokerCore) -> [HttpRoute]
 
@@ -61,6 +64,8 @@ extension Service {
     package func imageChanged(on broker: BrokerCore) {}
 
     package func checkFirstJoin(of image: MetadataImage) throws(ClusterError) {}
+
+    package var whyNotReady: String? { nil }
 
     package func routes(of broker: BrokerCore) -> [HttpRoute] { [] }
 

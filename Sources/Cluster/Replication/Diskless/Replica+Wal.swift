@@ -22,6 +22,9 @@ extension Replica {
         state.withLock { $0.wal?.observer }?.replicaChanged(self, byteCount: byteCount)
     }
 
+    /// Asks the writer not to wait for more batches.
+    package func hurryUpload() { state.withLock { $0.wal?.observer }?.producerWaits() }
+
     /// The log and the offset before which clients have deleted its records; nil unless the replica leads.
     package var walSource: (view: LogView, start: Offset)? {
         state.withLock { state in

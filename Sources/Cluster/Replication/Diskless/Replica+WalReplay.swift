@@ -42,6 +42,38 @@ extension Replica {
         }
     }
 
+    /// Closes the segment with the records that are replayed so far, and lets the tier take them.
+    ///
+    /// They are committed, because they lie in the spans of former leaders.
+    ///
+    /// - Returns: the offset up to which the tier can take them; an open transaction keeps the others back.
+    package func tierReplayed() throws(LogError) -> Offset {
+        defer { requestSync() }
+        return try state.withLock { state throws(LogError) in
+            guard state.isOnline, let log = state.log else { throw .outOfService }
+            try log.roll()
+            if log.endOffset > state.highWatermark {
+                state.raiseHighWatermark(to: log.endOffset)
+                log.advanced(highWatermark: log.endOffset)
+            }
+            state.wal?.tiersReplay = true
+            let limit: Offset = state.copyLimit
+            return log.view().closed.last { $0.endOffset <= limit }?.endOffset ?? .zero
+        }
+    }
+
+    /// Removes the replayed segments that the tier has, and returns whether none is left before `end`.
+    package func dropReplayed(before end: Offset, now: Timestamp) -> Bool {
+        state.withLock { $0.wal?.evictable = (end, end) }
+        _ = applyRetention(now: now)
+        // The replica has no reader yet who could need the files.
+        if let disk = files?.disk { removeExpiredFiles(now: Timestamp(rawValue: .max), from: disk) }
+        return state.withLock { state in
+            !state.isOnline
+                || state.log?.view().closed.first?.endOffset ?? Offset(rawValue: .max) > end
+        }
+    }
+
     /// Collects the batches of the tier for a coordinator, whose load must not wait for the object store.
     ///
     /// - Throws: ``ReplicaError/awaitsTier`` during a download; the next call goes on from there.

@@ -25,6 +25,9 @@ package protocol WalObserver: AnyObject, Sendable {
 
     /// Tells of new batches or a new start; event loops call it, so it must not wait.
     func replicaChanged(_ replica: Replica, byteCount: Int)
+
+    /// Tells that a producer can send nothing more before the next upload; event loops call it too.
+    func producerWaits()
 }
 
 /// What a diskless replica knows of its broker's write-ahead log.
@@ -37,6 +40,8 @@ final class ReplicaWal {
     var confirmed: WalPosition = WalPosition()
     /// The log's count of written bytes and its start, when the observer was last told.
     var reported: (byteCount: Int, start: Offset) = (0, .zero)
+    /// The tier may take what has been replayed so far, because the rest does not fit beside it.
+    var tiersReplay: Bool = false
     /// The leader is about to resign, and takes no more writes.
     var isDraining: Bool = false
     /// The partition has taken its share of the cache, and takes no records from clients.

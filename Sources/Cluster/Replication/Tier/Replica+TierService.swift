@@ -51,8 +51,8 @@ extension Replica {
                 return nil
             }
             var view = TierView(
-                isOnline: state.isOnline && state.knowsPartition,
-                isLeading: state.isLeading,
+                isOnline: state.isOnline && (state.knowsPartition || state.tiersReplay),
+                isLeading: state.isLeading || state.tiersReplay,
                 leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
                 startOffset: state.startOffset, copyLimit: state.copyLimit,
                 heldStart: state.heldStart, heldTombstones: state.heldTombstones,

@@ -39,6 +39,7 @@ final class DisklessCluster {
         limits.outageMs = 1500
         limits.probeBytes = 100
         limits.maxHandoverObjects = seed % 3 == 0 ? 3 : 500
+        if seed % 4 == 1 { limits.maxReplayBytes = 600 }
     }
 
     func takeStep(in world: ClusterWorld) throws {
