@@ -42,11 +42,15 @@ package final class ConnectionInfo {
     var shareQuotaEnd: Instant?
     /// The bound of that quota; a higher one ends the delay.
     var shareQuotaBound: Double = 0
-    var defaultBatches: DefaultBatches = DefaultBatches()
+    var producerLimits: ProducerLimits = ProducerLimits()
+    /// How many earlier requests were waiting when the present one began.
+    package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.
     var copied: CopiedPartitions?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
-    package var clientSoftwareName = ""
+    package var clientSoftwareName = "" {
+        didSet { producerLimits = ProducerLimits(of: clientSoftwareName) }
+    }
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
     package var clientSoftwareVersion = ""
 

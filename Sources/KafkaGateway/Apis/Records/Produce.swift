@@ -341,8 +341,11 @@ extension Produce.Pending {
                         .judge(in: context.loop)
                 }
                 context.loop.noteAppend(of: asked.records.byteCount, to: replica)
-                if DefaultBatches.fullBytes ~= asked.records.byteCount {
-                    context.noteFullBatch(in: replica)
+                if context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount) {
+                    let sequenced: SequencedBatch? = .init(asked, of: named, found, in: frame.bytes)
+                    context.noteLimits(
+                        ofBatch: asked.records.byteCount, in: replica,
+                        isIdempotent: sequenced != nil)
                 }
                 note(batch, in: replica, at: place, &entry)
             } catch {

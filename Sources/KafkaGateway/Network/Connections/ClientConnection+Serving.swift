@@ -91,6 +91,7 @@ extension ClientConnection {
         var bytes = buffer.mutableBytes
         var frame = bytes._mutatingExtracting(range)
         let appends = loop.context.appends
+        info.waitCount = waits.count
         let outcome = loop.table.begin(&frame, in: loop.context, on: info)
         noteAppends(since: appends)
         if case .later = outcome { return false }
