@@ -21,6 +21,7 @@ tests:
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 0+60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_alerts{job="strom",instance="a",kind="fullCache"}', values: 1x60}
       - {series: 'strom_request_errors_total{job="strom",instance="a",api="Produce",error="NOT_ENOUGH_REPLICAS"}', values: 0+1x60}
       - {series: 'strom_memory_in_flight_bytes{job="strom",instance="a"}', values: 95x60}
       - {series: 'strom_memory_in_flight_limit_bytes{job="strom",instance="a"}', values: 100x60}
@@ -31,7 +32,7 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 16}]
+        exp_samples: [{labels: "{}", value: 17}]
   - name: sound
     interval: 1m
     input_series:
@@ -47,6 +48,7 @@ tests:
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_alerts{job="strom",instance="a",kind="fullCache"}', values: 0x60}
       - {series: 'strom_request_errors_total{job="strom",instance="a",api="JoinGroup",error="MEMBER_ID_REQUIRED"}', values: 0+1x60}
       - {series: 'strom_memory_bytes{job="strom",instance="a",account="groups"}', values: 5x60}
       - {series: 'strom_memory_state_ceiling_bytes{job="strom",instance="a",account="groups"}', values: 100x60}

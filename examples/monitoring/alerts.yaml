@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its index of keys"
           description: Look-ups fail. `strom cluster status` has the reason.
+      - alert: StromNodeAlert
+        expr: strom_alerts > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has an alert of the kind {{ $labels.kind }}"
+          description: "`strom cluster status` says what is wrong, and what to do."
       - alert: StromErrors
         expr: >-
           sum by (job, instance, api, error) (rate(strom_request_errors_total{error=~

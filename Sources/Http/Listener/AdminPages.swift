@@ -65,6 +65,7 @@ package struct AdminPages: Sendable {
     private var whyNotReady: String? {
         if let failure = broker.failure { return failure.message }
         guard broker.isServing else { return "the broker is joining or leaving its cluster" }
+        if let reason = broker.services.compactMap(\.whyNotReady).first { return reason }
         return !broker.configuration.roles.isBroker
             || broker.image.brokers[broker.nodeID]?.isFenced == false
             ? nil : "the controller has fenced the broker: clients are not sent to it"
@@ -135,6 +136,10 @@ package struct AdminPages: Sendable {
         page.write(broker.replication.inSyncChanges, lags: broker.replication.followerLags)
         page.begin(Metrics.repairedBatches)
         page.sample(value: Int64(broker.repair.repairedBatches))
+        page.begin(Metrics.alerts)
+        for kind in NodeAlert.Kind.allCases where !kind.isSuggestion {
+            page.sample(kind.rawValue, value: Int64(broker.alerts.all(of: kind).count))
+        }
     }
 
     private func writePreparedTransactions(now: Timestamp, to page: inout MetricsPage) {

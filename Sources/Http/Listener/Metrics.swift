@@ -141,6 +141,9 @@ package enum Metrics {
     static let repairedBatches = Metric(
         "strom_batches_mended_total", .counter,
         help: "Damaged batches that were replaced by the copies of other brokers.")
+    static let alerts: Metric = Metric(
+        "strom_alerts", .gauge, by: "kind",
+        help: "Problems that this node reports to `strom cluster status`.")
     static let replicas = Metric(
         "strom_replicas", .gauge, help: "Partition replicas on this broker.")
     static let offlineReplicas = Metric(
@@ -220,6 +223,7 @@ package enum Metrics {
             diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
             fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
+            alerts,
             replicas, offlineReplicas,
             logBytes, logStart, logEnd, highWatermark,
         ] + services + [
