@@ -66,9 +66,10 @@ struct StoppedBroker {
 
     /// Starts the broker, runs `change`, and stops once the metadata offset that `change` returns is durable.
     ///
-    /// `failure` says in which state an error leaves the data directory.
+    /// `failure` says in which state an error leaves the data directory. With `isDiskless`, new topics are diskless if the
+    /// store allows that, and `change` must upload what it appends to them.
     func run(
-        with store: (any ObjectStore)? = nil, failure: String,
+        with store: (any ObjectStore)? = nil, isDiskless: Bool = false, failure: String,
         _ change: (LocalBroker) throws(ClusterError) -> Offset
     ) throws {
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
@@ -78,9 +79,8 @@ struct StoppedBroker {
         try directories.begin()
         var environment = directories.environment(endpoints: endpoints)
         environment.services = Services.all(store: store)
-        // This broker writes no write-ahead log, so the internal topics of a restore need its disk.
         var configuration: BrokerConfiguration = startup.configuration
-        configuration.diskless.isDefault = false
+        configuration.diskless.isDefault = isDiskless && configuration.diskless.storeProblem == nil
         do throws(ClusterError) {
             let broker = try LocalBroker.start(
                 environment, configuration: configuration,

@@ -1,6 +1,7 @@
 """Nodes lose their directories."""
 
 import json
+import shutil
 import signal
 
 from confluent_kafka import Producer
@@ -161,28 +162,78 @@ def test_tier_given_up():
 
 
 def test_restore():
-    """With the metadata on disks, a restore brings back what the tier has, and the topic is still diskless."""
-    with Nodes("log.diskless.enable=true", *records.SETTINGS, identity=None) as cluster:
+    """With the metadata on disks, a restore brings back records, offsets and schemas, and all topics are still diskless."""
+    with Nodes("log.diskless.enable=true", *records.SETTINGS, *SERVED, identity=None) as cluster:
         node, store = cluster.add().start(), [f"strom.tier=file://{cluster.bucket}"]
         cluster.create("-c local.retention.ms=100", partitions=1)
+        cluster.strom("schema add names-value - --type avro", text='"string"')
+        cluster.strom("consume t --share workers --from beginning --count 30")
         cluster.strom("group reset readers --topic t --to-offset 17 --execute")
 
         def is_current():
             code, told = records.offline(store, "cluster", "restore", "--dry-run")
             assert code == 0, told
-            return told["groups"] and [each["restored"]["endOffset"] for each in told["partitions"] if each["topic"] == "t"] == [30]
+            return len(told["groups"]) == 2 and [each["restored"]["endOffset"] for each in told["partitions"] if each["topic"] == "t"] == [30]
 
         until(is_current, "the catalog", pause=0.3)
         cluster.wipe()
         code, told = records.offline(store, "cluster", "restore", "--data-dir", node.data)
         assert code == 0, told
-        node.settings = [*store, "log.diskless.enable=true"]
+        node.settings = [*store, "log.diskless.enable=true", *SERVED]
         node.start()
-        assert cluster.json("topic describe t")[0]["configs"]["diskless.enable"] == "true"
-        assert " 17 " in cluster.strom("group describe readers")
+        for topic in "t", "_schemas", "__consumer_offsets", "__share_group_state":
+            assert cluster.json(f"topic describe {topic}")[0]["configs"]["diskless.enable"] == "true", topic
+        for _ in range(2):
+            assert " 17 " in cluster.strom("group describe readers")
+            assert "workers" in cluster.strom("group list") and "names-value" in cluster.strom("schema list")
+            cluster.check()
+            node.restart()
+
+
+def test_restore_after_a_backup_has_run():
+    """A backup from before a failover reports the history that it lacks, and a restore then gives that history."""
+    with Nodes(*records.SETTINGS, identity=None) as cluster:
+        node, store = cluster.add().start(), [f"strom.tier=file://{cluster.bucket}"]
+        cluster.create(partitions=1)
+        node.end()
+        shutil.copytree(node.data, f"{node.home}/backup")
+        node.start()
+        cluster.write()
+        until(lambda: records.offline(store, "cluster", "restore", "--dry-run")[1]["partitions"][0]["restored"]["endOffset"] == 60
+              and records.offline(store, "tier", "verify")[1]["partitions"][0]["tiered"]["endOffset"] == 30, "the tier", pause=0.3)
+        pages = set(cluster.bucket.glob("strom-catalog/*/metadata/*"))
+        cluster.strom("topic create later")
+        until(lambda: set(cluster.bucket.glob("strom-catalog/*/metadata/*")) - pages, "the catalog")
+        cluster.wipe()
+        shutil.copytree(f"{node.home}/backup", node.data)
+        node.start()
+        cluster.await_problem("that these disks lack")
+        cluster.strom("produce t", text="999\n" * 40)
+        until(lambda: list(cluster.bucket.glob(f"strom-catalog/*/history/*-{1:020}-*")), "the backup's mark")
+        cluster.wipe()
+        assert records.offline(store, "cluster", "restore", "--data-dir", node.data)[0] == 0
+        node.settings = store
+        node.start()
         cluster.check()
-        node.restart()
-        cluster.check()
+
+
+def test_verify_reads_write_ahead_logs_and_metadata():
+    with Nodes(*WITHOUT_VOLUMES, *records.SETTINGS) as cluster:
+        cluster.add().start()
+        store = [f"strom.tier=file://{cluster.bucket}"]
+        for number in range(4):
+            cluster.strom("produce t", text=f"{number}\n")
+        until(lambda: records.offline(store, "tier", "verify")[1]["partitions"], "the catalog", pause=0.3)
+        cluster.wipe()
+        assert records.offline(store, "tier", "verify")[0] == 0
+        first, _, third, _ = sorted(cluster.bucket.glob("*/wal/*/0*"))
+        first.write_bytes(first.read_bytes()[:-1] + b"?")
+        third.unlink()
+        min(cluster.bucket.glob("strom-metadata/*/log/*/*.checkpoint")).write_bytes(b"")
+        code, told = records.offline(store, "tier", "verify")
+        losses = [(each["offsets"]["startOffset"], each["state"]) for each in told["partitions"][0]["losses"]]
+        assert (code, losses) == (1, [(0, "damaged"), (2, "behind a lost object")]), told
+        assert "is damaged" in told["metadataProblem"], told
 
 
 def test_restore_replays_write_ahead_logs():
@@ -204,6 +255,7 @@ def test_restore_replays_write_ahead_logs():
         cluster.wipe()
         code, told = records.offline(store, "cluster", "restore", "--data-dir", node.data)
         assert code == 0 and sum(each["restored"]["endOffset"] for each in told["partitions"]) == 63, told
+        assert told["abortedTransactionsIn"] == [{"topic": "t", "partition": 0}], told
         node.settings = [*store, "log.diskless.enable=true"]
         for _ in range(2):
             node.start()

@@ -8,7 +8,7 @@ import ClusterReplication
 import Configuration
 import KafkaMessages
 package import KafkaProtocol
-import LogEngine
+package import LogEngine
 import LogTier
 import ObjectStorage
 package import Syscalls
@@ -35,10 +35,20 @@ package struct ClusterRestorer {
     ///
     /// No object of the other cluster is changed.
     ///
-    /// - Returns: the offset in the metadata log at which all is in force.
-    package func restore(_ stored: StoredCluster, now: Timestamp) throws(ClusterError) -> Offset {
+    /// - Returns: the offset in the metadata log at which all is in force, and the partitions whose open transactions
+    ///   were aborted.
+    package func restore(_ stored: StoredCluster, now: Timestamp) throws(ClusterError) -> (
+        offset: Offset, aborted: [TopicPartition]
+    ) {
         let name = try broker.controller.nameTier(now: now).value
-        var rest = try records(of: stored, as: name, now: now)[...]
+        let markers: Uuid = tier.newID()
+        let spans: [PartitionKey: [WalSpan]]
+        do throws(ObjectStoreError) {
+            spans = try stored.wals.copy(to: name, in: tier.store, abortingIn: markers, now: now)
+        } catch {
+            throw .storage("the write-ahead logs cannot be copied: \(error.reason)")
+        }
+        var rest = try records(of: stored, as: name, spans, now: now)[...]
         var offset = try broker.controller.decideInPieces(now: now) { draft in
             while draft.room > 0, let record = rest.popFirst() { draft.add(record) }
             return !rest.isEmpty
@@ -53,7 +63,9 @@ package struct ClusterRestorer {
         if let replica = broker.replicas.all.first(where: { !$0.status.isOnline }) {
             throw .storage("the log of \(replica.partition) cannot be created")
         }
-        if let schemas = stored.schemas, let replica = broker.replica(of: schemas.topicID, 0) {
+        if let schemas = stored.schemas, !stored.staysDiskless(SchemasTopic.name),
+            let replica = broker.replica(of: schemas.topicID, 0)
+        {
             if schemas.maxBatchBytes > replica.configuration.maxMessageBytes {
                 offset = try allowSchemas(ofBytes: schemas.maxBatchBytes, now: now)
             }
@@ -78,7 +90,9 @@ package struct ClusterRestorer {
             }
             try ShareGroupsPage.restore(group, at: starts, on: broker, now: now)
         }
-        return offset
+        return (
+            offset, stored.partitions.filter { spans[$0.key]?.last?.wal == markers }.map(\.name)
+        )
     }
 
     /// Raises `max.message.bytes` of `_schemas`: its records may have been compressed, or older than its limit.
@@ -90,10 +104,10 @@ package struct ClusterRestorer {
         return decision.offset
     }
 
-    private func records(of stored: StoredCluster, as name: String, now: Timestamp)
-        throws(ClusterError)
-        -> [MetadataRecord]
-    {
+    private func records(
+        of stored: StoredCluster, as name: String, _ spans: [PartitionKey: [WalSpan]],
+        now: Timestamp
+    ) throws(ClusterError) -> [MetadataRecord] {
         var producers = ProducerIdsRecord()
         producers.nextProducerId = stored.image.unusedProducerID(now: now)
         var records: [MetadataRecord] = [
@@ -112,8 +126,8 @@ package struct ClusterRestorer {
             case .config(let config) where config.name == TopicConfiguration.closingName: return
             case .config(let config)
             where config.resourceName == SchemasTopic.name
-                && config.name == TopicSettings.disklessName:
-                // The restore appends the schemas without a write-ahead log, so their topic needs the disk.
+                && config.name == TopicSettings.disklessName && stored.movesSchemasToDisk:
+                // The restore can append the catalog's schemas only to a log that needs no replay.
                 records.append(
                     .config(
                         ConfigRecord(
@@ -135,15 +149,6 @@ package struct ClusterRestorer {
             }
         }
         let epoch = DeclaredRestore.epoch(after: stored.image, now: now)
-        let spans: [PartitionKey: [WalSpan]]
-        do throws(ObjectStoreError) {
-            spans =
-                stored.wals.tails.isEmpty
-                ? [:]
-                : try stored.wals.copy(to: name, in: tier.store, abortingIn: tier.newID(), now: now)
-        } catch {
-            throw .storage("the write-ahead logs cannot be copied: \(error.reason)")
-        }
         records += Self.sealedWals(of: spans.values.joined())
         for partition in stored.partitions {
             records.append(
@@ -196,7 +201,7 @@ package struct ClusterRestorer {
         if image.countsLosses {
             new.lossCount = (old.image.topics[topic]?.partition(index.rawValue)?.lossCount ?? 0) + 1
         }
-        if old.image.topics[topic]?.isDiskless == true, partition.name.topic != SchemasTopic.name {
+        if old.staysDiskless(partition.name.topic) {
             new.leader = -1
             new.diskless = DisklessImage(spans: spans)
         }

@@ -11,7 +11,20 @@ package import Syscalls
 
 /// What the object store knows of a cluster: its catalog, and the manifests that came after it.
 package struct StoredCluster: Sendable {
-    /// A partition of a user's topic.
+    /// An object that cannot be read, and the offsets that depend on it.
+    package struct Loss: Sendable {
+        package let key: String
+        package let offsets: Range<Offset>
+        package let state: String
+
+        package init(key: String, offsets: Range<Offset>, state: String) {
+            self.key = key
+            self.offsets = offsets
+            self.state = state
+        }
+    }
+
+    /// A partition of a topic.
     package struct Partition: Sendable {
         package let name: TopicPartition
         package let objects: TierObjects
@@ -29,17 +42,28 @@ package struct StoredCluster: Sendable {
             PartitionKey(topic: objects.folder.topicID, partition: name.partition.rawValue)
         }
 
+        /// The offsets in segments and in the catalog.
+        package var tiered: Range<Offset> {
+            let segments = pointer.map { $0.startOffset..<$0.endOffset } ?? .zero ..< .zero
+            return segments.lowerBound..<max(segments.upperBound, cataloged)
+        }
+
         /// The offsets in the object store.
         package var stored: Range<Offset> {
-            let tiered = pointer.map { $0.startOffset..<$0.endOffset } ?? .zero ..< .zero
-            let end: Offset = max(tiered.upperBound, cataloged, tail?.end ?? .zero)
+            let end: Offset = max(tiered.upperBound, tail?.end ?? .zero)
             return min(max(tiered.lowerBound, tail?.start ?? .zero), end)..<end
         }
+
+        /// Whether write-ahead logs have records of it that the tier lacks.
+        package var hasTail: Bool { tail != nil }
+
+        /// Whether only the catalog has some of its records.
+        var needsCatalog: Bool { cataloged > max(pointer?.endOffset ?? .zero, tail?.end ?? .zero) }
 
         /// The offsets that are known to have been only on the disks; later ones may have existed too.
         package var missing: Range<Offset> {
             let start = max(stored.upperBound, known.start)
-            return start..<max(start, known.end)
+            return start..<max(start, known.end, tail?.gap?.next.entry.offsets.upperBound ?? .zero)
         }
     }
 
@@ -68,7 +92,11 @@ package struct StoredCluster: Sendable {
     private static let proposalMs: Int64 = 3_600_000
 
     /// Reads the store, and changes nothing.
-    package init(_ name: String, in store: any ObjectStore) throws(ObjectStoreError) {
+    ///
+    /// A restore makes new internal topics, so only a check of the objects asks for `internalTopics`.
+    package init(_ name: String, in store: any ObjectStore, internalTopics: Bool = false)
+        throws(ObjectStoreError)
+    {
         let catalog = TierCatalog(of: name, in: store)
         let metadata = try catalog.read(MetadataPage.name) { MetadataPage.image(in: $0, of: name) }
         let groups = try catalog.read(GroupsPage.prefix, GroupsPage.positions)
@@ -108,7 +136,8 @@ package struct StoredCluster: Sendable {
             + retention.damaged + schemas.damaged + shares.damaged
         let rows = Dictionary(grouping: offsets.contents.joined(), by: \.topicID)
         let since = Timestamp(rawValue: metadata.modified.rawValue - Self.proposalMs)
-        for topic in image.topics.all.sorted(by: { $0.name < $1.name }) where !topic.isInternal {
+        for topic in image.topics.all.sorted(by: { $0.name < $1.name })
+        where !topic.isInternal || internalTopics && topic.isDiskless {
             try add(topic, rows[topic.id] ?? [], manifestsSince: since, in: store)
         }
     }
@@ -142,8 +171,9 @@ package struct StoredCluster: Sendable {
                 in: TierFolder(cluster: name, topicID: topic.id, partition: index),
                 of: store)
             let offsets = known[index.rawValue] ?? (.zero, .zero)
+            // Another history may have continued the tier, and the write-ahead logs would not fit its records.
             let pointer =
-                configuration.copiesToTier
+                configuration.copiesToTier && !(isShared && topic.isDiskless)
                 ? try objects.furthest(after: partition.tier, since: time, isShared: isShared)
                 : partition.tier
             partitions.append(
@@ -158,20 +188,58 @@ package struct StoredCluster: Sendable {
 
     /// Adds the records of diskless topics that only write-ahead logs have.
     ///
-    /// It leaves them out if two histories have written there, because their entries cannot be told apart. The schemas
-    /// come from the catalog.
+    /// If another history has written there too, only the WALs count that the catalog names.
     package mutating func readWals(in store: any ObjectStore) throws(ObjectStoreError) {
         let diskless: [Partition] = partitions.filter {
-            image.topics[$0.key.topic]?.isDiskless == true && $0.name.topic != SchemasTopic.name
+            image.topics[$0.key.topic]?.isDiskless == true
         }
-        guard !diskless.isEmpty, !isShared else { return }
+        guard !diskless.isEmpty else { return }
+        let named: [Uuid] = image.topics.all.flatMap(\.partitions).compactMap(\.diskless).flatMap {
+            [$0.wal] + $0.spans.map(\.wal)
+        }
         wals = try StoredWals(
-            of: name,
+            of: name, only: isShared ? Set(named) : nil,
             behind: Dictionary(uniqueKeysWithValues: diskless.map { ($0.key, $0.pointer) }),
             in: RecheckingStore(store))
         for index in partitions.indices {
             partitions[index].tail = wals.tails[partitions[index].key]
         }
+    }
+
+    /// The objects of write-ahead logs whose indexes are damaged, once those were read.
+    package var damagedWalObjects: [String] { wals.damaged }
+
+    /// Finds what the write-ahead logs have lost of some partitions; `wholly` also checks their batches.
+    package func walLosses(of chosen: [Partition], wholly: Bool, in store: any ObjectStore)
+        throws(ObjectStoreError) -> [TopicPartition: [Loss]]
+    {
+        let names: [PartitionKey: TopicPartition] = Dictionary(chosen.map { ($0.key, $0.name) }) {
+            $1
+        }
+        var found: [TopicPartition: [Loss]] = [:]
+        for (key, loss) in try wals.losses(
+            of: Set(names.keys), wholly: wholly, in: RecheckingStore(store))
+        {
+            if let name = names[key] { found[name, default: []].append(loss) }
+        }
+        return found
+    }
+
+    /// Whether the offsets of groups were in a diskless topic.
+    package var hadDisklessOffsets: Bool {
+        image.topics[TopicName.consumerOffsets]?.isDiskless == true
+    }
+
+    /// Whether a diskless `_schemas` must become a classic topic, because its write-ahead logs lack schemas of the catalog.
+    package var movesSchemasToDisk: Bool {
+        image.topics[SchemasTopic.name]?.isDiskless == true
+            && partitions.contains(where: \.needsCatalog)
+    }
+
+    /// Whether a topic is diskless after a restore.
+    func staysDiskless(_ topic: String) -> Bool {
+        image.topics[topic]?.isDiskless == true
+            && !(topic == SchemasTopic.name && movesSchemasToDisk)
     }
 
     /// Goes back to an earlier manifest, or to none, where the valid one is damaged or gone.

@@ -13,7 +13,18 @@ import Syscalls
 /// these as after any failover. Calls wait for the object store.
 struct StoredWals: Sendable {
     private(set) var tails: [PartitionKey: WalTail] = [:]
+    /// The keys of the objects whose indexes are damaged.
+    private(set) var damaged: [String] = []
     private var folder: WalFolder = WalFolder(of: "")
+
+    /// What an object's index says.
+    private struct Found: Sendable {
+        let wal: Uuid
+        let number: Int64
+        /// Nil if the index is damaged.
+        var confirmedEnd: Int64?
+        var links: [WalTail.Link] = []
+    }
 
     /// The last batch of a producer in a partition.
     private struct LastBatch: Sendable {
@@ -24,36 +35,89 @@ struct StoredWals: Sendable {
 
     init() {}
 
-    /// Reads the index of every object, and keeps the entries behind these ends of the tier.
+    /// Reads the index of every object, or of those in the WALs `chosen`, and keeps the entries behind these ends of the tier.
     init(
-        of cluster: String, behind pointers: [PartitionKey: TierPointer?], in store: any ObjectStore
-    )
-        throws(ObjectStoreError)
-    {
+        of cluster: String, only chosen: Set<Uuid>?, behind pointers: [PartitionKey: TierPointer?],
+        in store: any ObjectStore
+    ) throws(ObjectStoreError) {
         let folder: WalFolder = WalFolder(of: cluster)
         self.folder = folder
-        let found: [[WalTail.Link]] = try Self.sideBySide(store.listAll(folder.path), threads: 32) {
-            object throws(ObjectStoreError) in
-            guard let (wal, number) = folder.object(at: object.key) else { return [] }
+        // One list may lag.
+        let listed: [StoredObject] = try store.listAll(folder.path) + store.listAll(folder.path)
+        let sizes: [String: Int] = Dictionary(listed.map { ($0.key, $0.size) }) { $1 }
+        let found: [Found] = try Self.sideBySide(Array(sizes), threads: 32) {
+            object throws(ObjectStoreError) -> Found? in
+            guard let (wal, number) = folder.object(at: object.key), chosen?.contains(wal) != false
+            else { return nil }
             do throws(ObjectStoreError) {
                 let index: WalIndex = try WalIndex.read(
-                    number, of: wal, size: object.size, expectedBytes: 8 << 10, in: folder, store
+                    number, of: wal, size: object.value, expectedBytes: 8 << 10, in: folder, store
                 ).index
-                return index.entries.filter { entry in
+                let links: [WalTail.Link] = index.entries.filter { entry in
                     pointers[entry.key].map { WalTail.needs(entry, behind: $0) } ?? false
                 }.map {
                     WalTail.Link(
-                        wal: wal, number: number, size: object.size,
+                        wal: wal, number: number, size: object.value,
                         position: index.byteCount + $0.place.lowerBound, entry: $0)
                 }
+                return Found(
+                    wal: wal, number: number, confirmedEnd: index.confirmedEnd, links: links)
             } catch {
                 // The tails of the partitions that need a lost object end before it.
                 guard error.isLoss else { throw error }
-                return []
+                return error == .notFound ? nil : Found(wal: wal, number: number)
+            }
+        }.compactMap(\.self)
+        damaged = found.filter { $0.confirmedEnd == nil }.map { folder.key($0.number, of: $0.wal) }
+            .sorted()
+        let links: [WalTail.Link] = Dictionary(grouping: found, by: \.wal).values.flatMap(
+            Self.confirmedLinks)
+        for (key, links) in Dictionary(grouping: links, by: \.entry.key) {
+            tails[key] = WalTail(links, behind: pointers[key] ?? nil)
+        }
+    }
+
+    /// Leaves out what a seal would: the objects of a WAL behind the first missing one that was not confirmed.
+    private static func confirmedLinks(in objects: [Found]) -> [WalTail.Link] {
+        let numbers: Set<Int64> = Set(objects.map(\.number))
+        var end: Int64 = objects.compactMap(\.confirmedEnd).max() ?? 0
+        while numbers.contains(end) { end += 1 }
+        return objects.filter { $0.number < end }.flatMap(\.links)
+    }
+
+    /// Finds the gaps of these partitions, and with `wholly` also their damaged batches.
+    func losses(of keys: Set<PartitionKey>, wholly: Bool, in store: any ObjectStore)
+        throws(ObjectStoreError) -> [(PartitionKey, StoredCluster.Loss)]
+    {
+        let (folder, chosen) = (folder, tails.filter { keys.contains($0.key) }.values)
+        let links: [WalTail.Link] = wholly ? chosen.flatMap(\.links) : []
+        let broken: [[WalTail.Link]] = try forEachObject(with: links, in: store) { links, bytes in
+            links.filter {
+                let batches: ArraySlice<UInt8> = $0.batches(in: bytes)
+                return CRC32C.checksum(unsafe batches.span.bytes) != $0.entry.checksum
             }
         }
-        for (key, links) in Dictionary(grouping: found.joined(), by: \.entry.key) {
-            tails[key] = WalTail(links, behind: pointers[key] ?? nil)
+        let lost: [(link: WalTail.Link, offsets: Range<Offset>, state: String)] =
+            broken.joined().map { ($0, $0.entry.offsets, "damaged") }
+            + chosen.compactMap(\.gap).map { ($0.next, $0.offsets, "behind a lost object") }
+        return lost.sorted { $0.offsets.lowerBound < $1.offsets.lowerBound }.map {
+            (
+                $0.link.entry.key,
+                StoredCluster.Loss(
+                    key: folder.key($0.link.number, of: $0.link.wal), offsets: $0.offsets,
+                    state: $0.state)
+            )
+        }
+    }
+
+    /// Downloads each object with some of these entries once; each of its threads has one in memory.
+    private func forEachObject<Value: Sendable>(
+        with links: [WalTail.Link], in store: any ObjectStore,
+        _ body: @escaping @Sendable ([WalTail.Link], [UInt8]) throws(ObjectStoreError) -> Value
+    ) throws(ObjectStoreError) -> [Value] {
+        let objects = Dictionary(grouping: links) { folder.key($0.number, of: $0.wal) }
+        return try Self.sideBySide(Array(objects), threads: 8) { object throws(ObjectStoreError) in
+            try body(object.value, store.read(object.key, in: 0..<object.value[0].size))
         }
     }
 
@@ -64,15 +128,9 @@ struct StoredWals: Sendable {
         throws(ObjectStoreError) -> [PartitionKey: [WalSpan]]
     {
         let target: WalFolder = WalFolder(of: cluster)
-        let objects = Dictionary(grouping: tails.values.flatMap(\.links)) {
-            folder.key($0.number, of: $0.wal)
-        }
-        // Each thread has an object in memory.
-        let seen = try Self.sideBySide(Array(objects), threads: 8) {
-            object throws(ObjectStoreError) in
-            let (first, links) = (object.value[0], object.value)
-            let bytes: [UInt8] = try store.read(object.key, in: 0..<first.size)
-            try store.putAndCheck(target.key(first.number, of: first.wal), bytes)
+        let seen = try forEachObject(with: tails.values.flatMap(\.links), in: store) {
+            links, bytes throws(ObjectStoreError) in
+            try store.putAndCheck(target.key(links[0].number, of: links[0].wal), bytes)
             return links.map { (key: $0.entry.key, batches: Self.lastBatches(of: $0, in: bytes)) }
         }
         var last: [PartitionKey: [ProducerID: LastBatch]] = [:]
@@ -108,8 +166,7 @@ struct StoredWals: Sendable {
     private static func lastBatches(of link: WalTail.Link, in object: [UInt8]) -> [ProducerID:
         LastBatch]
     {
-        let batches: ArraySlice<UInt8> = object.dropFirst(link.position).prefix(
-            link.entry.place.count)
+        let batches: ArraySlice<UInt8> = link.batches(in: object)
         var found: [ProducerID: LastBatch] = [:]
         var position: Int = 0
         while let header = unsafe RecordBatchHeader(batches.span.bytes, at: position),

@@ -17,10 +17,16 @@ struct WalTail: Sendable {
         /// Where the batches begin in the object.
         let position: Int
         let entry: WalIndex.Entry
+
+        func batches(in object: [UInt8]) -> ArraySlice<UInt8> {
+            object.dropFirst(position).prefix(entry.place.count)
+        }
     }
 
     /// The entries that continue the tier without a gap, in order.
     private(set) var links: [Link] = []
+    /// The first entry behind a gap, and the offsets that a lost object has taken away before it.
+    private(set) var gap: (offsets: Range<Offset>, next: Link)?
 
     /// Whether an entry has records or a deletion that the tier lacks.
     static func needs(_ entry: WalIndex.Entry, behind pointer: TierPointer?) -> Bool {
@@ -40,8 +46,13 @@ struct WalTail: Sendable {
                 $0.entry.offsets.upperBound > max(epoch[0].entry.offsets.lowerBound, tierEnd)
             }
             for link in epoch {
-                guard link.entry.offsets.lowerBound <= max(end, tierEnd) else { break }
+                let (reached, start) = (max(end, tierEnd), link.entry.offsets.lowerBound)
+                guard start <= reached else {
+                    gap = gap ?? (reached..<start, link)
+                    break
+                }
                 links.append(link)
+                gap = nil
             }
         }
     }

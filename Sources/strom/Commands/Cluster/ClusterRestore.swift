@@ -3,6 +3,7 @@ import ClusterBroker
 import ClusterMetadata
 import Commands
 import Configuration
+import Diskless
 internal import Encoding
 import KafkaProtocol
 import LogEngine
@@ -25,8 +26,7 @@ struct ClusterRestore: ParsableCommand {
             restored. A retention that came from the old brokers' settings is set on each
             topic.
 
-            Share groups are not restored. Use `strom group reset --share` before their
-            consumers start, or these may skip records.
+            Share groups begin at their oldest unfinished record.
 
             Schemas return as they were at the last catalog. The ids of new ones begin a
             million higher, so that no id of a lost schema is given again.
@@ -63,6 +63,7 @@ struct ClusterRestore: ParsableCommand {
         do throws(ObjectStoreError) {
             damaged += try cluster.replaceLostManifests().map { "the manifest of \($0)" }
             try cluster.readWals(in: store)
+            damaged += cluster.damagedWalObjects
         } catch {
             throw Failure(to: "read the manifests and write-ahead logs", error)
         }
@@ -80,6 +81,7 @@ struct ClusterRestore: ParsableCommand {
         serve.configFile = options.store.config
         // The configuration file may be that of an old node, whose `strom.join` names the lost cluster.
         serve.overrides = options.store.overrides + [KeyValue(key: "strom.join", value: "")]
+        if let from { serve.overrides.append(KeyValue(key: "strom.tier", value: from)) }
         let path = FileSystem.absolutePath(try Startup.dataDirectory(serve.sources))
         for name in try Startup.dataDirectories(serve.sources)
         where NodeIdentity.properties(in: name) != nil {
@@ -95,11 +97,17 @@ struct ClusterRestore: ParsableCommand {
         }
         let given = broker.startup.configuration.layers.given
         var id = ""
-        try broker.run(with: store, failure: "is incomplete; empty it before you try again") {
-            broker throws(ClusterError) in
+        var aborted: [TopicPartition] = []
+        try broker.run(
+            with: store, isDiskless: cluster.hadDisklessOffsets,
+            failure: "is incomplete; empty it before you try again"
+        ) { broker throws(ClusterError) in
             id = broker.clusterID
-            return try ClusterRestorer(on: broker).restore(cluster, now: .now())
+            let result = try ClusterRestorer(on: broker).restore(cluster, now: .now())
+            aborted = result.aborted
+            try broker.service(DisklessService.self)?.uploadCaches(of: broker.core)
+            return result.offset
         }
-        return RestoreReport.NewCluster(id: id, directory: path, settings: given)
+        return RestoreReport.NewCluster(id: id, directory: path, settings: given, aborted: aborted)
     }
 }

@@ -17,6 +17,8 @@ struct RestoreReport {
         let directory: String
         /// The settings with which the new broker was started.
         let settings: [String: String]
+        /// The diskless partitions that had open transactions.
+        let aborted: [TopicPartition]
     }
 
     let cluster: StoredCluster
@@ -47,7 +49,24 @@ struct RestoreReport {
         ]
         return table.lines + summary
             + damaged.map { "Damaged, and replaced by an older version if there is one: \($0)" }
-            + retentionLines + nextSteps
+            + disklessLines + retentionLines + nextSteps
+    }
+
+    private var disklessLines: [String] {
+        var lines: [String] = []
+        if let aborted = new?.aborted, !aborted.isEmpty {
+            lines += [
+                "Open transactions were aborted in "
+                    + aborted.map { "\($0)" }.joined(separator: ", ") + ".",
+                "One that was just being committed may be committed in other partitions.",
+            ]
+        }
+        if cluster.movesSchemasToDisk {
+            lines.append(
+                "_schemas becomes a classic topic, because only the catalog has its newest schemas."
+            )
+        }
+        return lines
     }
 
     /// The settings that each topic gets so that it keeps its retention.
@@ -84,6 +103,10 @@ struct RestoreReport {
         ]
     }
 
+    private static func json(of name: TopicPartition) -> JSON {
+        .object([("topic", .string(name.topic)), ("partition", JSON(name.partition.rawValue))])
+    }
+
     var json: JSON {
         let partitions = cluster.partitions.map { partition in
             JSON.object([
@@ -106,6 +129,7 @@ struct RestoreReport {
                     })
             ),
             ("damaged", .array(damaged.map(JSON.string))),
+            ("abortedTransactionsIn", new.map { .array($0.aborted.map(Self.json(of:))) } ?? .null),
         ])
     }
 }

@@ -22,9 +22,11 @@ struct CatalogOptions: ParsableArguments {
     @Flag(help: "Print JSON.")
     var json = false
 
-    func cluster(in store: any ObjectStore) throws -> StoredCluster {
+    func cluster(in store: any ObjectStore, internalTopics: Bool = false) throws -> StoredCluster {
         do {
-            return try StoredCluster(choose(from: TierCatalog.clusters(in: store)), in: store)
+            return try StoredCluster(
+                choose(from: TierCatalog.clusters(in: store)), in: store,
+                internalTopics: internalTopics)
         } catch let error as ObjectStoreError {
             throw Failure(to: "read the catalog", error)
         }

@@ -2,6 +2,8 @@ import AdminCommands
 import Administration
 internal import ArgumentParser
 import ClusterBroker
+import ClusterMetadata
+import ClusterRaft
 import Commands
 internal import Encoding
 import KafkaProtocol
@@ -18,8 +20,10 @@ struct TierVerify: ParsableCommand {
         abstract: "Check that the object store has every tiered record, undamaged.",
         discussion: """
             The command reads the catalog, the manifests and all segments, and compares
-            their checksums. It needs no broker and changes nothing. It ends with 1 if an
-            object is missing or damaged, and names the offsets in that object.
+            their checksums. It also reads the write-ahead logs of diskless topics, and
+            the metadata if the store has it. It needs no broker and changes nothing. It
+            ends with 1 if an object is missing or damaged, and names the offsets in that
+            object.
 
             EXAMPLES
               strom tier verify s3://my-bucket/strom
@@ -39,7 +43,7 @@ struct TierVerify: ParsableCommand {
             valueName: "topic[:n,n]"))
     var topics: [TopicSelection] = []
 
-    @Flag(help: "Read only the end of each segment. That finds missing and short objects.")
+    @Flag(help: "Read only the ends of objects. That finds missing and short ones.")
     var quick = false
 
     @OptionGroup var options: CatalogOptions
@@ -48,49 +52,87 @@ struct TierVerify: ParsableCommand {
     private struct Finding {
         let partition: StoredCluster.Partition
         var segments = 0
-        var losses: [(key: String, offsets: Range<Offset>, state: String)] = []
+        var losses: [StoredCluster.Loss] = []
 
         /// Notes an object that is lost; other errors end the command.
         mutating func note(_ error: ObjectStoreError, _ key: String, _ offsets: Range<Offset>)
             throws
         {
             guard error.isLoss else { throw Failure(to: "read \(key)", error) }
-            losses.append((key, offsets, error == .notFound ? "missing" : "damaged"))
+            losses.append(
+                .init(key: key, offsets: offsets, state: error == .notFound ? "missing" : "damaged")
+            )
         }
     }
 
     func run() throws {
-        let cluster = try options.cluster(in: options.store.open(url, named: "<url>"))
-        let findings = try chosen(of: cluster.partitions).compactMap(check)
-        if options.json {
-            try Output.print(json(findings, cluster))
-        } else {
-            try Output.print(lines(findings) + cluster.damagedPages.map { "\($0) is damaged" })
+        let store: any ObjectStore = try options.store.open(url, named: "<url>")
+        var cluster = try options.cluster(in: store, internalTopics: true)
+        let (findings, metadata): ([Finding], String?)
+        do {
+            try cluster.readWals(in: store)
+            let partitions: [StoredCluster.Partition] = try chosen(of: cluster.partitions)
+            let inWals = try cluster.walLosses(of: partitions, wholly: !quick, in: store)
+            findings = try partitions.filter { $0.pointer != nil || $0.hasTail }.map {
+                var finding: Finding = try check($0)
+                finding.losses += inWals[$0.name] ?? []
+                return finding
+            }
+            metadata = try problem(withMetadataOf: cluster, in: store)
+        } catch let error as ObjectStoreError {
+            throw Failure(to: "read the write-ahead logs and the metadata", error)
         }
-        let count = findings.reduce(cluster.damagedPages.count) { $0 + $1.losses.count }
+        let others: [String] =
+            (cluster.damagedPages + cluster.damagedWalObjects).map { "\($0) is damaged" }
+            + [metadata].compactMap(\.self)
+        if options.json {
+            try Output.print(json(findings, cluster, metadata))
+        } else {
+            try Output.print(lines(findings) + others)
+        }
+        let count = findings.reduce(others.count) { $0 + $1.losses.count }
         guard count > 0 else { return }
         throw Failure(
             "\(Count.of(count, "object")) cannot be read",
             advice:
                 "Put them back from a backup or an older version. Otherwise give up their records: "
-                + "`strom topic delete-records` for a segment or a page; for a manifest, set "
-                + "remote.storage.enable=false and remote.log.delete.on.disable=true, "
-                + "which gives up the tiered records of the whole topic.")
+                + "`strom topic delete-records` up to the end of the lost offsets. A write-ahead log is "
+                + "needed only until its leader has tiered these offsets.")
+    }
+
+    /// Replays the metadata of a cluster without volumes; nil if it is whole, or not in the store.
+    private func problem(withMetadataOf cluster: StoredCluster, in store: any ObjectStore)
+        throws(ObjectStoreError) -> String?
+    {
+        let id: String = cluster.name.split(separator: ".").dropLast().joined(separator: ".")
+        let archive: MetadataArchive = MetadataArchive(of: id, in: store)
+        // A running controller may delete objects between the list and their reads.
+        if case .success = Result(catching: { try archive.load() }) { return nil }
+        do throws(ObjectStoreError) {
+            _ = try archive.load()
+            return nil
+        } catch {
+            guard error.isLoss else { throw error }
+            return "the metadata in \(archive.path) cannot be read: \(error.reason)"
+        }
     }
 
     private func chosen(of all: [StoredCluster.Partition]) throws -> [StoredCluster.Partition] {
         guard !topics.isEmpty else { return all }
         return try topics.flatMap { selection in
             let found = all.filter { selection.contains($0.name.topic, $0.name.partition.rawValue) }
-            guard found.contains(where: { $0.pointer != nil }) else {
+            guard found.contains(where: { $0.pointer != nil || $0.hasTail }) else {
                 throw Failure("the object store has no such partition of \(selection.topic)")
             }
             return found
         }
     }
 
-    private func check(_ partition: StoredCluster.Partition) throws -> Finding? {
-        guard let pointer = partition.pointer else { return nil }
+    private func check(_ partition: StoredCluster.Partition) throws -> Finding {
+        // A partition whose tiered records are all deleted needs none of its objects.
+        guard let pointer = partition.pointer, pointer.startOffset < pointer.endOffset else {
+            return Finding(partition: partition)
+        }
         let objects = partition.objects
         let folder = partition.objects.folder
         var finding = Finding(partition: partition)
@@ -99,7 +141,7 @@ struct TierVerify: ParsableCommand {
         do throws(ObjectStoreError) {
             manifest = try objects.manifest(pointer)
         } catch {
-            try finding.note(error, folder.key(ofManifest: pointer.manifest), partition.stored)
+            try finding.note(error, folder.key(ofManifest: pointer.manifest), partition.tiered)
             return finding
         }
         for page in manifest.pages {
@@ -130,7 +172,7 @@ struct TierVerify: ParsableCommand {
             let partition = finding.partition
             let name = finding.partition.name
             table.add(
-                name.topic, "\(name.partition)", partition.stored.text, "\(finding.segments)",
+                name.topic, "\(name.partition)", partition.tiered.text, "\(finding.segments)",
                 ByteCount.text(partition.pointer?.byteCount ?? 0),
                 finding.losses.isEmpty ? "ok" : "damaged")
             losses += finding.losses.map {
@@ -140,24 +182,28 @@ struct TierVerify: ParsableCommand {
         return table.lines + losses
     }
 
-    private func json(_ findings: [Finding], _ cluster: StoredCluster) -> JSON {
+    private func json(_ findings: [Finding], _ cluster: StoredCluster, _ metadata: String?) -> JSON
+    {
         let partitions = findings.map { finding in
             let partition = finding.partition
             let name = finding.partition.name
-            let losses = finding.losses.map { key, offsets, state in
+            let losses = finding.losses.map { loss in
                 JSON.object([
-                    ("key", .string(key)), ("offsets", offsets.json), ("state", .string(state)),
+                    ("key", .string(loss.key)), ("offsets", loss.offsets.json),
+                    ("state", .string(loss.state)),
                 ])
             }
             return JSON.object([
                 ("topic", .string(name.topic)), ("partition", JSON(name.partition.rawValue)),
-                ("tiered", partition.stored.json), ("segments", JSON(finding.segments)),
+                ("tiered", partition.tiered.json), ("segments", JSON(finding.segments)),
                 ("bytes", JSON(partition.pointer?.byteCount ?? 0)), ("losses", .array(losses)),
             ])
         }
         return .object([
             ("cluster", .string(cluster.name)), ("partitions", .array(partitions)),
             ("damagedPages", .array(cluster.damagedPages.map(JSON.string))),
+            ("damagedWalObjects", .array(cluster.damagedWalObjects.map(JSON.string))),
+            ("metadataProblem", metadata.map(JSON.string) ?? .null),
         ])
     }
 }

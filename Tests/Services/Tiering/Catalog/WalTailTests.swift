@@ -34,6 +34,8 @@ import Testing
     }
 
     @Test func `a tail ends before a lost object`() {
-        #expect(tail((0, 0, 0..<2), (0, 2, 4..<6), (1, 0, 6..<7)).end.rawValue == 2)
+        let found = tail((0, 0, 0..<2), (0, 2, 4..<6), (1, 0, 6..<7))
+        #expect(found.end.rawValue == 2)
+        #expect(found.gap?.offsets == Offset(rawValue: 2)..<Offset(rawValue: 4))
     }
 }
