@@ -1,6 +1,7 @@
 """Three nodes without volumes are killed, stopped, paused, isolated and wiped, while clients write and read.
 
-Their store is Ceph, behind a proxy that adds 100 ms to each request. Node 1 is the voter. The rounds and their checker
+Their store is Ceph, behind a proxy that adds 100 ms to each request. Node 1 is the voter, and the half hour runs with the default settings of brokers.
+The rounds and their checker
 are those of compat-tests/faults, so `python -m faults.series DIRECTORY` checks a round that was kept.
 """
 
@@ -10,6 +11,7 @@ import pytest
 from confluent_kafka import Consumer, KafkaException, TopicPartition
 from faults.brokers import FaultyCluster
 from faults.disturber import Disturber
+from faults.java_writer import JavaWriter
 from faults.rounds import Round
 from faults.series import run_rounds
 from faults.workload import Client, Tail, Watch
@@ -19,6 +21,8 @@ from operations.load import EAGER, EagerTransactor, EagerWriter
 from tier.link import Link
 
 from .nodes import CLUSTER_ID, SETTINGS, WITHOUT_VOLUMES, cluster_id, through
+
+DEFAULTS = ["broker.session.timeout.ms=9000", "broker.heartbeat.interval.ms=2000"]
 
 
 class Committer(Client):
@@ -61,7 +65,7 @@ class Committer(Client):
 
 class LightRound(Round):
     def make_clients(self, *place):
-        self.writers = [EagerWriter(f"writer-{number}", *place, pause=0.04) for number in range(2)]
+        self.writers = [EagerWriter(f"writer-{number}", *place, pause=0.04) for number in range(2)] + [JavaWriter("java", *place)]
         self.transactors = [EagerTransactor(f"transactor-{number}", *place, pause=0.04) for number in range(2)]
         self.tails = [Tail(f"tail-{number}", *place, committed=number > 0) for number in range(2)]
         self.watch, self.committer = Watch("watch", *place), Committer("committer", *place)
@@ -116,7 +120,9 @@ class Wiper(Disturber):
 def test_nodes_without_volumes_lose_nothing_under_faults(seed, minutes, usual_minutes):
     with Ceph() as server, Link(server.port) as link, cluster_id(CLUSTER_ID):
         link.delays[b"HTTP"] = 0.1
-        settings = [*SETTINGS, *WITHOUT_VOLUMES, *through(link, server), "log.roll.ms=5000"]
+        # Short sessions and segments fit more into a short run. FaultyCluster has its own, which the defaults replace.
+        times = [*SETTINGS, "log.roll.ms=5000"] if usual_minutes < 30 else DEFAULTS
+        settings = [*times, *WITHOUT_VOLUMES, *through(link, server)]
         with FaultyCluster(3, settings, voter_count=1) as cluster:
             run_rounds(seed, minutes or usual_minutes,
                        lambda seed: (load := LightRound(cluster, f"round-{seed}", seed, 1), Wiper(load, seed)))
