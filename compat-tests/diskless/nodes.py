@@ -4,12 +4,14 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import tempfile
 from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
 from unittest.mock import patch
 
+import pytest
 from lib import commands
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import NotReady
@@ -46,6 +48,17 @@ def refuses(node, words, *settings):
     else:
         raise AssertionError(f"a node starts with {settings}")
     node.settings = usual
+
+
+@contextmanager
+def small_disk(path, mebibytes=60):
+    os.makedirs(path, exist_ok=True)
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={mebibytes}m", "strom-test", path], check=False).returncode:
+        pytest.skip("needs root, to give the node a small disk")
+    try:
+        yield
+    finally:
+        subprocess.run(["umount", "--lazy", path], check=True)
 
 
 class Nodes(Cluster):

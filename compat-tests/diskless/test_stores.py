@@ -1,19 +1,20 @@
 """The store is away, is the wrong one, or is not needed."""
 
 import os
-import subprocess
 import time
-from contextlib import contextmanager
+import urllib.request
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from lib import commands
+from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.stores import BUCKET
 from tier.link import Link
 
-from .nodes import WITHOUT_VOLUMES, Nodes, through
+from .nodes import WITHOUT_VOLUMES, Nodes, small_disk, through
 
 UNUSABLE = "diskless topics cannot use the object store"
 
@@ -116,21 +117,10 @@ def test_shared_uploads():
         assert (count := len(list(cluster.bucket.glob("*/wal/*/0*")))) < 25, count
 
 
-@contextmanager
-def small_disk(node):
-    os.makedirs(node.data)
-    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=60m", "strom-test", node.data], check=False).returncode:
-        pytest.skip("needs root, to give the node a small disk")
-    try:
-        yield
-    finally:
-        subprocess.run(["umount", "--lazy", node.data], check=True)
-
-
 @pytest.mark.root
 def test_small_cache():
     """A disk that is smaller than one segment takes three times its size."""
-    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk(node := cluster.add()):
+    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk((node := cluster.add()).data):
         node.start()
         cluster.create()
         producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
@@ -142,8 +132,49 @@ def test_small_cache():
 
 
 @pytest.mark.root
+def test_replay_that_exceeds_the_disk():
+    """A broker with a disk of 60 MiB takes over 95 MiB that the tier lacks."""
+    with Nodes() as cluster, small_disk((small := (cluster.add(), cluster.add())[0]).data):
+        cluster.start()
+        cluster.strom("topic create t -p 2 -c diskless.enable=true -c strom.pinned=true")
+        cluster.strom("topic reassign t --to 2 --wait")
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
+        for number in range(1000):
+            producer.produce("t", bytes(100_000), key=str(number), partition=number % 2)
+        assert producer.flush(120) == 0
+        assert not list(cluster.bucket.glob("*/*/*/*.segment"))
+        cluster.wipe(cluster.nodes[1])
+        keys = until(lambda: commands.strom(small, "consume", "t", "--format", "%k\\n"), "the replay", 180, pause=0.5).split()
+        assert sorted(map(int, keys)) == list(range(1000))
+        assert "out of service" not in Path(small.home, "log").read_text()
+
+
+@pytest.mark.root
+def test_voter_starts_in_a_full_bucket():
+    """It deletes the write-ahead logs that nobody needs, because it must store its claim."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk(cluster.bucket, 8):
+        node = cluster.add().start()
+        cluster.create()
+        cluster.strom("produce gone", text=f"{'x' * 100_000}\n" * 20)
+        spent = list(cluster.bucket.glob("*/wal/*/0*"))
+        cluster.strom("topic delete gone")
+        node.restart()
+        until(lambda: not any(row["waitingRecords"] for row in cluster.json("tier status t")), "the tier", pause=0.3)
+        node.restart()
+        cluster.check()
+        cluster.wipe()
+        for path in spent:
+            os.utime(path, (0, time.time() - 120))
+        with suppress(OSError), open(cluster.bucket / "ballast", "wb", buffering=0) as ballast:
+            while ballast.write(bytes(4096)):
+                pass
+        node.start()
+        cluster.check()
+
+
+@pytest.mark.root
 def test_open_transaction_stops_only_its_partition():
-    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk(node := cluster.add()):
+    with Nodes(*WITHOUT_VOLUMES) as cluster, small_disk((node := cluster.add()).data):
         node.start()
         cluster.create()
         client = {"bootstrap.servers": cluster.bootstrap, "log_level": 0}
@@ -187,23 +218,38 @@ def test_abort_soon_after_a_commit():
         assert cluster.strom("consume t --isolation-level read_committed") == "kept\n"
 
 
-def test_small_batches_get_advice_once():
+@pytest.mark.parametrize(("software", "size", "advice"), [("apache-kafka-java", 15_000, "batch.size=1000000"),
+                                                          ("confluent-kafka-go", 950_000, "batch.size=4000000")])
+def test_small_batches_get_advice_once(software, size, advice):
     with Nodes() as cluster:
         node = cluster.add().start()
         cluster.create(partitions=1)
         for topic in "classic", "t":
-            producer = Producer({"bootstrap.servers": cluster.bootstrap, "client.software.name": "apache-kafka-java",
-                                 "client.id": f"to-{topic}", "batch.size": 16384, "log_level": 0})
-            for _ in range(250):
-                producer.produce(topic, bytes(15_000), partition=0)
-            assert producer.flush(60) == 0
-        lines = until(lambda: [line for line in Path(node.home, "log").read_text().splitlines() if "batch.size=" in line], "advice")
+            producer = Producer({"bootstrap.servers": cluster.bootstrap, "client.software.name": software, "log_level": 0,
+                                 "client.id": f"to-{topic}", "batch.size": size + 1000, "enable.idempotence": True})
+            for _ in range(210):
+                producer.produce(topic, bytes(size), partition=0)
+            assert producer.flush(120) == 0
+        lines = until(lambda: [line for line in Path(node.home, "log").read_text().splitlines() if advice in line], "advice")
         assert len(lines) == 1 and "client=to-t" in lines[0], lines
 
 
-def test_commands_know_a_diskless_topic():
-    with Nodes("min.insync.replicas=2") as cluster:
+def test_five_waiting_requests_hurry_the_upload():
+    """librdkafka needs four uploads for 20 partitions. The store's times show how far apart they are."""
+    with Nodes("diskless.append.commit.interval.ms=2000") as cluster:
         cluster.add().start()
+        cluster.strom("topic create t -p 20 -c diskless.enable=true")
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
+        for partition in range(20):
+            producer.produce("t", "a", partition=partition)
+        assert producer.flush(60) == 0
+        times = sorted(path.stat().st_mtime for path in cluster.bucket.glob("*/wal/*/0*"))
+        assert min(later - earlier for earlier, later in zip(times, times[1:], strict=False)) < 1.6, times
+
+
+def test_commands_know_a_diskless_topic():
+    with Nodes("min.insync.replicas=2", *SERVED) as cluster:
+        node = cluster.add().start()
         cluster.add().start()
         done = commands.run(cluster, "topic", "create", "t", "--replicas", "2", "-c", "diskless.enable=true")
         assert done.returncode == 0 and "t is diskless, so it gets one replica" in done.stderr, done
@@ -212,6 +258,13 @@ def test_commands_know_a_diskless_topic():
         assert [each["topic"] for each in cluster.json("topic describe --under-min-isr")] == ["classic"]
         assert "the object store has every acknowledged record" in cluster.strom("topic describe t")
         assert [each["diskless"] for each in cluster.json("tier status")] == [True]
+        stored = {each["topic"]: each["storedBytes"] for each in cluster.json("topic list --long")}
+        assert stored["classic"] is None and stored["t"] > 300, stored
+        assert {each["topic"]: each["storedBytes"] for each in Api(node).get("/topics", sort="stored")["topics"]} == stored
+        assert Api(node).get("/topics/t")["storedBytes"] == stored["t"] and "STORED" in cluster.strom("topic list --long")
+        pages = "".join(urllib.request.urlopen(f"http://{each.admin}/metrics").read().decode() for each in cluster.nodes)
+        assert f'strom_log_stored_bytes{{topic="t",partition="0"}} {stored["t"]}\n' in pages
+        assert 'strom_alerts{kind="fullCache"} 0\n' in pages
 
 
 def wal_requests(link):

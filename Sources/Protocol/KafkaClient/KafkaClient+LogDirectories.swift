@@ -22,6 +22,8 @@ package struct LogDirectory: Sendable {
         package let lag: Int64
         /// Whether it is being moved into this directory.
         package let isFuture: Bool
+        /// What the partition has in the object store; only the leader of a tiered partition tells it.
+        package var storedByteCount: Int64?
     }
 }
 
@@ -93,7 +95,8 @@ extension LogDirectory {
                 Replica(
                     partition: PartitionName(topic.name, partition.partitionIndex),
                     byteCount: partition.partitionSize, lag: partition.offsetLag,
-                    isFuture: partition.isFutureKey)
+                    isFuture: partition.isFutureKey,
+                    storedByteCount: partition.storedBytes < 0 ? nil : partition.storedBytes)
             }
         }
     }

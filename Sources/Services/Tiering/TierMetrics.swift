@@ -11,10 +11,15 @@ struct TierMetrics {
     let cache: (hits: Int, misses: Int)
     /// The tiered partitions that the broker leads.
     let partitions: [(name: TopicPartition, sizes: TieredPartition.Sizes)]
+    /// What they have in segments and in write-ahead logs.
+    let totals: [(name: TopicPartition, byteCount: Int64)]
 
     init(of tier: Tier, _ replicas: [Replica]) {
         partitions = replicas.compactMap { replica in
             TieredPartition(replica).sizes.map { (replica.partition, $0) }
+        }
+        totals = replicas.compactMap { replica in
+            replica.storedByteCount.map { (replica.partition, $0) }
         }
         traffic = tier.store.traffic
         cache = tier.cacheUse
@@ -38,13 +43,17 @@ struct TierMetrics {
         for (name, sizes) in partitions {
             page.sample(name.topic, "\(name.partition)", value: sizes.lagBytes)
         }
+        page.begin(Self.totalBytes)
+        for (name, byteCount) in totals {
+            page.sample(name.topic, "\(name.partition)", value: byteCount)
+        }
     }
 
     /// All metrics, in the order in which they are written.
     static var all: [Metric] {
         [
             requests, errors, uploadedBytes, downloadedBytes, cacheHits, cacheMisses, storedBytes,
-            lagBytes,
+            lagBytes, totalBytes,
         ]
     }
 
@@ -69,4 +78,9 @@ struct TierMetrics {
     private static let lagBytes = Metric(
         "strom_tier_lag_bytes", .gauge, by: "topic", "partition",
         help: "Size of the closed segments that the leader has not copied to the object store yet.")
+    private static let totalBytes: Metric = Metric(
+        "strom_log_stored_bytes", .gauge, by: "topic", "partition",
+        help:
+            "Size of the records in the object store: in segments, and for a diskless topic also in write-ahead logs. The leader reports it."
+    )
 }

@@ -51,16 +51,22 @@ enum TopicCalls {
             operations.contains(.describeConfigs) ? try client.configs(of: .topic(name)) : nil
         let poll = try BrokerPoll(client, topics: [name])
         let description = try TopicDescription(topic, settings: settings, offsets: poll)
-        let sizes = call.showsSizes ? poll.directories(holding: summary.partitions).sizes : [:]
+        let directories: [LogDirectory] =
+            call.showsSizes ? poll.directories(holding: summary.partitions) : []
+        let (sizes, stored) = (directories.sizes, directories.storedSizes)
         let writes = poll.offsets(.newest, of: summary.partitions).mapValues(\.timestamp).filter {
             $0.value >= 0
         }
         let json = description.json {
-            [("bytes", JSON(known: sizes[$0])), ("lastWriteMs", JSON(known: writes[$0]))]
+            [
+                ("bytes", JSON(known: sizes[$0])), ("storedBytes", JSON(known: stored[$0])),
+                ("lastWriteMs", JSON(known: writes[$0])),
+            ]
         }
         return json.with([
             ("records", JSON(known: description.records)),
             ("bytes", JSON(known: summary.byteCount(in: sizes))),
+            ("storedBytes", JSON(known: summary.byteCount(in: stored))),
             ("lastWriteMs", JSON(known: writes.values.max())),
             ("groups", JSON(names: GroupSummary.all(reading: name, by: poll).map(\.listing.id))),
             ("operations", JSON(names: operations.map(\.description))),

@@ -8,7 +8,7 @@ import KafkaMessages
 /// Brokers are asked only about the topics on the page, unless the order needs the figures of all.
 struct TopicPage {
     private enum SortKey: String, CaseIterable {
-        case topic, partitions, replicas, health, records, bytes
+        case topic, partitions, replicas, health, records, bytes, stored
     }
 
     /// The settings that say what kind of topic it is.
@@ -21,6 +21,7 @@ struct TopicPage {
     private let total: Int
     private var ranges: [PartitionName: Range<Int64>] = [:]
     private var sizes: [PartitionName: Int64] = [:]
+    private var storedSizes: [PartitionName: Int64] = [:]
 
     init(_ call: ApiCall) throws {
         let order = try call.query.choice("sort", of: SortKey.allCases, \.rawValue) ?? .topic
@@ -36,10 +37,11 @@ struct TopicPage {
                 && (search.isEmpty || topic.name.lowercased().contains(search))
         }
         total = topics.count
-        try measure(records: order == .records, bytes: order == .bytes, call)
+        let isBySize: Bool = order == .bytes || order == .stored
+        try measure(records: order == .records, bytes: isBySize, call)
         sort(by: order, isDescending: isDescending)
         topics = Array(topics.dropFirst(offset).prefix(limit))
-        try measure(records: order != .records, bytes: order != .bytes, call)
+        try measure(records: order != .records, bytes: !isBySize, call)
         countUnreachableAsDown()
     }
 
@@ -60,7 +62,9 @@ struct TopicPage {
         try call.hold(rows: partitions.count)
         if records { ranges = try poll.ranges(of: partitions) }
         if bytes, call.showsSizes {
-            sizes = poll.directories(holding: partitions.count > 1000 ? nil : partitions).sizes
+            let directories: [LogDirectory] = poll.directories(
+                holding: partitions.count > 1000 ? nil : partitions)
+            (sizes, storedSizes) = (directories.sizes, directories.storedSizes)
         }
     }
 
@@ -78,6 +82,7 @@ struct TopicPage {
         case .health: topic.offline > 0 ? 0 : topic.underReplicated > 0 ? 1 : 2
         case .records: topic.records(in: ranges) ?? -1
         case .bytes: topic.byteCount(in: sizes) ?? -1
+        case .stored: topic.byteCount(in: storedSizes) ?? -1
         }
     }
 
@@ -91,6 +96,7 @@ struct TopicPage {
                 ("underReplicated", JSON(topic.underReplicated)),
                 ("records", JSON(known: topic.records(in: ranges))),
                 ("bytes", JSON(known: topic.byteCount(in: sizes))),
+                ("storedBytes", JSON(known: topic.byteCount(in: storedSizes))),
                 ("configs", configs.map(JSON.object) ?? .null),
             ])
         }

@@ -8,6 +8,8 @@ import Syscalls
 
 /// DescribeLogDirs (key 35): the data directories, what is in them, and how much room is left (KIP-113).
 ///
+/// A leader also tells what its partition has in the object store, in a tagged field of Strom's own.
+///
 /// - v3: an error for the whole answer
 /// - v4: the size of the disk (KIP-827)
 /// - v5: whether a directory is cordoned (KIP-1066)
@@ -65,6 +67,7 @@ package enum DescribeLogDirs: Api {
             partition.partitionSize = row.byteCount
             partition.offsetLag = row.lag
             partition.isFutureKey = row.isFuture
+            partition.storedBytes = row.replica.storedByteCount ?? -1
             topics[topics.count - 1].partitions.append(partition)
         }
         return topics

@@ -13,7 +13,8 @@ struct TopicList: ParsableCommand {
         discussion: """
             On a terminal, and with --long, it shows the partitions of each topic, its
             records, the size of one copy, and the groups that have committed offsets.
-            In a pipe it prints the names alone.
+            If a topic is tiered or diskless, SIZE is what a disk has, and STORED is what
+            the object store has. In a pipe it prints the names alone.
 
             EXAMPLES
               strom topic list
@@ -58,14 +59,19 @@ struct TopicList: ParsableCommand {
     private func table(
         of topics: [MetadataResponse.Topics], _ usages: [String: TopicUsage]
     ) -> Table {
-        var table = Table("TOPIC", "PARTITIONS", "RECORDS", "SIZE", "GROUPS")
+        let showsStored: Bool = usages.values.contains { $0.storedByteCount != nil }
+        var table = Table(
+            ["TOPIC", "PARTITIONS", "RECORDS", "SIZE", "GROUPS"] + (showsStored ? ["STORED"] : []))
         for topic in topics {
             let usage = usages[topic.name ?? ""]
-            table.add(
+            let cells: [String] = [
                 topic.name ?? "", "\(topic.partitions.count)",
                 usage?.records.map(String.init) ?? "-",
                 usage?.byteCount.map(ByteCount.text) ?? "-",
-                usage?.groups.joined(separator: ",").orDash ?? "-")
+                usage?.groups.joined(separator: ",").orDash ?? "-",
+            ]
+            table.add(
+                cells + (showsStored ? [usage?.storedByteCount.map(ByteCount.text) ?? "-"] : []))
         }
         return table
     }

@@ -10,6 +10,8 @@ struct TopicUsage: Equatable {
     var records: Int64?
     /// The bytes of one copy; nil if the brokers do not tell.
     var byteCount: Int64?
+    /// The bytes in the object store; nil unless the leaders of all partitions tell them.
+    var storedByteCount: Int64?
     /// The groups that have committed offsets.
     var groups: [String] = []
 
@@ -18,6 +20,7 @@ struct TopicUsage: Equatable {
         [
             ("records", records.map { JSON($0) } ?? .null),
             ("bytes", byteCount.map { JSON($0) } ?? .null),
+            ("storedBytes", storedByteCount.map { JSON($0) } ?? .null),
             ("groups", .array(groups.map(JSON.string))),
         ]
     }
@@ -28,14 +31,15 @@ struct TopicUsage: Equatable {
     ) throws(ClientError) -> [String: TopicUsage] {
         let topics = topics.map { TopicSummary($0) }.filter { $0.partitionCount > 0 }
         let ranges = try client.ranges(of: topics.flatMap(\.partitions))
-        let sizes = try sizes(by: client)
+        let directories: [LogDirectory]? = try directories(by: client)
+        let (sizes, stored) = (directories?.sizes, directories?.storedSizes ?? [:])
         var usages: [String: TopicUsage] = [:]
         for topic in topics {
             usages[topic.name] = TopicUsage(
                 records: topic.records(in: ranges),
                 byteCount: sizes.map { sizes in
                     topic.partitions.reduce(0) { $0 + sizes[$1, default: 0] }
-                })
+                }, storedByteCount: topic.byteCount(in: stored))
         }
         for group in try client.groups() {
             for topic in Set(
@@ -47,12 +51,10 @@ struct TopicUsage: Equatable {
         return usages
     }
 
-    /// The size of each partition's largest replica; nil if a broker refuses the request.
-    private static func sizes(
-        by client: KafkaClient
-    ) throws(ClientError) -> [PartitionName: Int64]? {
+    /// Nil if a broker refuses the request.
+    private static func directories(by client: KafkaClient) throws(ClientError) -> [LogDirectory]? {
         do throws(ClientError) {
-            return try client.logDirectories().sizes
+            return try client.logDirectories()
         } catch {
             guard error.isAnswer else { throw error }
             return nil

@@ -37,6 +37,14 @@ extension [LogDirectory] {
         }
         return sizes
     }
+
+    /// What the tiered partitions have in the object store.
+    package var storedSizes: [PartitionName: Int64] {
+        Dictionary(
+            flatMap(\.replicas).compactMap { replica in
+                replica.storedByteCount.map { (replica.partition, $0) }
+            }, uniquingKeysWith: Swift.max)
+    }
 }
 
 extension BrokerPoll {

@@ -106,6 +106,8 @@ package struct DescribeLogDirsResponse: ResponseMessage {
                 package var partitionSize: Int64 = 0
                 package var offsetLag: Int64 = 0
                 package var isFutureKey: Bool = false
+                /// In versions 2+.
+                package var storedBytes: Int64 = -1
 
                 package init() {}
 
@@ -115,7 +117,15 @@ package struct DescribeLogDirsResponse: ResponseMessage {
                     partitionSize = reader.int64()
                     offsetLag = reader.int64()
                     isFutureKey = reader.bool()
-                    reader.skipTags(flexible)
+                    if flexible {
+                        var tags = reader.tags()
+                        while let tag = reader.next(&tags) {
+                            switch tag {
+                            case 10000: storedBytes = reader.int64()
+                            default: break
+                            }
+                        }
+                    }
                 }
 
                 @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -124,7 +134,14 @@ package struct DescribeLogDirsResponse: ResponseMessage {
                     writer.int64(partitionSize)
                     writer.int64(offsetLag)
                     writer.bool(isFutureKey)
-                    writer.noTags(flexible)
+                    if flexible {
+                        var tags = writer.tags()
+                        if storedBytes != -1 {
+                            writer.begin(10000, &tags)
+                            writer.int64(storedBytes)
+                            writer.end(&tags)
+                        }
+                    }
                 }
             }
         }

@@ -55,6 +55,7 @@ export function show(view, name, tab = "records") {
                     h("small", {}, counted || button("Count", recount, "quiet", { title: WHY_COUNT })),
                 ],
                 Size: bytes(topic.bytes),
+                ...topic.storedBytes !== null && { Stored: bytes(topic.storedBytes) },
                 Partitions: count(partitions.length),
                 Replicas: partitions[0]?.replicas.length,
                 "Last write": since(topic.lastWriteMs),

@@ -1,7 +1,7 @@
 /** @import {View} from "../ui/view.js" */
 import { bytes, count } from "../lib/format.js";
 import { create } from "../topics/changes.js";
-import { health, traits } from "../topics/partitions.js";
+import { health, storedColumn, traits } from "../topics/partitions.js";
 import { toggle } from "../ui/form.js";
 import { action, badge, empty, heading, incomplete, link } from "../ui/parts.js";
 import { PAGE_ROWS, table } from "../ui/table.js";
@@ -39,6 +39,7 @@ export const show = (view) =>
             { title: "Replicas", value: (t) => t.replicas, format: count, classes: "minor" },
             { title: "Records", value: (t) => t.records, format: count },
             { title: "Size", value: (t) => t.bytes, format: bytes, classes: "minor" },
+            ...storedColumn(topics),
         ], {
             total,
             tools: toggle(view, "Internal topics", "internal"),

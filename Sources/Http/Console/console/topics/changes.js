@@ -43,7 +43,8 @@ export function create() {
 }
 
 /** @param {Api.Topic} topic */
-export function remove({ topic, records, bytes: size, groups }) {
+export function remove({ topic, records, bytes: local, storedBytes, groups }) {
+    const size = Math.max(local ?? 0, storedBytes ?? 0);
     const contents = records === null ? "all its records" : plural(records, "record");
     confirmLoss(null, {
         title: "Delete the topic",

@@ -20,6 +20,15 @@ export const traits = (configs) => [
     configs?.["strom.lake"] && badge("table"),
 ];
 
+/** @param {{storedBytes: number | null}} row */
+const stored = (row) => row.storedBytes;
+
+/** The bytes in the object store, if any row has some there. @param {{storedBytes: number | null}[]} rows */
+export const storedColumn = (rows) =>
+    rows.some((row) => stored(row) !== null)
+        ? [{ title: "Stored", value: stored, format: bytes, classes: "minor" }]
+        : [];
+
 /** @param {View} view @param {Api.Topic} topic */
 export const partitionsTable = (view, topic) =>
     table(view, "partitions", topic.partitions, [
@@ -41,6 +50,7 @@ export const partitionsTable = (view, topic) =>
         { title: "First offset", value: (p) => p.first, format: count, classes: "minor" },
         { title: "End offset", value: (p) => p.end, format: count },
         { title: "Size", value: (p) => p.bytes, format: bytes, classes: "minor" },
+        ...storedColumn(topic.partitions),
         { title: "Last write", value: (p) => p.lastWriteMs, format: since, classes: "minor" },
     ], {
         tools: !topic.internal && [
