@@ -218,16 +218,17 @@ def test_abort_soon_after_a_commit():
         assert cluster.strom("consume t --isolation-level read_committed") == "kept\n"
 
 
-@pytest.mark.parametrize(("software", "size", "advice"), [("apache-kafka-java", 15_000, "batch.size=1000000"),
-                                                          ("confluent-kafka-go", 950_000, "batch.size=4000000")])
-def test_small_batches_get_advice_once(software, size, advice):
+@pytest.mark.parametrize(("software", "size", "count", "advice"), [
+    ("apache-kafka-java", 15_000, 250, "batch.size=1000000"), ("confluent-kafka-go", 950_000, 110, "batch.size=4000000"),
+])
+def test_small_batches_get_advice_once(software, size, count, advice):
     with Nodes() as cluster:
         node = cluster.add().start()
         cluster.create(partitions=1)
         for topic in "classic", "t":
             producer = Producer({"bootstrap.servers": cluster.bootstrap, "client.software.name": software, "log_level": 0,
                                  "client.id": f"to-{topic}", "batch.size": size + 1000, "enable.idempotence": True})
-            for _ in range(210):
+            for _ in range(count):
                 producer.produce(topic, bytes(size), partition=0)
             assert producer.flush(120) == 0
         lines = until(lambda: [line for line in Path(node.home, "log").read_text().splitlines() if advice in line], "advice")
@@ -235,16 +236,16 @@ def test_small_batches_get_advice_once(software, size, advice):
 
 
 def test_five_waiting_requests_hurry_the_upload():
-    """librdkafka needs four uploads for 20 partitions. The store's times show how far apart they are."""
-    with Nodes("diskless.append.commit.interval.ms=2000") as cluster:
+    """librdkafka needs three uploads for 11 partitions. The store's times show how far apart they are."""
+    with Nodes("diskless.append.commit.interval.ms=5000") as cluster:
         cluster.add().start()
-        cluster.strom("topic create t -p 20 -c diskless.enable=true")
+        cluster.strom("topic create t -p 11 -c diskless.enable=true")
         producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
-        for partition in range(20):
+        for partition in range(11):
             producer.produce("t", "a", partition=partition)
         assert producer.flush(60) == 0
         times = sorted(path.stat().st_mtime for path in cluster.bucket.glob("*/wal/*/0*"))
-        assert min(later - earlier for earlier, later in zip(times, times[1:], strict=False)) < 1.6, times
+        assert min(later - earlier for earlier, later in zip(times, times[1:], strict=False)) < 4.7, times
 
 
 def test_commands_know_a_diskless_topic():

@@ -229,7 +229,7 @@ def test_verify_reads_write_ahead_logs_and_metadata():
         first, _, third, _ = sorted(cluster.bucket.glob("*/wal/*/0*"))
         first.write_bytes(first.read_bytes()[:-1] + b"?")
         third.unlink()
-        min(cluster.bucket.glob("strom-metadata/*/log/*/*.checkpoint")).write_bytes(b"")
+        max(cluster.bucket.glob("strom-metadata/*/log/*/*.checkpoint")).write_bytes(b"")
         code, told = records.offline(store, "tier", "verify")
         losses = [(each["offsets"]["startOffset"], each["state"]) for each in told["partitions"][0]["losses"]]
         assert (code, losses) == (1, [(0, "damaged"), (2, "behind a lost object")]), told
