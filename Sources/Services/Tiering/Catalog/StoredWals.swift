@@ -70,19 +70,18 @@ struct StoredWals: Sendable {
         }.compactMap(\.self)
         damaged = found.filter { $0.confirmedEnd == nil }.map { folder.key($0.number, of: $0.wal) }
             .sorted()
-        let links: [WalTail.Link] = Dictionary(grouping: found, by: \.wal).values.flatMap(
-            Self.confirmedLinks)
-        for (key, links) in Dictionary(grouping: links, by: \.entry.key) {
-            tails[key] = WalTail(links, behind: pointers[key] ?? nil)
+        let seals: [Uuid: Int64] = Dictionary(grouping: found, by: \.wal).mapValues(Self.seal)
+        for (key, links) in Dictionary(grouping: found.flatMap(\.links), by: \.entry.key) {
+            tails[key] = WalTail(links, behind: pointers[key] ?? nil, seals: seals)
         }
     }
 
-    /// Leaves out what a seal would: the objects of a WAL behind the first missing one that was not confirmed.
-    private static func confirmedLinks(in objects: [Found]) -> [WalTail.Link] {
+    /// The first missing number of a WAL that cannot be shown to have been confirmed.
+    private static func seal(of objects: [Found]) -> Int64 {
         let numbers: Set<Int64> = Set(objects.map(\.number))
         var end: Int64 = objects.compactMap(\.confirmedEnd).max() ?? 0
         while numbers.contains(end) { end += 1 }
-        return objects.filter { $0.number < end }.flatMap(\.links)
+        return end
     }
 
     /// Finds the gaps of these partitions, and with `wholly` also their damaged batches.

@@ -36,7 +36,9 @@ struct WalTail: Sendable {
     }
 
     /// Chooses among the entries that the partition needs; those of each object must be in their order.
-    init(_ found: [Link], behind pointer: TierPointer?) {
+    ///
+    /// A gap is no loss if the entry behind it lies beyond one of the `seals`, because that was never acknowledged.
+    init(_ found: [Link], behind pointer: TierPointer?, seals: [Uuid: Int64]) {
         let tierEnd: Offset = pointer?.endOffset ?? .zero
         for (_, all) in Dictionary(grouping: found, by: \.entry.leaderEpoch).sorted(by: {
             $0.key < $1.key
@@ -48,7 +50,9 @@ struct WalTail: Sendable {
             for link in epoch {
                 let (reached, start) = (max(end, tierEnd), link.entry.offsets.lowerBound)
                 guard start <= reached else {
-                    gap = gap ?? (reached..<start, link)
+                    if link.number < seals[link.wal] ?? .max {
+                        gap = gap ?? (reached..<start, link)
+                    }
                     break
                 }
                 links.append(link)

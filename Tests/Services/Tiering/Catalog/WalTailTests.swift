@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct WalTailTests {
     /// Each entry is an epoch, which also names its WAL, the number of its object, and its offsets.
-    private func tail(_ entries: (Int32, Int64, Range<Int64>)...) -> WalTail {
+    private func tail(_ entries: (Int32, Int64, Range<Int64>)..., seal: Int64 = .max) -> WalTail {
         let links = entries.map { epoch, number, offsets in
             var index = WalIndex(confirmedEnd: 0)
             index.add(
@@ -19,7 +19,7 @@ import Testing
                 wal: Uuid(high: 1, low: UInt64(epoch)), number: number, size: 0, position: 0,
                 entry: index.entries[0])
         }
-        return WalTail(links.reversed(), behind: nil)
+        return WalTail(links.reversed(), behind: nil, seals: [Uuid(high: 1, low: 0): seal])
     }
 
     @Test func `the next epoch shows where the seal was`() {
@@ -31,6 +31,11 @@ import Testing
                 [0, 0, 2], [4, 3, 6],
             ])
         #expect(found.end.rawValue == 8)
+    }
+
+    @Test func `an upload behind the seal shows no loss, and counts if it continues the tail`() {
+        #expect(tail((0, 0, 0..<2), (0, 2, 4..<6), seal: 1).gap == nil)
+        #expect(tail((0, 0, 0..<2), (0, 2, 2..<6), seal: 1).end.rawValue == 6)
     }
 
     @Test func `a tail ends before a lost object`() {
