@@ -4,10 +4,10 @@ package import ClusterRaft
 import Configuration
 import KafkaProtocol
 import LogEngine
-import LogTier
 package import ObjectStorage
 package import Syscalls
 import Telemetry
+import Tiering
 
 /// The start of the only voter with `strom.metadata.in.tier`: it claims the archive, and reads the metadata there.
 ///
@@ -20,8 +20,6 @@ package struct MetadataTakeover {
     private let address: String
 
     private static let maxAttempts: Int = 5
-    /// The clocks of a store's servers may differ by so much.
-    private static let maxSkewMs: Int64 = 60_000
     /// A file that says that the directory's metadata log is only a copy of the archive; it has the last claim's number.
     private static let mark: String = "metadata.in.tier"
 
@@ -74,14 +72,15 @@ package struct MetadataTakeover {
         var reason: String = "another controller starts at the same time"
         for number in 0..<Self.maxAttempts {
             do {
-                if let claimed = try attempt(as: .random(using: &random), awaitBroker) {
+                if let claimed = try attempt(
+                    as: .random(using: &random), makesRoom: number == 1, awaitBroker)
+                {
                     return claimed
                 }
             } catch let failure as Failure {
                 throw failure
             } catch {
                 reason = (error as? ObjectStoreError)?.reason ?? "\(error)"
-                if number == 1 { try? makeRoom() }
             }
             pause(.random(in: 0..<500, using: &random))
         }
@@ -92,25 +91,6 @@ package struct MetadataTakeover {
         )
     }
 
-    /// Deletes the objects of write-ahead logs that no leader needs, because a full bucket takes no claim.
-    ///
-    /// A list may lag. So only objects go that are older than the metadata which it shows, and whose WALs that knows.
-    private func makeRoom() throws(ObjectStoreError) {
-        guard let (image, time) = try archive.loadWithTime(), let name = image.tierName else {
-            return
-        }
-        let (folder, needed) = (WalFolder(of: name), image.firstNeededObjects)
-        var sweep: OrphanSweep = OrphanSweep(store, prefix: folder.path)
-        _ = try sweep.pass(at: time) { _ in
-            Self.maxSkewMs
-        } references: { keys in
-            Set(
-                keys.filter {
-                    folder.object(at: $0).map { $1 >= needed[$0] ?? .max } ?? true
-                })
-        }
-    }
-
     /// The number of the last claim that was made with this directory; version 0.3.0 left the mark empty.
     private var ownClaim: Int32? {
         startup.host.contents(of: "\(directory.path)/\(Self.mark)").flatMap {
@@ -119,7 +99,9 @@ package struct MetadataTakeover {
     }
 
     /// Returns nil if a rival has come in between.
-    private func attempt(as id: Uuid, _ awaitBroker: () -> Void) throws -> ClaimedArchive? {
+    private func attempt(as id: Uuid, makesRoom: Bool, _ awaitBroker: () -> Void) throws
+        -> ClaimedArchive?
+    {
         let last: String? = try archive.lastAddress()
         try checkAddress(last ?? address)
         if !directory.log.isNew || startup.requiresData {
@@ -127,6 +109,17 @@ package struct MetadataTakeover {
             do { try check(archive.load()) } catch is Failure { try check(archive.load()) }
         }
         if last != nil, !startup.configuration.roles.isBroker { awaitBroker() }
+        do {
+            return try takeOver(as: id)
+        } catch let error as ObjectStoreError where makesRoom {
+            if let (image, time) = try? archive.loadWithTime() {
+                try? FullBucket.makeRoom(for: image, storedAt: time, in: store)
+            }
+            throw error
+        }
+    }
+
+    private func takeOver(as id: Uuid) throws -> ClaimedArchive? {
         guard let claim = try archive.claim(as: id, at: address) else { return nil }
         let found: MetadataImage? = try archive.load(after: claim)
         let image: MetadataImage =
