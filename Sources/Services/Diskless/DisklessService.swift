@@ -125,7 +125,10 @@ package final class DisklessService: Service {
     /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
     private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
         guard broker.image.usesWals else { return }
-        let space: (total: Int, available: Int)? = broker.partitionSpaces.map {
+        // A cordoned directory gets no new cache, so it counts only if there is no other.
+        let measured = broker.partitionSpaces.filter { $0.total > 0 }
+        let open = measured.filter { !$0.isCordoned }
+        let space: (total: Int, available: Int)? = (open.isEmpty ? measured : open).map {
             (Int($0.total), Int($0.available))
         }.min { $0.1 < $1.1 }
         room.note(space)
