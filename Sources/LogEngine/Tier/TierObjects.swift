@@ -36,6 +36,14 @@ package struct TierObjects: Sendable {
         return manifest
     }
 
+    /// Whether a partition can do without a lost manifest, because all its tiered records are deleted.
+    ///
+    /// A wrong store lacks the manifest too, but it has no object of the cluster at all.
+    package func isSpent(_ pointer: TierPointer) throws(ObjectStoreError) -> Bool {
+        guard pointer.startOffset == pointer.endOffset else { return false }
+        return try !store.list("\(folder.cluster)/", after: nil).isEmpty
+    }
+
     /// The segments of a page that still count.
     package func segments(of page: ManifestPage) throws(ObjectStoreError) -> [TieredSegment] {
         Array(page.segments(in: try contents(of: page)))

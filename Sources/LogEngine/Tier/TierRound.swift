@@ -168,12 +168,7 @@ package struct TierRound: Sendable {
             do throws(ObjectStoreError) {
                 return try log.manifest(pointer)
             } catch {
-                guard error.isLoss, startOffset >= pointer.endOffset else { throw error }
-                // A wrong store lacks the manifest too, but also everything else.
-                guard try log.tier.store.list(log.folder.path, after: nil).isEmpty else {
-                    return nil
-                }
-                guard try log.tier.store.has(WalFolder(of: log.folder.cluster).home) else {
+                guard error.isLoss, try log.objects.isSpent(pointer.moved(to: startOffset)) else {
                     throw error
                 }
                 return nil

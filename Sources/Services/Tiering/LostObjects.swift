@@ -96,7 +96,7 @@ final class LostObjects: Sendable {
             manifest = try objects.manifest(pointer)
         } catch {
             guard error.isLoss, key == folder.key(ofManifest: pointer.manifest) else { throw error }
-            return .lost(listed)
+            return try objects.isSpent(pointer) ? nil : .lost(listed)
         }
         if let page = manifest.pages.first(where: { folder.key(of: $0) == key }) {
             do throws(ObjectStoreError) {
@@ -133,8 +133,7 @@ extension MetadataImage {
     ) -> (topic: String, folder: TierFolder, pointer: TierPointer)? {
         guard let name = tierName, let object = TierObjectName(key),
             let topic = topics[object.topicID],
-            let pointer = topic.partition(object.partition.rawValue)?.tier,
-            pointer.startOffset < pointer.endOffset
+            let pointer = topic.partition(object.partition.rawValue)?.tier
         else { return nil }
         let folder = TierFolder(cluster: name, topicID: topic.id, partition: object.partition)
         return (topic.name, folder, pointer)

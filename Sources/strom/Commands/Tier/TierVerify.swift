@@ -67,20 +67,22 @@ struct TierVerify: ParsableCommand {
 
     func run() throws {
         let store: any ObjectStore = try options.store.open(url, named: "<url>")
-        var cluster = try options.cluster(in: store, internalTopics: true)
-        let (findings, metadata): ([Finding], String?)
+        let (cluster, findings, metadata): (StoredCluster, [Finding], String?)
         do {
-            try cluster.readWals(in: store)
-            let partitions: [StoredCluster.Partition] = try chosen(of: cluster.partitions)
-            let inWals = try cluster.walLosses(of: partitions, wholly: !quick, in: store)
-            findings = try partitions.filter { $0.pointer != nil || $0.hasTail }.map {
-                var finding: Finding = try check($0)
-                finding.losses += inWals[$0.name] ?? []
-                return finding
-            }
+            // A running cluster may tier records and delete their WAL between two reads, so a loss is looked for twice.
+            var read = try? readWals(in: store)
+            if read?.losses.isEmpty == false { read = nil }
+            let (found, inWals) = try read ?? readWals(in: store)
+            cluster = found
+            findings = try chosen(of: found.partitions).filter { $0.pointer != nil || $0.hasTail }
+                .map {
+                    var finding: Finding = try check($0)
+                    finding.losses += inWals[$0.name] ?? []
+                    return finding
+                }
             metadata = try problem(withMetadataOf: cluster, in: store)
         } catch let error as ObjectStoreError {
-            throw Failure(to: "read the write-ahead logs and the metadata", error)
+            throw Failure(to: "read the object store", error)
         }
         let others: [String] =
             (cluster.damagedPages + cluster.damagedWalObjects).map { "\($0) is damaged" }
@@ -98,6 +100,18 @@ struct TierVerify: ParsableCommand {
                 "Put them back from a backup or an older version. Otherwise give up their records: "
                 + "`strom topic delete-records` up to the end of the lost offsets. A write-ahead log is "
                 + "needed only until its leader has tiered these offsets.")
+    }
+
+    /// Reads the catalog and the write-ahead logs.
+    private func readWals(in store: any ObjectStore) throws -> (
+        cluster: StoredCluster, losses: [TopicPartition: [StoredCluster.Loss]]
+    ) {
+        var cluster: StoredCluster = try options.cluster(in: store, internalTopics: true)
+        try cluster.readWals(in: store)
+        return (
+            cluster,
+            try cluster.walLosses(of: chosen(of: cluster.partitions), wholly: !quick, in: store)
+        )
     }
 
     /// Replays the metadata of a cluster without volumes; nil if it is whole, or not in the store.
@@ -129,10 +143,7 @@ struct TierVerify: ParsableCommand {
     }
 
     private func check(_ partition: StoredCluster.Partition) throws -> Finding {
-        // A partition whose tiered records are all deleted needs none of its objects.
-        guard let pointer = partition.pointer, pointer.startOffset < pointer.endOffset else {
-            return Finding(partition: partition)
-        }
+        guard let pointer = partition.pointer else { return Finding(partition: partition) }
         let objects = partition.objects
         let folder = partition.objects.folder
         var finding = Finding(partition: partition)
@@ -142,6 +153,7 @@ struct TierVerify: ParsableCommand {
             manifest = try objects.manifest(pointer)
         } catch {
             try finding.note(error, folder.key(ofManifest: pointer.manifest), partition.tiered)
+            if try objects.isSpent(pointer) { finding.losses = [] }
             return finding
         }
         for page in manifest.pages {
