@@ -97,6 +97,7 @@ def lose_object(cluster):
     cluster.await_problem(f"{path.name} is missing or damaged")
     assert 1 not in cluster.leaders()
     assert commands.run(cluster, "consume", "t", "--timeout", "1").stdout == ""
+    assert "Start broker" not in str(cluster.json("cluster status"))
     return path, content
 
 
@@ -224,6 +225,8 @@ def test_verify_reads_write_ahead_logs_and_metadata():
         for number in range(4):
             cluster.strom("produce t", text=f"{number}\n")
         until(lambda: records.offline(store, "tier", "verify")[1]["partitions"], "the catalog", pause=0.3)
+        # The page of offsets ends with the high watermark.
+        until(lambda: max(cluster.bucket.glob("strom-catalog/*/offsets-1/*")).read_bytes()[-1] == 4, "the offsets")
         cluster.wipe()
         assert records.offline(store, "tier", "verify")[0] == 0
         first, _, third, _ = sorted(cluster.bucket.glob("*/wal/*/0*"))
@@ -231,9 +234,17 @@ def test_verify_reads_write_ahead_logs_and_metadata():
         third.unlink()
         max(cluster.bucket.glob("strom-metadata/*/log/*/*.checkpoint")).write_bytes(b"")
         code, told = records.offline(store, "tier", "verify")
-        losses = [(each["offsets"]["startOffset"], each["state"]) for each in told["partitions"][0]["losses"]]
-        assert (code, losses) == (1, [(0, "damaged"), (2, "behind a lost object")]), told
+        losses = [(*each["offsets"].values(), each["key"][-1], each["state"]) for each in told["partitions"][0]["losses"]]
+        assert (code, losses) == (1, [(0, 1, "0", "damaged"), (2, 4, "2", "missing")]), told
         assert "is damaged" in told["metadataProblem"], told
+
+        shutil.rmtree(first.parents[1])
+        shutil.rmtree(cluster.bucket / "strom-metadata")
+        done = commands.run("tier", "verify", f"file://{cluster.bucket}")
+        assert done.returncode == 1 and "t-0, offsets 0 to 3" in done.stdout and "wal/home is missing" in done.stdout, done
+        assert "the store has no metadata" in done.stderr, done
+        done = commands.run("cluster", "restore", "--dry-run", "--from", f"file://{cluster.bucket}")
+        assert "lack acknowledged records of t-0" in done.stdout, done
 
 
 def test_restore_replays_write_ahead_logs():

@@ -28,7 +28,8 @@ struct AwaitedElections {
             let isTold =
                 partition.isDisputed
                 && partition.formerMembers.contains { image.brokers[$0]?.isUsable == true }
-            guard !isTold else { continue }
+            // So does a lost object of a diskless partition, which no broker's start would bring back.
+            guard !isTold, partition.diskless?.lostObject == nil else { continue }
             waits[logs.election(of: key, partition, in: image).wait, default: []].append(name)
         }
         if offset != image.offset {

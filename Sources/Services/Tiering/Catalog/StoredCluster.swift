@@ -60,10 +60,11 @@ package struct StoredCluster: Sendable {
         /// Whether only the catalog has some of its records.
         var needsCatalog: Bool { cataloged > max(pointer?.endOffset ?? .zero, tail?.end ?? .zero) }
 
-        /// The offsets that are known to have been only on the disks; later ones may have existed too.
+        /// The offsets that are known to have been acknowledged, and that the store lacks; later ones may have existed too.
         package var missing: Range<Offset> {
             let start = max(stored.upperBound, known.start)
-            return start..<max(start, known.end, tail?.gap?.next.entry.offsets.upperBound ?? .zero)
+            let logged: Offset = tail?.behindGap.last?.entry.offsets.upperBound ?? .zero
+            return start..<max(start, known.end, logged)
         }
     }
 
@@ -213,17 +214,29 @@ package struct StoredCluster: Sendable {
     package func walLosses(of chosen: [Partition], wholly: Bool, in store: any ObjectStore)
         throws(ObjectStoreError) -> [TopicPartition: [Loss]]
     {
-        let names: [PartitionKey: TopicPartition] = Dictionary(chosen.map { ($0.key, $0.name) }) {
-            $1
-        }
+        let damaged: [PartitionKey: [Loss]] = try wals.damagedEntries(
+            of: wholly ? Set(chosen.map(\.key)) : [], in: RecheckingStore(store))
         var found: [TopicPartition: [Loss]] = [:]
-        for (key, loss) in try wals.losses(
-            of: Set(names.keys), wholly: wholly, in: RecheckingStore(store))
-        {
-            if let name = names[key] { found[name, default: []].append(loss) }
+        for partition in chosen {
+            var losses: [Loss] = damaged[partition.key] ?? []
+            if hasLostRecords(partition) {
+                losses.append(wals.loss(of: partition.missing, in: partition.key))
+            }
+            if !losses.isEmpty { found[partition.name] = losses }
         }
         return found
     }
+
+    /// Whether a diskless partition has acknowledged records that the write-ahead logs, once read, do not give.
+    package func hasLostRecords(_ partition: Partition) -> Bool {
+        image.topics[partition.key.topic]?.isDiskless == true && !partition.missing.isEmpty
+    }
+
+    /// Whether it has diskless topics.
+    package var usesWals: Bool { image.topics.all.contains(where: \.isDiskless) }
+
+    /// The key of the object by which nodes recognize their store, if the write-ahead logs were read and lack it.
+    package var missingWalHome: String? { wals.missingHome }
 
     /// Whether the offsets of groups were in a diskless topic.
     package var hadDisklessOffsets: Bool {

@@ -15,7 +15,11 @@ struct StoredWals: Sendable {
     private(set) var tails: [PartitionKey: WalTail] = [:]
     /// The keys of the objects whose indexes are damaged.
     private(set) var damaged: [String] = []
+    /// The key of the object by which nodes recognize the store, if that is missing.
+    private(set) var missingHome: String?
     private var folder: WalFolder = WalFolder(of: "")
+    /// The size of each object that was listed, by its key.
+    private var sizes: [String: Int] = [:]
 
     /// What an object's index says.
     private struct Found: Sendable {
@@ -44,7 +48,8 @@ struct StoredWals: Sendable {
         self.folder = folder
         // One list may lag.
         let listed: [StoredObject] = try store.listAll(folder.path) + store.listAll(folder.path)
-        let sizes: [String: Int] = Dictionary(listed.map { ($0.key, $0.size) }) { $1 }
+        sizes = Dictionary(listed.map { ($0.key, $0.size) }) { $1 }
+        missingHome = sizes[folder.home] == nil ? folder.home : nil
         let found: [Found] = try Self.sideBySide(Array(sizes), threads: 32) {
             object throws(ObjectStoreError) -> Found? in
             guard let (wal, number) = folder.object(at: object.key), chosen?.contains(wal) != false
@@ -84,28 +89,34 @@ struct StoredWals: Sendable {
         return end
     }
 
-    /// Finds the gaps of these partitions, and with `wholly` also their damaged batches.
-    func losses(of keys: Set<PartitionKey>, wholly: Bool, in store: any ObjectStore)
-        throws(ObjectStoreError) -> [(PartitionKey, StoredCluster.Loss)]
+    /// Names the object that a partition lacks behind its tail, or else the folder of all WALs.
+    func loss(of offsets: Range<Offset>, in key: PartitionKey) -> StoredCluster.Loss {
+        guard let next = tails[key]?.behindGap.first,
+            tails[key]?.links.last?.wal ?? next.wal == next.wal,
+            let object = (0..<next.number).reversed().lazy.map({ folder.key($0, of: next.wal) })
+                .first(where: { sizes[$0] == nil || damaged.contains($0) })
+        else { return StoredCluster.Loss(key: folder.path, offsets: offsets, state: "incomplete") }
+        return StoredCluster.Loss(
+            key: object, offsets: offsets, state: sizes[object] == nil ? "missing" : "damaged")
+    }
+
+    /// Finds the entries of these partitions whose batches are damaged.
+    func damagedEntries(of keys: Set<PartitionKey>, in store: any ObjectStore)
+        throws(ObjectStoreError) -> [PartitionKey: [StoredCluster.Loss]]
     {
-        let (folder, chosen) = (folder, tails.filter { keys.contains($0.key) }.values)
-        let links: [WalTail.Link] = wholly ? chosen.flatMap(\.links) : []
+        let links: [WalTail.Link] = keys.flatMap { tails[$0]?.links ?? [] }
         let broken: [[WalTail.Link]] = try forEachObject(with: links, in: store) { links, bytes in
             links.filter {
                 let batches: ArraySlice<UInt8> = $0.batches(in: bytes)
                 return CRC32C.checksum(unsafe batches.span.bytes) != $0.entry.checksum
             }
         }
-        let lost: [(link: WalTail.Link, offsets: Range<Offset>, state: String)] =
-            broken.joined().map { ($0, $0.entry.offsets, "damaged") }
-            + chosen.compactMap(\.gap).map { ($0.next, $0.offsets, "behind a lost object") }
-        return lost.sorted { $0.offsets.lowerBound < $1.offsets.lowerBound }.map {
-            (
-                $0.link.entry.key,
+        return Dictionary(grouping: broken.joined(), by: \.entry.key).mapValues { links in
+            links.sorted { $0.entry.offsets.lowerBound < $1.entry.offsets.lowerBound }.map {
                 StoredCluster.Loss(
-                    key: folder.key($0.link.number, of: $0.link.wal), offsets: $0.offsets,
-                    state: $0.state)
-            )
+                    key: folder.key($0.number, of: $0.wal), offsets: $0.entry.offsets,
+                    state: "damaged")
+            }
         }
     }
 

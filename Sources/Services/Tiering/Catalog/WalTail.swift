@@ -25,8 +25,8 @@ struct WalTail: Sendable {
 
     /// The entries that continue the tier without a gap, in order.
     private(set) var links: [Link] = []
-    /// The first entry behind a gap, and the offsets that a lost object has taken away before it.
-    private(set) var gap: (offsets: Range<Offset>, next: Link)?
+    /// The acknowledged entries that a lost object keeps from continuing it.
+    private(set) var behindGap: [Link] = []
 
     /// Whether an entry has records or a deletion that the tier lacks.
     static func needs(_ entry: WalIndex.Entry, behind pointer: TierPointer?) -> Bool {
@@ -37,7 +37,7 @@ struct WalTail: Sendable {
 
     /// Chooses among the entries that the partition needs; those of each object must be in their order.
     ///
-    /// A gap is no loss if the entry behind it lies beyond one of the `seals`, because that was never acknowledged.
+    /// An entry beyond one of the `seals` was never acknowledged, so a gap before it is no loss.
     init(_ found: [Link], behind pointer: TierPointer?, seals: [Uuid: Int64]) {
         let tierEnd: Offset = pointer?.endOffset ?? .zero
         for (_, all) in Dictionary(grouping: found, by: \.entry.leaderEpoch).sorted(by: {
@@ -48,15 +48,12 @@ struct WalTail: Sendable {
                 $0.entry.offsets.upperBound > max(epoch[0].entry.offsets.lowerBound, tierEnd)
             }
             for link in epoch {
-                let (reached, start) = (max(end, tierEnd), link.entry.offsets.lowerBound)
-                guard start <= reached else {
-                    if link.number < seals[link.wal] ?? .max {
-                        gap = gap ?? (reached..<start, link)
-                    }
-                    break
+                if link.entry.offsets.lowerBound <= max(end, tierEnd) {
+                    links.append(link)
+                    behindGap = []
+                } else if link.number < seals[link.wal] ?? .max {
+                    behindGap.append(link)
                 }
-                links.append(link)
-                gap = nil
             }
         }
     }

@@ -54,6 +54,13 @@ struct RestoreReport {
 
     private var disklessLines: [String] {
         var lines: [String] = []
+        let lost: [String] = cluster.partitions.filter(cluster.hasLostRecords).map { "\($0.name)" }
+        if !lost.isEmpty {
+            lines += [
+                "The write-ahead logs lack acknowledged records of \(lost.joined(separator: ", ")).",
+                "If you put back the objects that `strom tier verify` names, another restore has them.",
+            ]
+        }
         if let aborted = new?.aborted, !aborted.isEmpty {
             lines += [
                 "Open transactions were aborted in "

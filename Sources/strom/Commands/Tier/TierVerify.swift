@@ -2,8 +2,6 @@ import AdminCommands
 import Administration
 internal import ArgumentParser
 import ClusterBroker
-import ClusterMetadata
-import ClusterRaft
 import Commands
 internal import Encoding
 import KafkaProtocol
@@ -67,39 +65,49 @@ struct TierVerify: ParsableCommand {
 
     func run() throws {
         let store: any ObjectStore = try options.store.open(url, named: "<url>")
-        let (cluster, findings, metadata): (StoredCluster, [Finding], String?)
+        let (cluster, findings, metadata): (StoredCluster, [Finding], MetadataState)
         do {
             // A running cluster may tier records and delete their WAL between two reads, so a loss is looked for twice.
             var read = try? readWals(in: store)
             if read?.losses.isEmpty == false { read = nil }
             let (found, inWals) = try read ?? readWals(in: store)
             cluster = found
-            findings = try chosen(of: found.partitions).filter { $0.pointer != nil || $0.hasTail }
-                .map {
-                    var finding: Finding = try check($0)
-                    finding.losses += inWals[$0.name] ?? []
-                    return finding
-                }
-            metadata = try problem(withMetadataOf: cluster, in: store)
+            findings = try chosen(of: found).filter {
+                $0.pointer != nil || $0.hasTail || inWals[$0.name] != nil
+            }
+            .map {
+                var finding: Finding = try check($0)
+                finding.losses += inWals[$0.name] ?? []
+                return finding
+            }
+            metadata = try MetadataState(of: cluster, in: store)
         } catch let error as ObjectStoreError {
             throw Failure(to: "read the object store", error)
         }
         let others: [String] =
             (cluster.damagedPages + cluster.damagedWalObjects).map { "\($0) is damaged" }
-            + [metadata].compactMap(\.self)
+            + [cluster.missingWalHome.map { "\($0) is missing" }, metadata.problem].compactMap(
+                \.self)
         if options.json {
             try Output.print(json(findings, cluster, metadata))
         } else {
             try Output.print(lines(findings) + others)
         }
-        let count = findings.reduce(others.count) { $0 + $1.losses.count }
+        if !metadata.isInStore, cluster.usesWals {
+            Notice.print(
+                "the store has no metadata of this cluster; with strom.metadata.in.tier=true, that is lost"
+            )
+        }
+        let keys: Set<String> = Set(findings.flatMap(\.losses).map(\.key))
+        let count: Int = keys.subtracting(cluster.damagedWalObjects).count + others.count
         guard count > 0 else { return }
         throw Failure(
             "\(Count.of(count, "object")) cannot be read",
             advice:
                 "Put them back from a backup or an older version. Otherwise give up their records: "
-                + "`strom topic delete-records` up to the end of the lost offsets. A write-ahead log is "
-                + "needed only until its leader has tiered these offsets.")
+                + "with `strom topic delete-records` for a segment, a page or a manifest, and with "
+                + "`strom topic elect --unclean` once a write-ahead log leaves a partition without a leader."
+        )
     }
 
     /// Reads the catalog and the write-ahead logs.
@@ -110,32 +118,20 @@ struct TierVerify: ParsableCommand {
         try cluster.readWals(in: store)
         return (
             cluster,
-            try cluster.walLosses(of: chosen(of: cluster.partitions), wholly: !quick, in: store)
+            try cluster.walLosses(of: chosen(of: cluster), wholly: !quick, in: store)
         )
     }
 
-    /// Replays the metadata of a cluster without volumes; nil if it is whole, or not in the store.
-    private func problem(withMetadataOf cluster: StoredCluster, in store: any ObjectStore)
-        throws(ObjectStoreError) -> String?
-    {
-        let id: String = cluster.name.split(separator: ".").dropLast().joined(separator: ".")
-        let archive: MetadataArchive = MetadataArchive(of: id, in: store)
-        // A running controller may delete objects between the list and their reads.
-        if case .success = Result(catching: { try archive.load() }) { return nil }
-        do throws(ObjectStoreError) {
-            _ = try archive.load()
-            return nil
-        } catch {
-            guard error.isLoss else { throw error }
-            return "the metadata in \(archive.path) cannot be read: \(error.reason)"
-        }
-    }
-
-    private func chosen(of all: [StoredCluster.Partition]) throws -> [StoredCluster.Partition] {
+    private func chosen(of cluster: StoredCluster) throws -> [StoredCluster.Partition] {
+        let all: [StoredCluster.Partition] = cluster.partitions
         guard !topics.isEmpty else { return all }
         return try topics.flatMap { selection in
             let found = all.filter { selection.contains($0.name.topic, $0.name.partition.rawValue) }
-            guard found.contains(where: { $0.pointer != nil || $0.hasTail }) else {
+            guard
+                found.contains(where: {
+                    $0.pointer != nil || $0.hasTail || cluster.hasLostRecords($0)
+                })
+            else {
                 throw Failure("the object store has no such partition of \(selection.topic)")
             }
             return found
@@ -194,7 +190,8 @@ struct TierVerify: ParsableCommand {
         return table.lines + losses
     }
 
-    private func json(_ findings: [Finding], _ cluster: StoredCluster, _ metadata: String?) -> JSON
+    private func json(_ findings: [Finding], _ cluster: StoredCluster, _ metadata: MetadataState)
+        -> JSON
     {
         let partitions = findings.map { finding in
             let partition = finding.partition
@@ -215,7 +212,9 @@ struct TierVerify: ParsableCommand {
             ("cluster", .string(cluster.name)), ("partitions", .array(partitions)),
             ("damagedPages", .array(cluster.damagedPages.map(JSON.string))),
             ("damagedWalObjects", .array(cluster.damagedWalObjects.map(JSON.string))),
-            ("metadataProblem", metadata.map(JSON.string) ?? .null),
+            ("missingWalHome", cluster.missingWalHome.map(JSON.string) ?? .null),
+            ("hasMetadata", .bool(metadata.isInStore)),
+            ("metadataProblem", metadata.problem.map(JSON.string) ?? .null),
         ])
     }
 }

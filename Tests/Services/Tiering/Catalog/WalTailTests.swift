@@ -34,13 +34,13 @@ import Testing
     }
 
     @Test func `an upload behind the seal shows no loss, and counts if it continues the tail`() {
-        #expect(tail((0, 0, 0..<2), (0, 2, 4..<6), seal: 1).gap == nil)
+        #expect(tail((0, 0, 0..<2), (0, 2, 4..<6), seal: 1).behindGap.isEmpty)
         #expect(tail((0, 0, 0..<2), (0, 2, 2..<6), seal: 1).end.rawValue == 6)
     }
 
     @Test func `a tail ends before a lost object`() {
         let found = tail((0, 0, 0..<2), (0, 2, 4..<6), (1, 0, 6..<7))
         #expect(found.end.rawValue == 2)
-        #expect(found.gap?.offsets == Offset(rawValue: 2)..<Offset(rawValue: 4))
+        #expect(found.behindGap.map(\.entry.offsets.upperBound.rawValue) == [6, 7])
     }
 }
