@@ -203,7 +203,11 @@ class Tail(Client):
 
     def finish(self) -> None:
         self.views.append(view(f"{self.name}.{len(self.views) + 1}", self.reader))
-        self.reader.close()
+        try:
+            clients.within(30, self.reader.close)
+        except TimeoutError:
+            # Reads still return after that deadlock if it holds only the client's own threads.
+            self.met.append((time.monotonic(), "a deadlock of a consumer"))
 
 
 def view(name: str, reader: clients.Reader) -> View:
