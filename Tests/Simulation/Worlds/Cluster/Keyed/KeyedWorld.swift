@@ -167,10 +167,7 @@ package final class KeyedWorld: SeededWorld {
         try elect(.preferred)
         var (leaders, quietRounds): ([Replica], Int) = ([], 0)
         try world.wait("the topic does not come to rest") {
-            leaders = topic.partitions.flatMap { partition in
-                world.nodes.compactMap { $0.life?.broker.replica(of: topic.id, partition) }.filter(
-                    \.status.isLeader)
-            }
+            leaders = leadingReplicas(of: topic)
             let isQuiet =
                 writers.allSatisfy(\.isDone) && leaders.count == 2 && world.hasEqualCopies(topic)
             quietRounds = isQuiet ? quietRounds + 1 : 0
@@ -190,6 +187,8 @@ package final class KeyedWorld: SeededWorld {
         var logs: [NewestRecords] = []
         try world.wait("a leader answers no look-up", breaking: "IX2") {
             try lookUp(in: topic)
+            // A diskless leader finds a stray fence only with its next upload, and its successor has a new replica.
+            leaders = leadingReplicas(of: topic)
             logs = leaders.compactMap { try? NewestRecords(of: $0) }
             return lookups.compared.count == 2 && logs.count == 2
         }
@@ -205,5 +204,12 @@ package final class KeyedWorld: SeededWorld {
         }
         try world.settleUpserts(of: topic, rows: rows)
         try world.diskless?.settle(world)
+    }
+
+    private func leadingReplicas(of topic: SharedTopic) -> [Replica] {
+        topic.partitions.flatMap { partition in
+            world.nodes.compactMap { $0.life?.broker.replica(of: topic.id, partition) }.filter(
+                \.status.isLeader)
+        }
     }
 }
