@@ -1,0 +1,80 @@
+import Bytes
+import KafkaMessages
+package import KafkaProtocol
+
+/// One transaction on one topic, under an id that nobody else uses.
+package struct ProducerTransaction {
+    package let id: String
+    package let producerID: Int64
+    package let epoch: Int16
+    /// The next sequence number of each partition that has records.
+    package private(set) var sequences: [Int32: Int32] = [:]
+
+    /// If it is abandoned, it holds up the readers of committed records for this long.
+    private static let timeoutMs: Int32 = 300_000
+
+    /// Begins a transaction with a random id.
+    package init(prefix: String, by client: KafkaClient) throws {
+        var generator = SystemRandomNumberGenerator()
+        let id: String = prefix + Uuid.random(using: &generator).description
+        var request: InitProducerIdRequest = InitProducerIdRequest()
+        request.transactionalId = id
+        request.transactionTimeoutMs = Self.timeoutMs
+        let response = try Self.ask(request, about: id, client) { $0.errorCode }
+        self.init(id: id, producerID: response.producerId, epoch: response.producerEpoch)
+    }
+
+    /// Goes on with a transaction that has begun.
+    package init(id: String, producerID: Int64, epoch: Int16) {
+        self.id = id
+        self.producerID = producerID
+        self.epoch = epoch
+    }
+
+    /// Tells the coordinator of partitions before they get records.
+    package func add(_ partitions: Set<Int32>, of topic: String, by client: KafkaClient) throws {
+        var added = AddPartitionsToTxnRequest.V3AndBelowTopics()
+        added.name = topic
+        added.partitions = partitions.sorted()
+        var request = AddPartitionsToTxnRequest()
+        request.v3AndBelowTransactionalId = id
+        request.v3AndBelowProducerId = producerID
+        request.v3AndBelowProducerEpoch = epoch
+        request.v3AndBelowTopics = [added]
+        _ = try Self.ask(request, about: id, client) {
+            $0.resultsByTopicV3AndBelow.flatMap(\.resultsByPartition).map(\.partitionErrorCode)
+                .first { $0 != 0 } ?? 0
+        }
+    }
+
+    /// Makes a batch the next one of a partition.
+    package func stamp(_ header: inout RecordBatchHeader, for partition: Int32) {
+        header.attributes.isTransactional = true
+        header.producerID = ProducerID(rawValue: producerID)
+        header.producerEpoch = ProducerEpoch(rawValue: epoch)
+        header.baseSequence = sequences[partition] ?? 0
+    }
+
+    /// Counts the records that a partition has taken.
+    package mutating func count(_ written: Int, in partition: Int32) {
+        sequences[partition, default: 0] &+= Int32(written)
+    }
+
+    /// Commits it; it must have a partition.
+    package func commit(by client: KafkaClient) throws {
+        var request = EndTxnRequest()
+        request.transactionalId = id
+        request.producerId = producerID
+        request.producerEpoch = epoch
+        request.committed = true
+        _ = try Self.ask(request, about: id, client) { $0.errorCode }
+    }
+
+    /// Asks the coordinator in version 3, the last one in which clients add partitions themselves (KIP-890).
+    private static func ask<Request: RequestMessage>(
+        _ request: Request, about id: String, _ client: KafkaClient,
+        code: (Request.Response) -> Int16
+    ) throws -> Request.Response {
+        try client.ask(request, ofCoordinatorOf: id, atMost: 3, code: code)
+    }
+}
