@@ -45,6 +45,9 @@ extension Draft {
             TopicSettings.definitionName,
         ]
         for name in later where values[name] != nil { try checkUpgraded(for: name, to: 2) }
+        if values[TopicSettings.partitionerName] != nil {
+            try checkUpgraded(for: TopicSettings.partitionerName, to: 3)
+        }
         guard let fields = IndexedField.list(values[IndexedField.setting] ?? "") else { return }
         try checkUpgraded(
             for: IndexedField.setting, to: fields.contains { $0.path[0] == "key" } ? 2 : 1)

@@ -89,7 +89,7 @@ package final class RecordProducer {
             if let partition {
                 Int(partition)
             } else if let key {
-                Int(Murmur2.partition(of: key.array, count: batches.count))
+                Int(KeyPartitioner.murmur2.partition(of: key, count: batches.count))
             } else {
                 nextWithoutKey
             }

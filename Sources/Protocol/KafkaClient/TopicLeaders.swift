@@ -36,7 +36,7 @@ package final class TopicLeaders {
 
     /// The partition that Java's producer chooses for a key.
     package func partition(ofKey key: [UInt8]) -> Int32 {
-        Murmur2.partition(of: key, count: max(1, leaders.count))
+        KeyPartitioner.murmur2.partition(of: key, count: max(1, leaders.count))
     }
 
     /// Any partition, and one with a leader if there is one.

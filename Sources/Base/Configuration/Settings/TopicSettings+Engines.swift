@@ -4,6 +4,7 @@ extension TopicSettings {
     package static let changesName: String = "strom.changes"
     package static let deletesName: String = "strom.deletes"
     package static let definitionName: String = "strom.table.definition"
+    package static let partitionerName: String = "strom.keys.partitioner"
 
     static let engines: [Setting] = [
         Setting(
@@ -13,6 +14,12 @@ extension TopicSettings {
         Setting(
             deletesName, .string, "allow", in: .oneOf(["allow", "refuse"]), update: .clusterWide,
             "Whether producers may write records without a value, which delete their keys."),
+        Setting(
+            partitionerName, .string, "auto",
+            in: .oneOf(TopicConfiguration.KeyPartitioning.allCases.map(\.rawValue)),
+            update: .clusterWide,
+            "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone. With custom, a key may be in several partitions without an alert."
+        ),
         Setting(
             definitionName, .string, "", update: .clusterWide,
             "The definition of the topic's table, as Flink's catalog has stored it. Brokers do not interpret it."

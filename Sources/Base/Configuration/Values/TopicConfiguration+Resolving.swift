@@ -6,6 +6,7 @@ extension TopicConfiguration {
         self.init()
         table = TableConfiguration(overrides: overrides)
         closing = overrides[Self.closingName].flatMap { Int64($0) }
+        divergedKeys = DivergedKeys(overrides[DivergedKeys.overrideName])
         for setting in TopicSettings.all {
             let own =
                 (overrides[setting.name] ?? TopicSettings.implied(setting.name, by: overrides)).map
@@ -53,6 +54,7 @@ extension TopicConfiguration {
             validation.valueStrategy = .init(className: text)
         case "strom.payload.validation": validation.checksPayloads = boolean(text) ?? false
         case TopicSettings.deletesName: refusesDeletes = text == "refuse"
+        case TopicSettings.partitionerName: keyPartitioning = .init(rawValue: text) ?? .auto
         case "min.insync.replicas": minInsyncReplicas = number(text)
         case "strom.durability": durability = .init(rawValue: text) ?? .sync
         case "errors.deadletterqueue.group.enable": takesDeadLetters = boolean(text) ?? false

@@ -34,6 +34,7 @@ package struct TopicConfiguration: Sendable, Equatable {
     /// Whether share groups may write their dead letters to it.
     package var takesDeadLetters: Bool = false
     package var refusesDeletes: Bool = false
+    package var keyPartitioning: KeyPartitioning = .auto
 
     package var minInsyncReplicas = 1
     package var durability = Durability.sync
@@ -57,6 +58,13 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var table: TableConfiguration?
     /// The number of the deletion for which the topic is closed to producers, until its table has all records.
     package var closing: Int64?
+    /// What the last census of its keys has found.
+    package var divergedKeys: DivergedKeys = DivergedKeys()
+
+    /// The values of `strom.keys.partitioner`.
+    package enum KeyPartitioning: String, CaseIterable, Sendable {
+        case auto, murmur2, crc32, fnv1a, custom
+    }
 
     /// The override in which the controller keeps ``closing``; it is no setting, so clients neither see nor change it.
     package static let closingName: String = "strom.closing"

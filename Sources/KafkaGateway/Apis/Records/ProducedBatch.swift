@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaMessages
@@ -12,9 +13,11 @@ enum ProducedBatch {
     struct Admission {
         fileprivate let rules: BatchRules
         fileprivate let validation: SchemaValidation?
+        fileprivate let partitioner: KeyPartitioner?
 
         init(_ topic: TopicConfiguration, in context: RequestContext) {
             rules = BatchRules(topic, in: context)
+            partitioner = topic.keyPartitioning.hash
             validation = topic.validation.isOn ? topic.validation : nil
         }
     }
@@ -38,11 +41,18 @@ enum ProducedBatch {
         if let validation = admission.validation {
             known = try schemas.known(to: replica, validation, in: context.loop)
         }
+        var rules: BatchRules = admission.rules
+        if let partitioner = admission.partitioner,
+            let count = context.image.topics[replica.topicID]?.partitions.count
+        {
+            rules.placement = KeyPlacement(
+                partitioner, partition: replica.partition.partition.rawValue, of: count)
+        }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader
         do throws(RecordBatchError) {
             header = try RecordBatch.admit(
-                &frame, at: range, by: admission.rules, of: known,
+                &frame, at: range, by: rules, of: known,
                 now: context.loop.wallTime.rawValue,
                 taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
         } catch {
@@ -105,6 +115,18 @@ extension Compression {
         case .snappy: self.init(.snappy)
         case .lz4: self.init(.lz4, level: topic.compressionLZ4Level)
         case .zstd: self.init(.zstd, level: topic.compressionZstdLevel)
+        }
+    }
+}
+
+extension TopicConfiguration.KeyPartitioning {
+    /// The hash that the topic demands of its producers.
+    fileprivate var hash: KeyPartitioner? {
+        switch self {
+        case .auto, .custom: nil
+        case .murmur2: .murmur2
+        case .crc32: .crc32
+        case .fnv1a: .fnv1a
         }
     }
 }

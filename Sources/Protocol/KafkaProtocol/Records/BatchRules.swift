@@ -12,6 +12,9 @@ package struct BatchRules: Hashable, Sendable {
     /// Whether every record must have a value: `strom.deletes=refuse`.
     package var requiresValues: Bool = false
 
+    /// Nil unless a record with a value must be in the partition of its key: `strom.keys.partitioner`.
+    package var placement: KeyPlacement?
+
     /// Whose timestamps the partition keeps: `message.timestamp.type`.
     package var timestampType = TimestampType.createTime
 

@@ -62,6 +62,8 @@ extension RecordProblem {
         case .keyMissing: "Compacted topic cannot accept message without key."
         case .valueMissing:
             "A topic with strom.deletes=refuse cannot accept a message without a value."
+        case .misplaced(let partitioner, let home):
+            "The topic has strom.keys.partitioner=\(partitioner), by which this key belongs in partition \(home). Give the producer that partitioner."
         case .timestampOutOfRange(let timestamp):
             "Timestamp \(timestamp) of message is out of range."
         case .alreadyStamped:
@@ -82,7 +84,7 @@ extension RecordProblem.Reason {
     fileprivate var isAboutTime: Bool {
         switch self {
         case .timestampOutOfRange, .alreadyStamped: true
-        case .keyMissing, .valueMissing, .wrongOffsetDelta, .schema: false
+        case .keyMissing, .valueMissing, .misplaced, .wrongOffsetDelta, .schema: false
         }
     }
 }

@@ -9,6 +9,9 @@ struct RecordInspection {
     private let isStamped: Bool
     private let requiresKeys: Bool
     private let requiresValues: Bool
+    private let placement: KeyPlacement?
+    /// Whether no record can pass by the quick test.
+    private let judgesAll: Bool
     private let keepsTimestamps: Bool
     private let oldest: Int64
     private let newest: Int64
@@ -23,6 +26,8 @@ struct RecordInspection {
         isStamped = header.attributes.usesLogAppendTime
         requiresKeys = rules.requiresKeys
         requiresValues = rules.requiresValues
+        placement = rules.placement
+        judgesAll = header.attributes.usesLogAppendTime || rules.placement != nil
         keepsTimestamps = rules.timestampType == .createTime
         let (oldest, isTooOld) = now.subtractingReportingOverflow(rules.timestampBeforeMaxMs)
         let (newest, isTooNew) = now.addingReportingOverflow(rules.timestampAfterMaxMs)
@@ -62,11 +67,11 @@ struct RecordInspection {
             let timestamp = baseTimestamp &+ record.timestampDelta
             if timestamp > maxTimestamp { maxTimestamp = timestamp }
             let isPlain =
-                timestamp >= oldest && timestamp <= newest && timestamp != -1 && !isStamped
+                timestamp >= oldest && timestamp <= newest && timestamp != -1 && !judgesAll
                 && (!requiresKeys || record.keyCount >= 0)
                 && (record.valueCount >= 0 || !requiresValues)
                 && (!isCompressed || record.offsetDelta == index)
-            if !isPlain { judge(record, timestamp, at: index) }
+            if !isPlain { judge(record, in: bytes, timestamp, at: index) }
             index &+= 1
         }
         self.index = index
@@ -88,20 +93,27 @@ struct RecordInspection {
 
     /// Applies the exact rules to a record that has failed the quick test, and notes its problem if it has one.
     @inline(never) private mutating func judge(
-        _ record: RecordCursor.Layout, _ timestamp: Int64, at index: Int
+        _ record: RecordCursor.Layout, in bytes: RawSpan, _ timestamp: Int64, at index: Int
     ) {
         guard problems.count < RecordProblem.maxNamed,
-            let reason = reason(record, timestamp, at: index)
+            let reason = reason(record, in: bytes, timestamp, at: index)
         else { return }
         problems.append(RecordProblem(index: Int32(truncatingIfNeeded: index), reason: reason))
     }
 
     /// Why the record is not taken; nil if it is.
     private func reason(
-        _ record: RecordCursor.Layout, _ timestamp: Int64, at index: Int
+        _ record: RecordCursor.Layout, in bytes: RawSpan, _ timestamp: Int64, at index: Int
     ) -> RecordProblem.Reason? {
         if requiresKeys, record.keyCount < 0 { return .keyMissing }
         if requiresValues, record.valueCount < 0 { return .valueMissing }
+        // A tombstone may be anywhere, so that a key can be removed from a wrong partition.
+        if let placement, record.keyCount >= 0, record.valueCount >= 0 {
+            let home: Int32 = placement.partitioner.partition(
+                of: bytes.extracting(record.keyStart..<record.keyStart + record.keyCount),
+                count: placement.partitionCount)
+            if home != placement.partition { return .misplaced(placement.partitioner, home: home) }
+        }
         if isCompressed, record.offsetDelta != index {
             return .wrongOffsetDelta(record.offsetDelta)
         }
