@@ -39,7 +39,10 @@ extension Controller {
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
             let left = draft.image.overrides(of: resource.resource).keys
                 .filter {
-                    ![TopicConfiguration.closingName, TopicSettings.disklessName].contains($0)
+                    ![
+                        TopicConfiguration.closingName, DivergedKeys.overrideName,
+                        TopicSettings.disklessName,
+                    ].contains($0)
                 }
                 .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
             let changes =

@@ -1,3 +1,4 @@
+import ClusterBroker
 import ClusterMetadata
 package import KafkaMessages
 import KafkaProtocol
@@ -57,9 +58,9 @@ extension IncrementalAlterConfigs {
     package static func authorize(
         _ request: inout IncrementalAlterConfigsRequest, _ access: Access
     ) -> Refusal<IncrementalAlterConfigsResponse>? {
-        let isLogout = request.logout != nil
+        let isReport: Bool = request.logout != nil || request.census != nil
         return access.sort(&request.resources, into: \.responses) { resource -> ErrorCode? in
-            if isLogout {
+            if isReport {
                 let isBroker = access.has(.clusterAction, ResourceType.clusterName)
                 return isBroker ? nil : .clusterAuthorizationFailed
             }

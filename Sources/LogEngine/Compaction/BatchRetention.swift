@@ -27,7 +27,8 @@ package struct BatchRetention {
         firstDirty: Offset = Offset(rawValue: .max), mappedEnd: Offset,
         purgeLimit: Offset = Offset(rawValue: .max)
     ) {
-        self.purgeLimit = purgeLimit
+        // Without its tombstone, a key's older record in another spelling would be current again.
+        self.purgeLimit = configuration.divergedKeys.respelledCount > 0 ? .zero : purgeLimit
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue

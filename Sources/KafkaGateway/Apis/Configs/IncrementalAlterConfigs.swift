@@ -43,6 +43,10 @@ package enum IncrementalAlterConfigs: Api {
                 return try context.broker.controller.recordLogout(
                     logout, now: context.loop.wallTime)
             }
+            if let (topic, keys) = request.census {
+                return try context.broker.controller.record(
+                    keys, of: topic, now: context.loop.wallTime)
+            }
             return try context.broker.controller.incrementalAlterConfigs(
                 changes.map {
                     ResourceChange($0.resource, $0.changes.compactMap(\.change))
