@@ -75,6 +75,22 @@ package struct Column: Equatable, Sendable {
 
 extension [Column] {
     package var leafCount: Int { reduce(0) { $0 + $1.leafCount } }
+
+    /// The names and types at any depth, without their order and their ids.
+    package var outline: [String] {
+        map {
+            "\($0.name) \($0.kind) \($0.digits.precision).\($0.digits.scale) \($0.parts.outline)"
+        }
+        .sorted()
+    }
+
+    /// Clears ``Column/isWidened`` at any depth.
+    package mutating func forgetWidening() {
+        for index in indices {
+            self[index].isWidened = false
+            self[index].parts.forgetWidening()
+        }
+    }
 }
 
 extension Column {

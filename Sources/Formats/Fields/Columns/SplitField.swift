@@ -8,8 +8,14 @@ package struct SplitField: Equatable, Sendable {
     /// The split fields among these columns, at any depth.
     package static func all(in columns: [Column], under prefix: String = "") -> [SplitField] {
         var groups: [[Column]] = []
+        var keys: Set<[UInt8]> = []
         for column in columns where !column.name.isEmpty {
-            let index = groups.firstIndex { $0.contains(where: column.isSplit) } ?? groups.count
+            let maySplit: Bool =
+                column.origin != nil || column.keys.prefix(1).contains(where: keys.contains)
+            keys.formUnion(column.keys)
+            let index: Int =
+                (maySplit ? groups.firstIndex { $0.contains(where: column.isSplit) } : nil)
+                ?? groups.count
             if index == groups.count { groups.append([]) }
             groups[index].append(column)
         }

@@ -4,7 +4,7 @@ package import SchemaCore
 
 /// The versions of a record's subject, from which its fields get their other names and their defaults.
 package struct Lineage {
-    let versions: [any Schema]
+    package let versions: [any Schema]
     package let own: Int
     /// What it shares with other lineages of the same versions.
     var cache: LineageCache?

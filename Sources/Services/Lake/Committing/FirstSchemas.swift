@@ -10,7 +10,7 @@ import SchemaFormats
 
 /// The newest schemas of a topic without records, from which its table gets columns before it has rows.
 struct FirstSchemas {
-    private var versions: [(part: RecordPart, version: SubjectVersion)] = []
+    private var versions: [(part: RecordPart, all: [any Schema])] = []
 
     var isEmpty: Bool { versions.isEmpty }
 
@@ -21,21 +21,26 @@ struct FirstSchemas {
         let columns = TableColumns(for: led, in: lake.broker.image)
         let schemas = TableSchemas(of: led.topic.id, for: columns, in: lake)
         for part in lake.broker.image.partsAwaitingSchemas(of: led.topic) {
-            let newest: SubjectVersion? = try await schemas.use {
+            let all: [any Schema] = try await schemas.use {
                 do {
-                    return try schemas.supplier(of: part).versions().last
+                    return try schemas.supplier(of: part).versions().map(\.schema)
                 } catch is SchemaError {
-                    return nil
+                    return []
                 }
             }
-            if let newest { versions.append((part, newest)) }
+            let followed: Int = lake.broker.image.clusterVersion >= 3 ? all.count : 1
+            if !all.isEmpty { versions.append((part, all.suffix(followed))) }
         }
     }
 
     func addColumns(to draft: inout TableDraft) {
-        for (part, version) in versions {
+        for (part, all) in versions {
             let taken = draft.takenNames
-            draft.evolve { $0.begin(part, with: version.schema, taken: taken) }
+            let widens: Bool = draft.formats.isEmpty
+            draft.evolve {
+                $0.follow(all, of: part, beginningWith: all.count - 1, taken: taken, widens: widens)
+                $0.begin(part, with: all[all.count - 1], taken: taken)
+            }
         }
     }
 }

@@ -1,13 +1,14 @@
-import Fields
 import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
+import Fields
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
+import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
 import Syscalls
@@ -235,6 +236,15 @@ final class TableSync {
         let taken = draft.takenNames
         var columns = draft.columns
         func evolve(_ use: SchemaUse) throws {
+            if lake.broker.image.clusterVersion >= 3, columns[use.part].isEmpty,
+                let identifier = use.identifier,
+                let lineage = try schemas.supplier(of: use.part).lineage(
+                    of: identifier, recordName: nil)
+            {
+                columns.follow(
+                    lineage.versions, of: use.part, beginningWith: lineage.own, taken: taken,
+                    widens: draft.formats.isEmpty)
+            }
             try columns.evolve(
                 for: use, by: schemas.supplier(of: use.part), taken: taken,
                 widens: draft.formats.isEmpty)

@@ -16,7 +16,7 @@ package struct TableColumns: Equatable, Sendable {
     /// Empty unless it unwraps.
     package private(set) var altered: AlteredColumns = AlteredColumns()
     /// Nil unless it is an upsert table with mapping 2.
-    private var keySchemas: [KeySchema]?
+    private(set) var keySchemas: [KeySchema]?
     /// Empty with mapping 1, which has no defaults.
     package internal(set) var usedSchemas: [UsedSchema] = []
     /// The columns of decoded record values.
@@ -158,7 +158,48 @@ package struct TableColumns: Equatable, Sendable {
         }
     }
 
-    private static func hasOneRoot(_ schema: any Schema) -> Bool {
+    /// Gives a part without columns those that readers of rows have known, if the version `first` alone would lead to others.
+    ///
+    /// Readers name the columns by all versions of the subject, the oldest first, while a table begins with the schema of
+    /// its first record. After a rename or a change of type, the two orders give other names or types.
+    package mutating func follow(
+        _ versions: [any Schema], of part: RecordPart, beginningWith first: Int, taken: [String],
+        widens: Bool
+    ) {
+        guard mapping > 1, self[part].isEmpty, versions.count > 1,
+            versions.allSatisfy(Self.hasOneRoot)
+        else { return }
+        let hasSourceTable: Bool = unwraps && part == .value
+        func placing(_ order: [Int], widens: Bool) -> TableColumns {
+            order.reduce(self) { columns, index in
+                let lineage: Lineage = Lineage(versions: versions, own: index)
+                guard
+                    var source = try? source(
+                        versions[index], for: SchemaUse(part, nil), lineage: lineage),
+                    var next = try? columns.placing(
+                        &source.root, of: part, taken: taken, widens: widens)
+                else { return columns }
+                if hasSourceTable {
+                    next.altered.note(
+                        source, inline: nil, version: index, in: next.value,
+                        after: columns.value.count)
+                }
+                return next
+            }
+        }
+        let known: TableColumns = placing(Array(versions.indices), widens: true)
+        let usual: TableColumns = placing([first] + versions.indices, widens: widens)
+        guard known[part].outline != usual[part].outline || !known.splitFields.isEmpty else {
+            return
+        }
+        // Whether a later version alters the source table's rows matters only once it has records.
+        self = hasSourceTable ? placing(Array(0...first), widens: true) : known
+        // No file has the narrower types.
+        if part == .key { key.forgetWidening() } else { value.forgetWidening() }
+    }
+
+    /// Whether the schema has at most one message, so that it is known without a record.
+    package static func hasOneRoot(_ schema: any Schema) -> Bool {
         (try? (schema as? ProtobufSchema)?.message(at: [1])) == nil
     }
 
