@@ -47,6 +47,14 @@ package final class KeyIdentity {
         shape = try Self.shape(of: root, in: mapped, earlier)
     }
 
+    /// Whether equal keys of this schema have equal bytes, which only Avro without lists and maps ensures.
+    package var hasOneSpelling: Bool {
+        func isFlat(_ shape: Shape) -> Bool {
+            shape.items.isEmpty && shape.fields.values.allSatisfy(isFlat)
+        }
+        return route.schema is AvroSchema && shape.map(isFlat) == true
+    }
+
     /// Returns the identity of a key's payload.
     package func bytes(of payload: RawSpan) throws(DataError) -> [UInt8] {
         if shape != nil {

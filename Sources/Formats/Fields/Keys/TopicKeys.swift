@@ -3,7 +3,9 @@ package import KafkaProtocol
 import SchemaCore
 import SchemaFormats
 
-/// Finds the ``KeyIdentity`` of any key of a topic; that of a key with a frame begins with the name of its type.
+/// Decides which keys of a topic are the same, for look-ups, tables and readers of rows.
+///
+/// It finds the ``KeyIdentity`` of any key; that of a key with a frame begins with the name of its type.
 package final class TopicKeys {
     private let supplier: any SchemaSupplier
     private let reader: FieldReader
@@ -15,10 +17,41 @@ package final class TopicKeys {
     }
     /// That of the last key's schema.
     package private(set) var converter: KeyConverter?
+    /// How the last key was spelled.
+    package private(set) var form: KeyForm = .bytes
+    /// The name of the struct in Connect's JSON that a key without a name equals; the first that is met sets it.
+    package var firstName: String?
 
     package init(_ supplier: any SchemaSupplier) {
         self.supplier = supplier
         reader = FieldReader([], of: .key, supplier: supplier)
+    }
+
+    /// The name of the last key's struct, which may be empty; nil unless that key is in Connect's JSON.
+    package var structName: String? {
+        form.frame.isEmpty ? connect.route.map { $0.name ?? "" } : nil
+    }
+
+    /// Returns bytes that are equal for the keys of one row, from a key and the identity that was just found for it.
+    ///
+    /// Indexes store identities without the names of Connect's structs, so these are added here.
+    package func rowKey(of key: RawSpan, _ identity: [UInt8]?) -> [UInt8] {
+        guard let identity else { return key.array }
+        guard let name = structName, !name.isEmpty else { return identity }
+        if firstName == nil { firstName = name }
+        // No name has this byte, since names are UTF-8.
+        return name == firstName ? identity : [0xff] + Array(name.utf8) + [0xff] + identity
+    }
+
+    /// The same for the key of a record.
+    package func rowKey(of key: RawSpan, in record: borrowing Record) throws -> [UInt8] {
+        rowKey(of: key, try identity(of: key, in: record))
+    }
+
+    /// The same with the value of the header that names the schema.
+    package func rowKey(of key: [UInt8], header: [UInt8]?) throws -> [UInt8] {
+        let identity: [UInt8]? = try identity(of: key, header: header)
+        return unsafe rowKey(of: key.span.bytes, identity)
     }
 
     /// Returns nil for a key that is only bytes, and throws only what the supplier throws.
@@ -37,11 +70,14 @@ package final class TopicKeys {
     }
 
     private func identity(of key: RawSpan, _ outcome: FieldReader.Outcome) throws -> [UInt8]? {
+        form = .bytes
         guard case .decoded = outcome, let route = reader.router.route, let frame = route.frame
         else {
             try connect.find(key, header: nil)
             converter = connect.route?.converter
-            return KeyIdentity.bytes(ofJSON: key)
+            let identity: [UInt8]? = KeyIdentity.bytes(ofJSON: key)
+            if identity != nil { form = KeyForm(like: key) }
+            return identity
         }
         if route.identity == nil {
             let lineage = try supplier.lineage(of: frame.identifier, recordName: route.name)
@@ -53,6 +89,13 @@ package final class TopicKeys {
         guard case let identity?? = route.identity,
             let bytes = try? identity.bytes(of: key.extracting(reader.router.payload))
         else { return nil }
+        let isInHeader: Bool = reader.router.payload.lowerBound == 0
+        form =
+            route.isJSON
+            ? KeyForm(
+                like: key.extracting(reader.router.payload), frame: route.bytes,
+                isInHeader: isInHeader)
+            : KeyForm(frame: route.bytes, isInHeader: isInHeader)
         return identity.typeName.utf8 + [0] + bytes
     }
 }

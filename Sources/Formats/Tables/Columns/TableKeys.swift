@@ -1,51 +1,78 @@
 import Bytes
 import Encoding
-import Fields
+package import Fields
 package import KafkaProtocol
 import SchemaCore
 import SchemaFormats
 
-/// Says which keys of an upsert table are the same.
+/// Says which keys of an upsert table are the same, by `TopicKeys` and the schemas that the table lists.
 ///
-/// A key's bytes name or contain its schema, so a new version of the schema changes them. The table lists the schemas of
-/// its keys, and a new one is committed before its first row. While no record name has two of them, keys are compared by
-/// their bytes, which costs nothing. From then on, the keys of those schemas are compared by name and `KeyIdentity`.
+/// The table's index stores hashes of keys, so their identity must not change unnoticed when the registry does. The table
+/// therefore lists the schemas of its keys, a new one is committed before its first row, and ``mark`` covers the list.
+/// A schema that is the only one of its name and has one spelling is left out, so that its keys cost no decoding.
 package struct TableKeys {
     /// Changes whenever the identity of a key may change; empty while all keys are their bytes.
     package private(set) var mark: String = ""
-    private var framed: [(frame: [UInt8], name: String, identity: KeyIdentity)] = []
-    /// Nil unless keys in Connect's JSON are decoded.
-    private var connect: SchemaRouter?
+    private let schemas: ListedSchemas = ListedSchemas()
+    private let keys: TopicKeys
+    private var comparesSpellings: Bool = false
+    private var hasChangedInlineSchema: Bool = false
     private let headerName: [UInt8] = Array(RecordPart.key.header.utf8)
 
+    private final class ListedSchemas: SchemaSupplier {
+        var all: [(identifier: SchemaIdentifier, schema: any Schema, lineage: Lineage?)] = []
+
+        func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) -> SchemaLookup {
+            all.first { $0.identifier == identifier }.map { .found($0.schema, id: nil) }
+                ?? .missing(reason: "")
+        }
+
+        func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) -> Bool { true }
+
+        func lineage(of identifier: SchemaIdentifier, recordName: String?) -> Lineage? {
+            all.first { $0.identifier == identifier }?.lineage
+        }
+    }
+
     /// Compares bytes.
-    package init() {}
+    package init() { keys = TopicKeys(schemas) }
 
     /// Compiles the table's key schemas, and throws what the supplier throws.
-    package init(of table: TableColumns, _ supplier: any TableSupplier) throws {
-        var known: [JSON] = []
-        for key in table.changedKeySchemas {
+    ///
+    /// Without `comparesSpellings` it decodes only the keys whose name has several schemas, as version 0.3.0 does. Brokers
+    /// exchange hashes of keys, so they must agree on that.
+    package init(of table: TableColumns, _ supplier: any TableSupplier, comparesSpellings: Bool)
+        throws
+    {
+        self.init()
+        self.comparesSpellings = comparesSpellings
+        let changed: [KeySchema] = table.changedKeySchemas
+        let listed: [KeySchema] = table.keySchemas ?? []
+        keys.firstName = listed.first { $0.use.identifier == nil && !$0.name.isEmpty }?.name ?? ""
+        var known: [JSON] = comparesSpellings ? [JSON(keys.firstName)] : []
+        for key in comparesSpellings ? listed : changed {
             guard let identifier = key.use.identifier else {
-                connect = SchemaRouter(.key, trust: .topic, readsConnect: true, supplier: nil) {
-                    _ in nil
-                }
-                known.append(key.json)
+                hasChangedInlineSchema = true
+                if !comparesSpellings { known.append(key.json) }
                 continue
             }
             guard let schema = try supplier.schema(for: key.use) else { continue }
-            let message = key.use.message
-            let lineage = try table.lineage(for: key.use, from: supplier)
-            guard let identity = try? KeyIdentity(schema, message: message, lineage: lineage) else {
-                continue
-            }
-            framed.append((SchemaFrame(identifier, message: message).bytes, key.name, identity))
+            let lineage: Lineage? = try table.lineage(for: key.use, from: supplier)
+            guard
+                let identity = try? KeyIdentity(schema, message: key.use.message, lineage: lineage),
+                changed.contains(key) || !identity.hasOneSpelling
+            else { continue }
+            schemas.all.append((identifier, schema, lineage))
             known.append(key.json)
         }
         if !known.isEmpty { mark = "/" + KeySchema.digest(of: JSON.array(known).text) }
     }
 
     /// Whether the header that names a key's schema matters.
-    package var readsHeaders: Bool { !framed.isEmpty }
+    package var readsHeaders: Bool { !schemas.all.isEmpty }
+
+    /// How the last key was spelled; nil if it was not decoded.
+    package var form: KeyForm? { keys.form == .bytes ? nil : keys.form }
 
     /// Returns bytes that are equal for the same key.
     package func identity(of key: RawSpan, in record: borrowing Record) -> [UInt8] {
@@ -58,20 +85,15 @@ package struct TableKeys {
 
     /// The same with the value of that header.
     package func identity(of key: RawSpan, header: [UInt8]?) -> [UInt8] {
-        let bytes = key.array
-        for (frame, name, identity) in framed where (header ?? bytes).starts(with: frame) {
-            let payload = key.extracting(droppingFirst: header == nil ? frame.count : 0)
-            return (try? identity.bytes(of: payload)).map { Self.joined(name, $0) } ?? bytes
-        }
-        try? connect?.find(key, header: nil)
-        guard let route = connect?.route, let fields = KeyIdentity.bytes(ofJSON: key) else {
+        let bytes: [UInt8] = key.array
+        guard !mark.isEmpty, let identity = try? keys.identity(of: bytes, header: header) else {
             return bytes
         }
-        return Self.joined(route.name ?? "", fields)
-    }
-
-    /// Neither the name nor the fields have the byte 0xff, since they are UTF-8.
-    private static func joined(_ name: String, _ fields: [UInt8]) -> [UInt8] {
-        [0xff] + Array(name.utf8) + [0xff] + fields
+        guard !comparesSpellings else { return keys.rowKey(of: key, identity) }
+        if !keys.form.frame.isEmpty, let end = identity.firstIndex(of: 0) {
+            return [0xff] + Array(identity[..<end]) + [0xff] + identity[(end + 1)...]
+        }
+        guard hasChangedInlineSchema, let name = keys.structName else { return bytes }
+        return [0xff] + Array(name.utf8) + [0xff] + identity
     }
 }

@@ -39,7 +39,12 @@ struct TableSchemas {
     func supplier(of part: RecordPart) -> any TableSupplier { part == .key ? key : value }
 
     /// Returns the identities of an upsert table's keys.
-    func keys() async throws -> TableKeys { try await use { try TableKeys(of: columns, key) } }
+    func keys() async throws -> TableKeys {
+        let comparesSpellings: Bool = lake.broker.image.clusterVersion >= 3
+        return try await use {
+            try TableKeys(of: columns, key, comparesSpellings: comparesSpellings)
+        }
+    }
 
     /// Returns what a ``DefaultFiller`` needs for keys; nil unless the keys of this table or history lack a default.
     func keyVersions(for table: TableMetadata) async throws -> KeyVersions? {

@@ -6,7 +6,9 @@ struct TableKeysTests {
     private static let guid = SchemaIdentifier.guid(2)
 
     /// The keys of a table that has seen these schemas; 1 and 2 are versions of one record, and 3 is another.
-    private func keys(_ identifiers: [SchemaIdentifier], mapping: Int = 2) throws -> TableKeys {
+    private func keys(
+        _ identifiers: [SchemaIdentifier], mapping: Int = 2, comparesSpellings: Bool = false
+    ) throws -> TableKeys {
         let subject = try SubjectFixture(
             .avro,
             [
@@ -18,7 +20,8 @@ struct TableKeysTests {
         for identifier in identifiers {
             try columns.evolve(for: SchemaUse(.key, identifier), by: subject)
         }
-        return try TableKeys(of: #require(TableColumns(columns.json)), subject)
+        return try TableKeys(
+            of: #require(TableColumns(columns.json)), subject, comparesSpellings: comparesSpellings)
     }
 
     @Test func `keys are their bytes until a record has a second schema`() throws {
@@ -39,5 +42,15 @@ struct TableKeysTests {
         #expect(identity([0, 0, 0, 0, 2, 14, 4]) != first)
         #expect(identity([0, 0, 0, 0, 3, 14]) != first)
         #expect(identity([0, 0, 0, 0, 1, 14, 0]) == [0, 0, 0, 0, 1, 14, 0])
+    }
+
+    @Test(arguments: [false, true])
+    func `spellings of JSON are one key only when all brokers compare them`(compares: Bool) throws {
+        let keys = try keys([], comparesSpellings: compares)
+        let identities = [#"{"a":1,"b":2}"#, #"{"b": 2, "a": 1}"#].map { text in
+            let key = Array(text.utf8)
+            return unsafe keys.identity(of: key.span.bytes, header: nil)
+        }
+        #expect((identities[0] == identities[1]) == compares)
     }
 }

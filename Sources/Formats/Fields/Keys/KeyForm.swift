@@ -1,0 +1,103 @@
+import Bytes
+package import Encoding
+import KafkaProtocol
+package import SchemaCore
+
+/// How a producer spells keys: the frame that names their schema, and the layout of their JSON.
+///
+/// Keys of one identity and one form have the same bytes, so any hash sends them to the same partition.
+package struct KeyForm: Equatable, Sendable {
+    /// Empty if keys name no schema of a registry.
+    package let frame: [UInt8]
+    /// Whether a header has the frame, so that it is no part of the key.
+    package let isInHeader: Bool
+    /// The JSON of a key whose values are `""` or `0`; empty if keys are no JSON.
+    let pattern: [UInt8]
+
+    /// The form of keys that are only bytes.
+    package static let bytes: KeyForm = KeyForm(frame: [])
+
+    /// The form of keys in Avro or Protobuf.
+    package init(frame: [UInt8], isInHeader: Bool = false) {
+        self.frame = frame
+        self.isInHeader = isInHeader
+        pattern = []
+    }
+
+    /// The form of a key in JSON.
+    init(like text: RawSpan, frame: [UInt8] = [], isInHeader: Bool = false) {
+        self.frame = frame
+        self.isInHeader = isInHeader
+        let whole: [UInt8] = text.array
+        pattern = Self.replace(Self.members(of: text), in: whole) {
+            Array((whole[$0.value.lowerBound] == UInt8(ascii: "\"") ? #""""# : "0").utf8)
+        }
+    }
+
+    package var isJSON: Bool { !pattern.isEmpty }
+
+    /// The schema and a sample of the payload, if keys are in Connect's JSON.
+    package var connect: (schema: any Schema, sample: JSON?)? {
+        guard let parts = unsafe ConnectSchema.split(pattern.span.bytes, expecting: nil),
+            let schema = try? ConnectSchema.parse(
+                String(decoding: pattern[parts.schema], as: UTF8.self))
+        else { return nil }
+        return (schema, JSON(reading: Array(pattern[parts.payload])))
+    }
+
+    /// A key of this form, whose values only show which of them are strings.
+    package var sample: JSON? { JSON(reading: pattern) }
+
+    /// Writes a key in this layout of JSON; nil if the layout has no place for one of its values.
+    ///
+    /// With `escapesText`, characters outside ASCII are escaped, as Python does.
+    package func text(of key: JSON, escapesText: Bool) -> [UInt8]? {
+        let members: [Member] = unsafe Self.members(of: pattern.span.bytes)
+        let given: [(name: String?, value: JSON)] = key.members?.map { ($0, $1) } ?? [(nil, key)]
+        guard
+            given.allSatisfy({ name, value in
+                value == .null || members.contains { $0.name == name }
+            })
+        else { return nil }
+        return Self.replace(members, in: pattern) { member in
+            let text: String = (given.first { $0.name == member.name }?.value ?? .null).text
+            guard escapesText else { return Array(text.utf8) }
+            return text.utf16.flatMap { unit -> [UInt8] in
+                unit < 0x80
+                    ? [UInt8(unit)]
+                    : Array(("\\u" + String(Int(unit) | 0x10000, radix: 16).dropFirst()).utf8)
+            }
+        }
+    }
+
+    /// A value of a key; it has no name if it is the whole payload.
+    private typealias Member = (name: String?, value: Range<Int>)
+
+    private static func members(of text: RawSpan) -> [Member] {
+        let payload: Range<Int> =
+            ConnectSchema.split(text, expecting: nil)?.payload ?? 0..<text.byteCount
+        var scanner: JSONScanner = JSONScanner(text)
+        scanner.position = payload.lowerBound
+        guard scanner.peek() == "{" else { return [(nil, payload)] }
+        guard scanner.enter("{") else { return [] }
+        var members: [Member] = []
+        repeat {
+            let name: Range<Int> = scanner.name()
+            members.append((text.extracting(name).string, scanner.value()))
+        } while scanner.hasMore(before: "}")
+        return members
+    }
+
+    private static func replace(_ members: [Member], in text: [UInt8], by new: (Member) -> [UInt8])
+        -> [UInt8]
+    {
+        var result: [UInt8] = []
+        var start: Int = 0
+        for member in members where !member.value.isEmpty {
+            result += text[start..<member.value.lowerBound]
+            result += new(member)
+            start = member.value.upperBound
+        }
+        return result + text[start...]
+    }
+}

@@ -1,0 +1,148 @@
+import Bytes
+import Encoding
+package import KafkaProtocol
+
+/// What the bytes of a key say about its producer, besides its ``KeyForm``.
+package struct KeyTraits: OptionSet, Sendable {
+    package let rawValue: UInt8
+
+    /// Its JSON has a character outside ASCII as an escape, or as it is.
+    static let escapedText: KeyTraits = KeyTraits(rawValue: 1)
+    static let plainText: KeyTraits = KeyTraits(rawValue: 2)
+
+    package init(rawValue: UInt8) { self.rawValue = rawValue }
+
+    /// Examines a key that was found in one of so many partitions.
+    package init(of key: RawSpan, _ form: KeyForm?, in partition: Int32, of count: Int) {
+        self = []
+        for each in KeyPartitioner.allCases
+        where count == 1 || each.partition(of: key, count: count) == partition {
+            insert(KeyTraits(placedBy: each))
+        }
+        guard let form, form.isJSON else { return }
+        for index in (form.isInHeader ? 0 : form.frame.count)..<key.byteCount {
+            if key[at: index] >= 0x80 { insert(.plainText) }
+            guard key[at: index] == UInt8(ascii: "\\"), index + 5 < key.byteCount,
+                key[at: index + 1] == UInt8(ascii: "u")
+            else { continue }
+            let isASCII: Bool =
+                key.extracting(index + 2..<index + 4).spells("00")
+                && key[at: index + 4] < UInt8(ascii: "8")
+            if !isASCII { insert(.escapedText) }
+        }
+    }
+
+    /// The trait of being in the partition that a hash gives.
+    package init(placedBy partitioner: KeyPartitioner) {
+        rawValue =
+            switch partitioner {
+            case .murmur2: 4
+            case .crc32: 8
+            case .fnv1a: 16
+            }
+    }
+}
+
+/// How the keys of a topic are spelled, and which hashes explain their partitions.
+///
+/// While all keys have one form and fit one hash, no key can have two spellings or be in two partitions. Noting that
+/// costs little, so those who read keys anyway do it, and a census is needed only if it ceases to hold.
+package struct KeyForms: Sendable {
+    /// The keys of one form.
+    package struct Use: Sendable {
+        /// Nil for keys whose form was not examined, or is beyond the limits.
+        package let form: KeyForm?
+        fileprivate var count: Int64 = 0
+        fileprivate var newestMs: Int64 = .min
+        /// How many of the keys fit each of `KeyPartitioner.allCases`.
+        fileprivate var fits: [Int64] = KeyPartitioner.allCases.map { _ in 0 }
+        fileprivate var traits: KeyTraits = []
+
+        /// Whether characters outside ASCII are written as escapes.
+        package var escapesText: Bool {
+            traits.contains(.escapedText) && !traits.contains(.plainText)
+        }
+
+        /// The hashes that explain all its keys.
+        fileprivate var partitioners: [KeyPartitioner] {
+            zip(KeyPartitioner.allCases, fits).filter { $1 == count }.map(\.0)
+        }
+    }
+
+    private var uses: [Use] = []
+
+    /// Producers choose the forms, so their number and their sizes are bounded.
+    private static let maxCount: Int = 16
+    private static let maxPatternBytes: Int = 16 << 10
+
+    package init() {}
+
+    package var isEmpty: Bool { uses.isEmpty }
+
+    /// Whether the keys have one form, and one hash explains their partitions.
+    package func isUniform(ignoringPartitions: Bool = false) -> Bool {
+        uses.count { $0.form != nil } <= 1
+            && !uses.contains { $0.traits.isSuperset(of: [.escapedText, .plainText]) }
+            && (ignoringPartitions || !total.partitioners.isEmpty)
+    }
+
+    /// The known forms, the one with most keys first.
+    package var commonest: [Use] { uses.filter { $0.form != nil }.sorted { $0.count > $1.count } }
+
+    /// The form of the key that was written last.
+    package var newest: Use? { commonest.max { $0.newestMs < $1.newestMs } }
+
+    /// The hash that explains most keys; in doubt, Java's.
+    package var partitioner: KeyPartitioner {
+        let fits: [Int64] = total.fits
+        return KeyPartitioner.allCases[fits.firstIndex { $0 == fits.max() } ?? 0]
+    }
+
+    /// A hash that explains all keys of a form; of several, that of most other keys.
+    package func certainPartitioner(of use: Use) -> KeyPartitioner? {
+        use.partitioners.contains(partitioner) ? partitioner : use.partitioners.first
+    }
+
+    private var total: Use { uses.reduce(into: Use(form: nil)) { $0.add($1) } }
+
+    /// Counts a key, with the timestamp of its record.
+    package mutating func note(_ form: KeyForm?, _ traits: KeyTraits, timeMs: Int64 = -1) {
+        let index: Int = place(of: form)
+        uses[index].count += 1
+        uses[index].newestMs = max(uses[index].newestMs, timeMs)
+        uses[index].traits.formUnion(traits)
+        for (number, each) in KeyPartitioner.allCases.enumerated()
+        where traits.contains(KeyTraits(placedBy: each)) {
+            uses[index].fits[number] += 1
+        }
+    }
+
+    /// Returns the counts of both.
+    package func adding(_ other: KeyForms) -> KeyForms {
+        var sum: KeyForms = self
+        for use in other.uses {
+            let index: Int = sum.place(of: use.form)
+            sum.uses[index].add(use)
+        }
+        return sum
+    }
+
+    private mutating func place(of form: KeyForm?) -> Int {
+        if let index = uses.firstIndex(where: { $0.form == form }) { return index }
+        guard
+            form == nil
+                || uses.count < Self.maxCount && form?.pattern.count ?? 0 <= Self.maxPatternBytes
+        else { return place(of: nil) }
+        uses.append(Use(form: form))
+        return uses.count - 1
+    }
+}
+
+extension KeyForms.Use {
+    fileprivate mutating func add(_ other: Self) {
+        count += other.count
+        newestMs = max(newestMs, other.newestMs)
+        fits = zip(fits, other.fits).map(+)
+        traits.formUnion(other.traits)
+    }
+}

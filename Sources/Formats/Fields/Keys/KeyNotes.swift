@@ -1,0 +1,19 @@
+/// The forms of the keys that somebody has read in a stretch of a partition.
+package struct KeyNotes: Sendable {
+    package let partition: Int32
+    package let partitionCount: Int
+    package private(set) var forms: KeyForms = KeyForms()
+    /// The offset after the last key.
+    package private(set) var end: Int64 = 0
+
+    package init(partition: Int32, of partitionCount: Int) {
+        self.partition = partition
+        self.partitionCount = partitionCount
+    }
+
+    /// Notes the key of a record; its form is nil if it was not examined.
+    package mutating func add(_ key: RawSpan, _ form: KeyForm?, at offset: Int64) {
+        forms.note(form, KeyTraits(of: key, form, in: partition, of: partitionCount))
+        end = max(end, offset + 1)
+    }
+}
