@@ -4,6 +4,7 @@ package import ClusterBroker
 package import Diskless
 import KeyIndex
 package import KeyStores
+import KeyedService
 import LakeService
 import LogTier
 import Mirroring
@@ -31,6 +32,7 @@ package enum Services {
             BalanceService.factory,
             QueueService.factory,
             RegistryService.factory,
+            KeyedTopics.factory,
             LakeService.factory(own: lake, tier: store, keys: keys),
             CatalogService.factory,
             IndexService.factory(keys),

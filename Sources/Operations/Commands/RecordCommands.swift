@@ -8,6 +8,7 @@ package enum RecordCommands {
         Produce.self, Consume.self, Get.self, SchemaCommand.self,
     ]
     package static let redrive: any ParsableCommand.Type = TopicRedrive.self
+    package static let repairKeys: any ParsableCommand.Type = TopicRepairKeys.self
     package static let perf: any ParsableCommand.Type = Perf.self
     package static let profile: any ParsableCommand.Type = ProfileCommand.self
 }

@@ -4,6 +4,7 @@ import Configuration
 import LogEngine
 import Scheduling
 import ServiceToolkit
+import Spooling
 import Syscalls
 import Telemetry
 

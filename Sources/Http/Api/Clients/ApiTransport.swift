@@ -1,5 +1,9 @@
+package import ClusterBroker
 package import ClusterMetadata
 package import ClusterPeers
+import Configuration
+import KafkaClient
+import KeyedService
 package import Security
 package import Syscalls
 
@@ -18,5 +22,24 @@ package struct ApiTransport: Sendable {
         self.peers = peers
         self.connect = connect
         self.charge = charge
+    }
+
+    /// Lets a broker run the census of keyed topics, also without an admin listener.
+    ///
+    /// With ACLs, a census reads as the first of `super.users`, or else as the last reader of the topic's rows.
+    package func serveCensus(of broker: BrokerCore, version: String) {
+        broker.service(KeyedTopics.self)?.watch.connect { broker, reader in
+            let users: Set<ExactName>? = broker.configuration.authorization?.superUsers
+            let own: Principal? =
+                users == nil ? .anonymous : users?.map(\.wrappedValue).min().flatMap(Principal.init)
+            let caller: Caller = Caller(
+                principal: own ?? reader?.principal ?? .anonymous,
+                address: (own == nil ? reader?.address : nil) ?? .loopback4)
+            let client: KafkaClient = CallerDialer(
+                caller: caller, broker: broker, access: self, version: version
+            ).client()
+            client.maxQuotaWaitMs = .max
+            return client
+        }
     }
 }

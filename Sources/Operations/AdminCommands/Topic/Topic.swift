@@ -8,6 +8,7 @@ struct Topic: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self,
             TopicDelete.self, TopicOffsets.self, TopicDeleteRecords.self, TopicElect.self,
-            RecordCommands.redrive, TopicReassign.self, ReassignPartitions.self,
+            RecordCommands.redrive, RecordCommands.repairKeys, TopicReassign.self,
+            ReassignPartitions.self,
         ])
 }

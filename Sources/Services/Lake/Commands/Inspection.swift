@@ -8,6 +8,7 @@ import KafkaProtocol
 import LakeColumns
 import ServiceMessages
 import ServiceToolkit
+import Spooling
 import Syscalls
 
 /// What both kinds of verification share: the permit, the deadline, the requests to leaders, and the findings.
@@ -61,7 +62,11 @@ final class Inspection {
             columns = try TableColumns(of: metadata) ?? columns
             let schemas = TableSchemas(of: table.topicID, for: columns, in: lake)
             let keys = topic == nil ? TableKeys() : try await schemas.keys()
-            return try await KeyVerification(self, keys).run(metadata, in: folder)
+            do {
+                return try await KeyVerification(self, keys).run(metadata, in: folder)
+            } catch let error as SpoolError {
+                throw LakeError.permanent("\(error)")
+            }
         }
         for (count, problem) in counts where count > 0 {
             findings.problems.append("\(count) \(problem)")

@@ -1,12 +1,5 @@
-/// What a ``KeyComparison`` collects about a key, and can keep on the disk.
-protocol SpooledFacts {
-    /// How many ``numbers`` there are.
-    static var width: Int { get }
-    var numbers: [Int64] { get }
-    /// Decodes what ``numbers`` has encoded, beginning at this index.
-    init(in bytes: [UInt8], from start: Int)
-    mutating func add(later: Self)
-}
+import KafkaMessages
+import Spooling
 
 /// What the table and the log have of one key in a partition.
 struct KeyFacts: SpooledFacts {
@@ -55,5 +48,40 @@ extension KeyFacts {
         isTombstone = rest & 1 != 0
         hasSuccessor = rest & 2 != 0
         timeMs = bytes.number(start + 5)
+    }
+}
+
+extension KeyComparison<KeyFacts> {
+    /// Adds the next record of the log; the table covers only the offsets before `end`.
+    func add(_ record: KeyedRecord, end: Int64) throws(SpoolError) {
+        let facts: KeyFacts =
+            record.id.offset < end
+            ? KeyFacts(record: record.id, isTombstone: record.isTombstone, timeMs: record.timeMs)
+            : KeyFacts(hasSuccessor: true)
+        try note(facts, of: record.key)
+    }
+}
+
+extension [KeyHash: KeyFacts] {
+    /// Compares each key's row with its last record; a row before `start` is older than the log.
+    ///
+    /// - Returns: the offsets of the surplus rows.
+    func count(into findings: inout AskLakeResponse.Findings, logStart start: Int64) -> [Int64] {
+        var surplus: [Int64] = []
+        for entry in values {
+            findings.repeatedRows += Int64(Swift.max(entry.rowCount - 1, 0))
+            if entry.row == (entry.isTombstone ? nil : entry.record) {
+                if entry.row != nil { findings.comparedRows += 1 }
+            } else if entry.hasSuccessor {
+                continue
+            } else if let row = entry.row, row.offset >= entry.record?.offset ?? 0 {
+                if row.offset >= start { surplus.append(row.offset) }
+            } else {
+                findings.missingRows += 1
+                if entry.row == nil { findings.deletedRows += 1 }
+            }
+        }
+        findings.surplusRows += Int64(surplus.count)
+        return surplus.sorted(by: <)
     }
 }

@@ -6,6 +6,7 @@ import LakeColumns
 import Parquet
 import ServiceMessages
 import ServiceToolkit
+import Spooling
 
 /// Checks that an upsert table has the last committed record of each key, and no other row of that key.
 ///
@@ -61,8 +62,7 @@ final class KeyVerification {
 
     private static func comparison<Facts>(in lake: Lake) -> KeyComparison<Facts> {
         KeyComparison(
-            maxKeys: lake.rowBytes / KeyComparison<Facts>.keyBytes, on: lake.context.disk,
-            lake.context.newSpool())
+            maxKeys: lake.rowBytes / KeyComparison<Facts>.keyBytes, lake.context.newSpool())
     }
 
     private func nextStep() async throws {

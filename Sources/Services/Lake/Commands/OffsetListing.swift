@@ -4,6 +4,7 @@ import LakeColumns
 import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
+import Spooling
 import Syscalls
 
 /// A leader's list of the offsets that have committed records, for a part of one partition.

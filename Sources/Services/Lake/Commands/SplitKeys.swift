@@ -5,6 +5,7 @@ import KafkaProtocol
 import LakeColumns
 import Parquet
 import ServiceToolkit
+import Spooling
 
 /// What the partitions together have of one key; the times are those of its last record in each.
 ///

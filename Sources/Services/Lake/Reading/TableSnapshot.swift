@@ -1,3 +1,4 @@
+import Bytes
 import ClusterMetadata
 import Configuration
 import Iceberg
@@ -23,6 +24,8 @@ package final class TableSnapshot {
     private var metadata: TableMetadata
     private let known: FileOffsets
     private var listed: (files: [DataFile], rows: TableRows)?
+    /// Of an upsert table, the delete file of each data file by its URL.
+    private var deletes: [String: DeleteFile] = [:]
 
     /// Where a row is stored, and about what it takes in memory.
     private struct StoredRow {
@@ -66,20 +69,61 @@ package final class TableSnapshot {
         return start < end ? start..<end : nil
     }
 
+    /// If it is an upsert table that may have rows of a partition below `offset`, its position there.
+    package func upsertPosition(of partition: Int32, withRowsBelow offset: Int64) throws -> Int64? {
+        guard pointer.shape.isUpsert,
+            try listing().files.contains(where: { Self.mayHave(0..<offset, of: partition, $0) })
+        else { return nil }
+        return pointer.position(partition).nextOffset.rawValue
+    }
+
+    /// Goes back to the newest version that has no record of a partition from `end` on, and returns its position there.
+    ///
+    /// It returns nil if that version has expired.
+    package func rewind(before end: Int64, in partition: Int32) -> Int64? {
+        let position: Int64 = pointer.position(partition).nextOffset.rawValue
+        guard position > end else { return position }
+        guard let earlier = metadata.before(end, in: partition) else { return nil }
+        if earlier.table.currentSnapshot != metadata.currentSnapshot { listed = nil }
+        metadata = earlier.table
+        return earlier.position
+    }
+
+    /// Shows the offsets and the keys of the first rows of a range, in no order, and returns where the next ones begin.
+    package func readKeys(
+        _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
+        _ take: (_ offset: Int64, _ key: [UInt8]?, _ header: [UInt8]?) throws -> Void
+    ) throws -> Int64 {
+        let ids: [Int] = [RecordColumn.offset, .key, .headers].map(\.id)
+        var rows: RowGroup = RowGroup(fields: TableColumns().fields.filter { ids.contains($0.id) })
+        let next: Int64 = try read(range, of: partition, maxBytes: maxBytes, into: &rows).next
+        let headers: [Int: [UInt8]] = rows.keyHeaders(ids: RecordColumn.headerIDs)
+        var keys: [[UInt8]?] = [[UInt8]?](repeating: nil, count: rows.rowCount)
+        rows.forEachValue(of: 1) { keys[$0] = $1.array }
+        for (row, offset) in rows.integers(of: 0).enumerated() {
+            try take(offset, keys[row], headers[row])
+        }
+        return next
+    }
+
     /// Appends the first rows of a range, in no order, and returns their sorted offsets and where the next page begins.
     package func read(
-        _ range: Range<Int64>, of partition: Int32, maxBytes: Int, into rows: inout RowGroup
+        _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
+        only isWanted: (Int64) -> Bool = { _ in true },
+        into rows: inout RowGroup
     ) throws
         -> (offsets: [Int64], next: Int64)
     {
-        let (files, table) = try listing()
+        let files: [DataFile] = try listing().files
         var wanted: Range<Int64> = range
         var chosen: [StoredRow] = []
         for (index, file) in files.enumerated()
         where try offsets(of: partition, in: file, ifAmong: wanted) != nil {
             try forEachGroup(of: file) { live, partitions, offsets in
                 let size: Int = live.byteCount / max(1, offsets.count) + 2 * rows.leaves.count
-                for row in live.numbers where partitions[row] == partition && wanted ~= offsets[row]
+                for row in live.numbers
+                where partitions[row] == partition && wanted ~= offsets[row]
+                    && isWanted(offsets[row])
                 {
                     chosen.append(
                         StoredRow(
@@ -90,7 +134,7 @@ package final class TableSnapshot {
             }
         }
         for (index, ofFile) in Dictionary(grouping: chosen, by: \.file) {
-            let stored: StoredFile = try table.open(files[index]).stored
+            let stored: StoredFile = try open(files[index]).stored
             for (group, ofGroup) in Dictionary(grouping: ofFile, by: \.group) {
                 try reserve(files.count * Self.fileBytes)
                 try stored.read(rowGroup: group, only: ofGroup.map(\.number).sorted(), into: &rows)
@@ -137,6 +181,7 @@ package final class TableSnapshot {
         var files: [(first: Int64, file: DataFile)] = []
         var refusal: (any Error)?
         do throws(TableError) {
+            if pointer.shape.isUpsert { deletes = try folder.deleteFiles(of: metadata) }
             try folder.forEachFile(of: metadata) { file throws(TableError) in
                 do { try reserve((files.count + 1) * Self.fileBytes) } catch {
                     refusal = error
@@ -157,13 +202,24 @@ package final class TableSnapshot {
         return found
     }
 
+    private func open(_ file: DataFile) throws -> LiveRows {
+        guard pointer.shape.isUpsert else { return try listing().rows.open(file) }
+        return try LiveRows(file, without: deletes[metadata.url(of: file.name)], in: folder)
+    }
+
+    /// Whether the bounds of a file admit rows of a partition in a range.
+    private static func mayHave(_ range: Range<Int64>, of partition: Int32, _ file: DataFile)
+        -> Bool
+    {
+        file.integers(in: RecordColumn.partition.id)?.contains(Int64(partition)) != false
+            && file.integers(in: RecordColumn.offset.id)?.overlaps(range) != false
+    }
+
     /// The offsets of a partition in a file, with those of deleted rows; nil unless they overlap a range.
     private func offsets(of partition: Int32, in file: DataFile, ifAmong range: Range<Int64>) throws
         -> ClosedRange<Int64>?
     {
-        guard file.integers(in: RecordColumn.partition.id)?.contains(Int64(partition)) != false,
-            file.integers(in: RecordColumn.offset.id)?.overlaps(range) != false
-        else { return nil }
+        guard Self.mayHave(range, of: partition, file) else { return nil }
         let ranges: FileOffsets.Ranges = try known.ranges(of: folder.prefix + file.name) {
             var ranges: FileOffsets.Ranges = [:]
             try forEachGroup(of: file) { _, partitions, offsets in
@@ -181,8 +237,8 @@ package final class TableSnapshot {
     private func forEachGroup(
         of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) -> Void
     ) throws {
-        let (files, table) = try listing()
-        var live: LiveRows = try table.open(file)
+        let files: [DataFile] = try listing().files
+        var live: LiveRows = try open(file)
         while !live.isAtEnd {
             let rowCount: Int = live.stored.rowGroups[live.rowGroup].rowCount
             try reserve(files.count * Self.fileBytes + rowCount * Self.placeBytes)

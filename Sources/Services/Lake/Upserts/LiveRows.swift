@@ -4,28 +4,13 @@ import KafkaProtocol
 import LakeColumns
 import Parquet
 import SchemaFormats
-import Security
 import ServiceToolkit
+import Spooling
 
 /// Identifies a row in its partition through all merges; it needs the epoch, since an unclean election repeats offsets.
 struct RowID: Hashable {
     let epoch: Int64
     let offset: Int64
-}
-
-/// The first 128 bits of the SHA-256 of a key's identity, which stand for the key; no producer can find two keys that collide.
-struct KeyHash: Hashable {
-    let high: Int64
-    let low: Int64
-}
-
-extension KeyHash {
-    init(of identity: [UInt8]) {
-        let digest = HashFunction.sha256.hash(identity)
-        var reader = ByteReader(unsafe digest.span.bytes)
-        high = reader.read(Int64.self)
-        low = reader.read(Int64.self)
-    }
 }
 
 /// Goes through the row groups of a data file, and knows which of their rows are deleted.

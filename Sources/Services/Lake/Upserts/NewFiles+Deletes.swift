@@ -3,6 +3,7 @@ import Iceberg
 import ObjectStorage
 import Parquet
 import ServiceToolkit
+import Spooling
 import Syscalls
 
 extension NewFiles {

@@ -15,7 +15,7 @@ struct ReplacedRows {
     private var files: ArraySlice<UpsertFile>
     private var open: LiveRows?
 
-    /// `wanted` has the record for each row that the index names.
+    /// `wanted` has the record for each row that the index names, or a negative number if the row is only to be deleted.
     init(_ wanted: [RowID: Int], among files: [UpsertFile], in folder: TableFolder) {
         let offsets: [Int64] = wanted.keys.map { $0.offset }.sorted(by: <)
         self.wanted = wanted
@@ -51,7 +51,8 @@ struct ReplacedRows {
             rows.append(row)
             records.append(record)
         }
-        if !rows.isEmpty { try take(live, rows, records) }
+        let replaced = zip(rows, records).filter { $1 >= 0 }
+        if !replaced.isEmpty { try take(live, replaced.map(\.0), replaced.map(\.1)) }
         for row in rows { live.delete(row) }
         found.formUnion(records)
         live.advance()

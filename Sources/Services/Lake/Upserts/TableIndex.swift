@@ -2,11 +2,15 @@ import Iceberg
 import KeyStores
 import LakeColumns
 import ServiceToolkit
+import Spooling
 
 /// Maps the keys of one partition of an upsert table to their rows.
 ///
 /// It learns only from committed files, so a round that fails leaves nothing to undo. It forgets no key: an entry may
 /// name a row that is deleted or gone.
+///
+/// When the identity of keys changes, the index is built again, and may then meet two live rows of one key. It lists the
+/// older one as a *duplicate*, until a round no longer finds it.
 final class TableIndex {
     /// How far the index has come; it is written after the entries that it covers.
     private struct Progress {
@@ -45,12 +49,16 @@ final class TableIndex {
     /// The partition's number, which is the prefix of its entries' keys and the whole key of its progress.
     private let partition: Int64
     private var progress: Progress = Progress()
+    /// The files up to this number were there when the index was begun, so only they can have duplicates.
+    private var firstSequenceNumber: Int64 = 0
     private var open: LiveRows?
 
     /// The index is built again when it has more entries than these plus two for each row, which drops deleted keys.
     private static let spareEntries: Int64 = 100_000
     /// This bounds the memory of one write to the store.
     private static let batchEntries: Int = 4096
+    /// This bounds the memory of a round.
+    private static let maxDuplicates: Int = 50_000
 
     /// Opens the index of a partition; `files` must not be empty.
     init(
@@ -64,19 +72,23 @@ final class TableIndex {
         partition = Int64(files[0].partition)
         let maxEntries: Int64 = files.reduce(Self.spareEntries) { $0 &+ 2 * $1.liveRowCount }
         try claim.use { store throws(KeyStoreError) in
-            guard let bytes = try store.get([UInt8](numbers: [partition])) else { return }
-            let stored = Progress(bytes)
+            let stored: Progress? = try store.get([UInt8](numbers: [partition])).map(Progress.init)
             // A table that continues from a backup reuses sequence numbers, so the committer must match too.
-            if let committer = table.committer(of: stored.snapshot),
+            if let stored, let committer = table.committer(of: stored.snapshot),
                 String(committer) + identities.mark == stored.committer,
                 stored.entryCount <= maxEntries
             {
                 progress = stored
+                firstSequenceNumber = try store.get(duplicatesKey)?.number(0) ?? 0
                 return
             }
+            firstSequenceNumber = table.lastSequenceNumber
             var batch = KeyBatch()
-            batch.remove(
-                from: [UInt8](numbers: [partition]), below: [UInt8](numbers: [partition + 1]))
+            if stored != nil {
+                batch.remove(
+                    from: [UInt8](numbers: [partition]), below: [UInt8](numbers: [partition + 1]))
+            }
+            batch.put(duplicatesKey, [UInt8](numbers: [firstSequenceNumber]))
             try store.write(batch)
         }
         progress.snapshot = table.lastSequenceNumber
@@ -99,7 +111,9 @@ final class TableIndex {
         if !live.isAtEnd {
             let keys = try live.keys(by: identities)
             for start in stride(from: 0, to: keys.count, by: Self.batchEntries) {
-                try write(keys[start...].prefix(Self.batchEntries))
+                try write(
+                    keys[start...].prefix(Self.batchEntries),
+                    mayRepeat: file.data.sequenceNumber ?? 0 <= firstSequenceNumber)
             }
             live.advance()
         }
@@ -107,7 +121,7 @@ final class TableIndex {
         progress.rowGroups = Int64(live.rowGroup)
         if live.isAtEnd { progress.sequenceNumber = file.data.sequenceNumber ?? 0 }
         open = live.isAtEnd ? nil : live
-        try write([])
+        try write([], mayRepeat: false)
         return true
     }
 
@@ -123,14 +137,49 @@ final class TableIndex {
         return rows
     }
 
-    private func write(_ entries: ArraySlice<(key: KeyHash, row: RowID)>) throws(LakeError) {
+    /// Returns some of the rows that a newer row of the same key should have replaced.
+    func duplicates() throws(LakeError) -> [RowID] {
+        var rows: [RowID] = []
+        try claim.use { store throws(KeyStoreError) in
+            try store.scan(from: duplicatesKey + [0], below: duplicatesKey + [0xff]) { key, _ in
+                if key.count == 32 {
+                    rows.append(RowID(epoch: key.number(2), offset: key.number(3)))
+                }
+                return rows.count < Self.maxDuplicates
+            }
+        }
+        return rows
+    }
+
+    /// Forgets duplicates that the table's committed files no longer have.
+    func forget(_ duplicates: [RowID]) throws(LakeError) {
+        var batch: KeyBatch = KeyBatch()
+        for row in duplicates {
+            batch.remove(duplicatesKey + [UInt8](numbers: [row.epoch, row.offset]))
+        }
+        try claim.use { store throws(KeyStoreError) in try store.write(batch) }
+    }
+
+    /// The key of ``firstSequenceNumber``, and the prefix of the duplicates.
+    private var duplicatesKey: [UInt8] { [UInt8](numbers: [partition, 0]) }
+
+    private func write(_ entries: ArraySlice<(key: KeyHash, row: RowID)>, mayRepeat: Bool)
+        throws(LakeError)
+    {
         try claim.use { store throws(KeyStoreError) in
             var batch = KeyBatch()
+            var written: [KeyHash: [UInt8]] = [:]
             for (hash, row) in entries {
                 let key = stored(hash)
-                let value = [UInt8](numbers: [row.epoch, row.offset])
-                let old = try store.get(key)
+                var value = [UInt8](numbers: [row.epoch, row.offset])
+                var old: [UInt8]? = written[hash]
+                if old == nil { old = try store.get(key) }
                 if old == nil { progress.entryCount += 1 }
+                if mayRepeat, var older = old, older != value {
+                    if value.lexicographicallyPrecedes(older) { swap(&value, &older) }
+                    batch.put(duplicatesKey + older, [0])
+                }
+                if mayRepeat { written[hash] = value }
                 if old != value { batch.put(key, value) }
             }
             batch.put([UInt8](numbers: [partition]), progress.bytes)

@@ -1,6 +1,7 @@
 import KafkaProtocol
 import LakeColumns
 import Parquet
+import Spooling
 
 /// The records that a round takes of one partition, as rows, and which of them replace each other.
 ///

@@ -2,9 +2,11 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Fields
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
+import KeyedService
 import LakeColumns
 import Parquet
 import ServiceToolkit
@@ -33,6 +35,11 @@ final class UpsertFiles: RoundOutput {
     private var index: TableIndex?
     private var batch: UpsertBatch
     private var replaced: ReplacedRows?
+    /// The partition's duplicates, which count as replaced by records with negative numbers.
+    private var duplicates: [RowID] = []
+    /// The forms of the partition's keys.
+    private var notes: KeyNotes?
+    private let topicID: Uuid
     /// The partition's new file, and the records of the batch that are still to be copied into it.
     private var file: FileWriter
     private var survivors: [Int] = []
@@ -43,7 +50,7 @@ final class UpsertFiles: RoundOutput {
     private static let maxColumns: Int = 50_000
 
     init(
-        _ order: AskLakeRequest.Order, _ columns: TableColumns, _ keys: TableKeys,
+        _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns, _ keys: TableKeys,
         _ destination: NewFiles
     )
         throws(LakeError)
@@ -55,6 +62,7 @@ final class UpsertFiles: RoundOutput {
             throw .transient("the table has another commit since")
         }
         tableID = order.tableId
+        self.topicID = topicID
         self.fields = fields
         self.destination = destination
         folder = destination.folder.outsideParent ?? destination.folder
@@ -99,6 +107,8 @@ final class UpsertFiles: RoundOutput {
 
     func prepare(_ partition: Int32) throws(LakeError) -> Bool {
         if index == nil {
+            let count: Int? = destination.lake.broker.image.topics[topicID]?.partitions.count
+            notes = count.map { KeyNotes(partition: partition, of: $0) }
             let own = files.filter { $0.partition == partition }
             guard !own.isEmpty else { return false }
             index = try TableIndex(
@@ -114,19 +124,31 @@ final class UpsertFiles: RoundOutput {
         -> Bool?
     {
         guard batch.byteCount < destination.rowBytes else { return nil }
-        return batch.append(record, at: place, with: &writer, keys)
+        let isGood: Bool = batch.append(record, at: place, with: &writer, keys)
+        if let key = record.key { notes?.add(key, keys.form, at: place.offset) }
+        return isGood
     }
 
     func settle() throws(LakeError) -> Bool {
         defer { noteMemory() }
         guard var replaced = replaced.take() else {
-            defer { index = nil }
+            defer { if duplicates.isEmpty { index = nil } }
             guard !batch.entries.isEmpty else { return false }
-            self.replaced = ReplacedRows(
-                try index?.rows(of: batch.firsts) ?? [:], among: index?.files ?? [], in: folder)
+            if let notes {
+                destination.lake.broker.service(KeyedTopics.self)?.watch.take(notes, of: topicID)
+            }
+            duplicates = try index?.duplicates() ?? []
+            var wanted: [RowID: Int] = try index?.rows(of: batch.firsts) ?? [:]
+            for (number, row) in duplicates.enumerated() where wanted[row] == nil {
+                wanted[row] = ~number
+            }
+            self.replaced = ReplacedRows(wanted, among: index?.files ?? [], in: folder)
             return true
         }
         guard !replaced.isAtEnd else {
+            try index.take()?.forget(
+                duplicates.indices.filter { !replaced.found.contains(~$0) }.map { duplicates[$0] })
+            duplicates = []
             try endBatch(besides: replaced.found)
             return false
         }

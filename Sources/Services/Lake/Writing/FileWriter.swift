@@ -1,5 +1,6 @@
 import Parquet
 import ServiceToolkit
+import Spooling
 
 /// A data file that is being written: rows in memory, and before them row groups in a spool.
 final class FileWriter {
@@ -52,6 +53,6 @@ final class FileWriter {
     }
 
     private func spill(beyond count: Int) throws(LakeError) {
-        if body.tail.count > count { try spool.take(from: &body) }
+        if body.tail.count > count { try spool.keep(tailOf: &body) }
     }
 }

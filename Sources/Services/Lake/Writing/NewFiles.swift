@@ -4,6 +4,7 @@ import LogEngine
 import ObjectStorage
 import Parquet
 import ServiceToolkit
+import Spooling
 import Syscalls
 
 /// Creates the files of one job, and moves them from memory through a spool into a table's folder.

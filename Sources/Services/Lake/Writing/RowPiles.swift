@@ -1,5 +1,6 @@
 import Parquet
 import ServiceToolkit
+import Spooling
 
 /// Rows that wait for their files, in numbered piles.
 ///
@@ -58,7 +59,7 @@ final class RowPiles {
         pile.rows.takePage { pile.pages.append($0) }
         spooledBytes += pile.pages.tail.count
         pageCount += 1
-        try spool.take(from: &pile.pages)
+        try spool.keep(tailOf: &pile.pages)
     }
 
     /// Moves a page of a pile's oldest rows, and returns whether there may be more.

@@ -79,7 +79,7 @@ final class WriteJob {
         let destination = try NewFiles(
             at: order.location, instant: Timestamp(rawValue: order.instantMs), in: lake)
         if request.question == LakeOperation.upsert.rawValue {
-            files = try UpsertFiles(order, columns, keys, destination)
+            files = try UpsertFiles(order, of: request.topicId, columns, keys, destination)
         } else {
             files = RoundFiles(columns.fields, spec, destination)
         }

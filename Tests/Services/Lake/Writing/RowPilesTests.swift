@@ -1,4 +1,5 @@
 import Parquet
+import Spooling
 import StorageSimulation
 import Testing
 

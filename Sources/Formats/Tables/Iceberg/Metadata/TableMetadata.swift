@@ -51,9 +51,24 @@ package struct TableMetadata: Equatable, Sendable {
     package var currentSnapshot: Snapshot? { snapshots.last { $0.id == currentSnapshotId } }
 
     /// Each partition's next offset, as of the last commit that had any.
-    package var offsets: [Int64] {
-        let json = JSON(reading: Array((properties[Self.offsetsName] ?? "{}").utf8))
+    package var offsets: [Int64] { Self.offsets(in: properties) }
+
+    private static func offsets(in properties: [String: String]) -> [Int64] {
+        let json = JSON(reading: Array((properties[offsetsName] ?? "{}").utf8))
         return (json?.members ?? []).map { $0.1.integer ?? 0 }
+    }
+
+    /// Returns the table as of its newest snapshot that has no record of a partition from `end` on, and that snapshot's
+    /// next offset there; nil if it has expired.
+    package func before(_ end: Int64, in partition: Int32) -> (table: Self, position: Int64)? {
+        var table: Self = self
+        for snapshot in snapshots.reversed() where snapshot.id == table.currentSnapshotId {
+            let position: Int64 =
+                Self.offsets(in: snapshot.summary).dropFirst(Int(partition)).first ?? 0
+            if snapshot.isOwn, position <= end { return (table, position) }
+            table.currentSnapshotId = snapshot.parentId
+        }
+        return nil
     }
 
     /// The names of the fields of all specs.

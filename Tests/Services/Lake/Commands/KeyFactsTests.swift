@@ -1,10 +1,11 @@
 import KafkaMessages
+import Spooling
 import StorageSimulation
 import Testing
 
 @testable import LakeService
 
-struct KeyComparisonTests {
+struct KeyFactsTests {
     @Test(arguments: [2, 100])
     func `each key counts once, however few fit the memory`(maxKeys: Int) throws {
         // The offsets of each key's rows and records; a negative one is a tombstone.
@@ -16,7 +17,7 @@ struct KeyComparisonTests {
         var surplus: [Int64] = []
         let disk = SimulatedDisk(seed: 1)
         let keys = KeyComparison<KeyFacts>(
-            maxKeys: maxKeys, on: disk, Spool(on: disk, name: "keys.tmp"))
+            maxKeys: maxKeys, Spool(on: disk, name: "keys.tmp"))
         // The piles of the first byte are still too large, and each key comes in several turns.
         for turn in 0..<2 {
             for (index, each) in cases.enumerated() {
@@ -44,7 +45,7 @@ struct KeyComparisonTests {
         // The time of each key's last record in two partitions; a negative one is a tombstone.
         let times: [[Int64]] = [[1, 2], [2, 1], [1, 1], [1, -2], [2, -1], [-1, 2], [-1, -2]]
         let disk = SimulatedDisk(seed: 1)
-        let keys = KeyComparison<KeyPlaces>(maxKeys: maxKeys, on: disk, Spool(on: disk, name: "k"))
+        let keys = KeyComparison<KeyPlaces>(maxKeys: maxKeys, Spool(on: disk, name: "k"))
         for partition in 0..<2 {
             for (key, time) in zip(Int64(0)..., times.map { $0[partition] }) {
                 let facts = KeyFacts(
@@ -65,9 +66,9 @@ struct KeyComparisonTests {
     @Test func `the keys leave most of the disk to the logs`() {
         let disk = SimulatedDisk(seed: 1)
         disk.limit(to: 100_000)
-        let keys = KeyComparison<KeyFacts>(maxKeys: 9, on: disk, Spool(on: disk, name: "keys.tmp"))
+        let keys = KeyComparison<KeyFacts>(maxKeys: 9, Spool(on: disk, name: "keys.tmp"))
         // They would take 64,000 bytes.
-        #expect(throws: LakeError.self) {
+        #expect(throws: SpoolError.self) {
             for number in Int64(0)..<1000 {
                 try keys.note(
                     KeyFacts(row: RowID(epoch: 0, offset: number), rowCount: 1),

@@ -1,32 +1,36 @@
 import Bytes
-import LogEngine
-import ObjectStorage
-import ServiceToolkit
-import Syscalls
+package import LogEngine
+package import Syscalls
 
-/// Holds files on the disk while they are written, because an upload must know their sizes first.
+/// Why a spool cannot take or return bytes.
+package struct SpoolError: Error, CustomStringConvertible {
+    /// A sentence without a capital and a period.
+    package let description: String
+}
+
+/// Holds bytes on the disk that a job needs later, such as files whose sizes an upload must know first.
 ///
 /// All files of a job share one file on the disk. It has no name, so neither a crash nor an error leaves it behind.
-final class Spool {
-    private let disk: any Disk
+package final class Spool {
+    let disk: any Disk
     private let name: String
     private var file: (any DiskFile)?
     private var size = 0
 
     /// Creates a spool whose file has `name` only until it is opened; no other spool may use that name.
-    init(on disk: any Disk, name: String) {
+    package init(on disk: any Disk, name: String) {
         self.disk = disk
         self.name = name
     }
 
     /// Moves the bytes that a file has in memory to the disk.
-    func take(from body: inout SpooledFile) throws(LakeError) {
+    package func take(from body: inout SpooledFile) throws(SpoolError) {
         guard !body.tail.isEmpty else { return }
         do throws(Errno) {
             let file = try open()
             try file.write(unsafe body.tail.span.bytes, at: size)
         } catch {
-            throw .permanent("a file cannot be written in the data directory: \(error)")
+            throw SpoolError(description: "a temporary file cannot be written: \(error)")
         }
         body.file = file
         body.pieces.append(size..<size + body.tail.count)
@@ -44,25 +48,29 @@ final class Spool {
 }
 
 /// The bytes of a file: pieces in a ``Spool``, followed by a tail in memory.
-struct SpooledFile: ObjectBody {
+package struct SpooledFile {
     fileprivate var file: (any DiskFile)?
-    fileprivate var pieces: ArraySlice<Range<Int>> = []
-    fileprivate(set) var tail: [UInt8] = []
-    private(set) var count = 0
+    fileprivate(set) var pieces: ArraySlice<Range<Int>> = []
+    package fileprivate(set) var tail: [UInt8] = []
+    package private(set) var count = 0
 
-    mutating func append(_ bytes: RawSpan) {
+    package init() {}
+
+    /// Adds bytes to the tail.
+    package mutating func append(_ bytes: RawSpan) {
         unsafe bytes.withUnsafeBytes { unsafe tail.append(contentsOf: $0) }
         count += bytes.byteCount
     }
 
     /// Removes the first bytes that the spool has taken at once; nil if only the tail is left.
-    mutating func takeFirstPiece() throws(Errno) -> [UInt8]? {
+    package mutating func takeFirstPiece() throws(Errno) -> [UInt8]? {
         guard let piece = pieces.popFirst() else { return nil }
         count -= piece.count
         return try file?.bytes(in: piece)
     }
 
-    func bytes(in range: Range<Int>) throws(Errno) -> [UInt8] {
+    /// Reads a part of the file.
+    package func bytes(in range: Range<Int>) throws(Errno) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(range.count)
         var start = 0
@@ -76,5 +84,14 @@ struct SpooledFile: ObjectBody {
         }
         let rest = range.clamped(to: start..<count)
         return bytes + tail[rest.lowerBound - start..<rest.upperBound - start]
+    }
+
+    /// Reads a part of a file of `Int64` values.
+    func numbers(in range: Range<Int>) throws(SpoolError) -> [UInt8] {
+        do throws(Errno) {
+            return try bytes(in: range)
+        } catch {
+            throw SpoolError(description: "a temporary file cannot be read: \(error)")
+        }
     }
 }

@@ -1,7 +1,6 @@
+import Spooling
 import StorageSimulation
 import Testing
-
-@testable import LakeService
 
 @Suite struct SpoolTests {
     @Test func `files that share a spool give any range of their bytes, and leave no name`() throws

@@ -1,0 +1,110 @@
+import Administration
+internal import ArgumentParser
+import Configuration
+import Encoding
+import KafkaClient
+import KafkaMessages
+import KeyedTables
+import LogEngine
+import RecordText
+import SchemaClient
+import SchemaFormats
+import Spooling
+import Syscalls
+
+/// `strom topic repair-keys`.
+struct TopicRepairKeys: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "repair-keys",
+        abstract: "Give each key of a compacted topic one spelling and one partition.",
+        discussion: """
+            Stop the topic's producers first. A key gets tombstones for its old places, and a
+            copy of its newest record in the spelling and the partition that producers use now.
+            Consumers get these records too.
+
+            EXAMPLES
+              strom topic repair-keys customers --dry-run
+              strom topic repair-keys customers
+            """)
+
+    @Argument(help: "The topic.")
+    var topic: String
+
+    @Flag(help: "Only count the keys.")
+    var dryRun: Bool = false
+
+    @OptionGroup var registry: RegistryOption
+    @OptionGroup var options: ClientOptions
+
+    private static let censusBytes: Int = 256 << 20
+    /// Each round removes one old place of each key.
+    private static let maxRounds: Int = 100
+
+    func run() throws {
+        let client: KafkaClient = try options.client()
+        let settings: [String: String] = try checkedSettings(client)
+        let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)
+        let schemas: KeySchemas = KeySchemas {
+            TopicFormats(of: topic, settings: settings).schemas(
+                of: .key, SchemaCatalog(try registry.client(options)))
+        }
+        let disk: PosixDisk = PosixDisk(root: Environment.value(of: "TMPDIR") ?? "/tmp")
+        func newSpool() -> Spool {
+            Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
+        }
+        var first: (keys: DivergedKeys, count: Int)?
+        for _ in 0..<Self.maxRounds {
+            let census: KeyCensus = try KeyCensus(
+                of: TopicLeaders(of: topic, by: client), configuration.keyPartitioning, schemas,
+                maxBytes: Self.censusBytes, ReservedMemory { _ in }, newSpool: newSpool)
+            let repair: KeyRepair = try KeyRepair(
+                after: census, configuration.keyPartitioning.rawValue, schemas, newSpool())
+            try repair.run(isDry: dryRun)
+            let found = first ?? (census.diverged, repair.keyCount)
+            first = found
+            guard dryRun || census.diverged.isEmpty else { continue }
+            if repair.lacksPartitioner {
+                Notice.print(
+                    "no hash explains the partitions of all keys, so each key stays in that of its newest record; "
+                        + "with \(TopicSettings.partitionerName), the repair moves keys to where producers send them"
+                )
+            }
+            return try report(found.keys, repaired: found.count)
+        }
+        throw Failure(
+            "topic \(topic) still has keys in several places", advice: "Repeat the command.")
+    }
+
+    private func checkedSettings(_ client: KafkaClient) throws -> [String: String] {
+        var settings: [String: String] = [:]
+        for config in try client.configs(of: .topic(topic)) { settings[config.name] = config.value }
+        let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)
+        guard
+            TopicSettings.isKeyed(
+                settings, isCompacted: configuration.cleanupPolicy.contains(.compact))
+        else {
+            throw Failure(
+                "topic \(topic) is not compacted and has no upsert table, so none of its records replaces another"
+            )
+        }
+        guard dryRun || !configuration.refusesDeletes else {
+            throw Failure(
+                "topic \(topic) has \(TopicSettings.deletesName)=refuse, and a repair writes tombstones",
+                advice: "Stop the jobs that rely on it, and remove the setting for the repair.")
+        }
+        return settings
+    }
+
+    private func report(_ keys: DivergedKeys, repaired count: Int) throws {
+        guard !options.json else {
+            return try Output.print(
+                JSON.object([
+                    ("topic", .string(topic)), ("splitKeys", JSON(keys.splitCount)),
+                    ("respelledKeys", JSON(keys.respelledCount)), ("repairedKeys", JSON(count)),
+                ]))
+        }
+        let found: [String] = keys.isEmpty ? [] : [keys.problem(of: topic)]
+        try Output.print(
+            found + ["\(topic): \(Count.of(count, "key")) \(dryRun ? "to repair" : "repaired")"])
+    }
+}

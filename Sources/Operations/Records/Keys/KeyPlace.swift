@@ -1,0 +1,95 @@
+import Fields
+import Spooling
+
+/// The last record of some bytes in a partition; compaction keeps one for each such *place* of a key.
+struct KeyPlace {
+    let partition: Int32
+    let offset: Int64
+    let timeMs: Int64
+    /// Whether it is no tombstone.
+    let isLive: Bool
+    /// The number that the census has given to the form of its key.
+    let form: UInt8
+    let traits: KeyTraits
+
+    /// Within a partition the offset decides. Between partitions the timestamp does, as for a look-up.
+    func isNewer(than other: KeyPlace) -> Bool {
+        partition == other.partition
+            ? offset > other.offset : (timeMs, partition) > (other.timeMs, other.partition)
+    }
+}
+
+extension KeyPlace {
+    static let width: Int = 3
+
+    var numbers: [Int64] {
+        let small: Int64 = Int64(form) << 16 | Int64(traits.rawValue) << 8 | (isLive ? 1 : 0)
+        return [Int64(partition) << 32 | small, offset, timeMs]
+    }
+
+    init(_ numbers: ArraySlice<Int64>) {
+        let packed: Int64 = numbers[numbers.startIndex]
+        self.init(
+            partition: Int32(packed >> 32), offset: numbers[numbers.startIndex + 1],
+            timeMs: numbers[numbers.startIndex + 2], isLive: packed & 1 != 0,
+            form: UInt8(truncatingIfNeeded: packed >> 16),
+            traits: KeyTraits(rawValue: UInt8(truncatingIfNeeded: packed >> 8)))
+    }
+}
+
+/// A place with the identity of its key.
+struct IdentifiedPlace: SpooledFacts {
+    static let width: Int = 2 + KeyPlace.width
+
+    let identity: KeyHash
+    let place: KeyPlace
+
+    var numbers: [Int64] { [identity.high, identity.low] + place.numbers }
+
+    mutating func add(later: IdentifiedPlace) { self = later }
+}
+
+extension IdentifiedPlace {
+    init(in bytes: [UInt8], from start: Int) {
+        identity = KeyHash(high: bytes.number(start), low: bytes.number(start + 1))
+        place = KeyPlace((start + 2..<start + Self.width).map(bytes.number)[...])
+    }
+}
+
+/// What all places of one identity have together.
+struct IdentityPlaces: SpooledFacts {
+    static let width: Int = 2 * KeyPlace.width + 1
+
+    private(set) var newest: KeyPlace
+    /// One of the older places that still have a live record.
+    private(set) var stale: KeyPlace?
+    /// Whether such a place is in another partition than a newer one, and whether one is in the same.
+    private(set) var isSplit: Bool = false
+    private(set) var isRespelled: Bool = false
+
+    init(_ place: KeyPlace) { newest = place }
+
+    init(in bytes: [UInt8], from start: Int) {
+        self.init((start..<start + Self.width).map(bytes.number)[...])
+    }
+
+    init(_ numbers: ArraySlice<Int64>) {
+        newest = KeyPlace(numbers)
+        isSplit = (numbers.last ?? 0) & 1 != 0
+        isRespelled = (numbers.last ?? 0) & 2 != 0
+        stale = isSplit || isRespelled ? KeyPlace(numbers.dropFirst(KeyPlace.width)) : nil
+    }
+
+    var numbers: [Int64] {
+        newest.numbers + (stale ?? newest).numbers + [(isSplit ? 1 : 0) | (isRespelled ? 2 : 0)]
+    }
+
+    mutating func add(later: IdentityPlaces) {
+        var older: KeyPlace = later.newest
+        if older.isNewer(than: newest) { swap(&older, &newest) }
+        stale = stale ?? later.stale ?? (older.isLive ? older : nil)
+        let isBeside: Bool = older.partition == newest.partition
+        isSplit = isSplit || later.isSplit || older.isLive && !isBeside
+        isRespelled = isRespelled || later.isRespelled || older.isLive && isBeside
+    }
+}

@@ -1,0 +1,83 @@
+package import Encoding
+import Fields
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// The bytes of a key, and the value of the header that names its schema.
+package struct SpelledKey: Equatable {
+    package let bytes: [UInt8]
+    package let header: [UInt8]?
+
+    package init(_ bytes: [UInt8], header: [UInt8]? = nil) {
+        self.bytes = bytes
+        self.header = header
+    }
+}
+
+/// Spells keys in one `KeyForm`, as its producers would.
+package struct KeyWriter {
+    private let form: KeyForm
+    private let schema: CompiledSchema?
+    private let message: [Int]
+    private let escapesText: Bool
+    private let converter: KeyConverter?
+    /// Nil unless the schema is a JSON Schema.
+    private let jsonSchema: JSON?
+
+    init(_ form: KeyForm, _ schema: CompiledSchema?, message: [Int], escapesText: Bool) {
+        self.form = form
+        self.schema = schema
+        self.message = message
+        self.escapesText = escapesText
+        jsonSchema = schema.flatMap {
+            $0.type == .json ? JSON(reading: Array($0.registered.text.utf8)) : nil
+        }
+        converter =
+            schema.map {
+                KeyConverter($0.schema, message: message.isEmpty ? [0] : message, like: form.sample)
+            }
+            ?? form.connect.map { KeyConverter($0.schema, like: $0.sample) }
+    }
+
+    /// Spells a key, whose dates, times and decimals may be given by their meaning.
+    ///
+    /// - Throws: a `DataError` if the form cannot hold the key.
+    package func spell(_ key: JSON) throws -> SpelledKey {
+        let payload: [UInt8] = try payload(of: jsonSchema.map(key.withoutNulls) ?? key)
+        return form.isInHeader
+            ? SpelledKey(payload, header: form.frame) : SpelledKey(form.frame + payload)
+    }
+
+    private func payload(of key: JSON) throws(DataError) -> [UInt8] {
+        guard let schema, !form.isJSON else {
+            guard
+                let text = form.text(
+                    of: try converter?.stored(key) ?? key, escapesText: escapesText)
+            else { throw DataError("the topic's keys have other fields") }
+            return text
+        }
+        var payload: [UInt8] = []
+        do throws(DataError) {
+            try schema.encode(key, message: message, into: &payload)
+        } catch {
+            guard let stored = try converter?.stored(key) else { throw error }
+            payload = []
+            try schema.encode(stored, message: message, into: &payload)
+        }
+        return payload
+    }
+}
+
+extension JSON {
+    /// Leaves out the members that are null, unless a JSON Schema requires them.
+    fileprivate func withoutNulls(by schema: JSON) -> JSON {
+        guard let members else { return self }
+        let required: [JSON] = schema["required"]?.items ?? []
+        return .object(
+            members.filter { $0.1 != .null || required.contains(.string($0.0)) }.map {
+                name, member in
+                (name, member.withoutNulls(by: schema["properties"]?[name] ?? .null))
+            })
+    }
+}

@@ -1,0 +1,86 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import KafkaClient
+import KeyedTables
+import RecordText
+import SchemaClient
+import SchemaFormats
+import SchemaRegistry
+import SchemaService
+import Syscalls
+import Telemetry
+
+/// A census that a broker runs, on a thread that may block.
+struct CensusJob {
+    private let topic: TopicImage
+    private let broker: BrokerCore
+    private let workspace: KeyWorkspace
+
+    /// How long it waits for the metadata to have its result; the next census reports it again.
+    private static let reportWaitMs: Int = 1000
+
+    init(of topic: TopicImage, on broker: BrokerCore, _ workspace: KeyWorkspace) {
+        self.topic = topic
+        self.broker = broker
+        self.workspace = workspace
+    }
+
+    /// Counts the keys, and has the controller record the result; if the topic is as it was, the `last` one still holds.
+    func run(by client: KafkaClient, after last: WatchedTopic.Census?) throws -> WatchedTopic.Census
+    {
+        let configuration: TopicConfiguration = broker.configuration(of: topic)
+        let leaders: TopicLeaders = try TopicLeaders(of: topic.name, by: client)
+        guard leaders.id == topic.id else { throw ClientError.noSuchTopic(topic.name) }
+        var heldBytes: Int = 0
+        defer { workspace.account.enter(-heldBytes) }
+        let memory: ReservedMemory = ReservedMemory { [workspace] more in
+            heldBytes += more
+            workspace.account.enter(more)
+        }
+        let schemas: KeySchemas = KeySchemas {
+            PartSchemas(
+                .key, of: topic.name, configuration.validation.keyStrategy, try registry().catalog)
+        }
+        let census: KeyCensus = try KeyCensus(
+            of: leaders, configuration.keyPartitioning, schemas,
+            maxBytes: workspace.comparisonBytes, memory,
+            newSpool: workspace.newSpool)
+        if let last, last.ranges == census.ranges,
+            last.partitioning == configuration.keyPartitioning
+        {
+            report(last.diverged)
+            return last
+        }
+        try census.run()
+        report(census.diverged)
+        return WatchedTopic.Census(
+            ranges: census.ranges, forms: census.forms, diverged: census.diverged,
+            partitioning: configuration.keyPartitioning, isSmall: census.isSmall)
+    }
+
+    private func registry() throws -> RecordSchemas {
+        let slot: Monitor<Result<RecordSchemas, RegistryResponse>?> = Monitor(nil)
+        broker.service(RegistryService.self)?.schemas(on: broker) { answer in
+            slot.withLock { $0 = answer }
+            slot.wakeAll()
+        }
+        guard
+            case .success(let schemas)? = slot.wait(
+                milliseconds: RegistryService.maxAnswerMs, for: { $0 })
+        else {
+            throw Failure("the schema registry is not available")
+        }
+        return schemas
+    }
+
+    private func report(_ keys: DivergedKeys) {
+        var isRecorded: Bool { broker.configuration(of: topic).divergedKeys == keys }
+        guard broker.image.clusterVersion >= 3, !isRecorded else { return }
+        broker.report(keys, of: topic.name)
+        for _ in 0..<Self.reportWaitMs / 5 where !isRecorded && !broker.isStopping {
+            Thread.sleep(milliseconds: 5)
+        }
+    }
+}

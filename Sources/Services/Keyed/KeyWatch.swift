@@ -1,0 +1,238 @@
+package import Bytes
+package import ClusterBroker
+package import ClusterMetadata
+import Configuration
+package import Fields
+package import KafkaClient
+import KafkaProtocol
+import Scheduling
+package import Security
+package import Syscalls
+import Telemetry
+
+/// Notices when a key of a keyed topic is in several partitions or has several spellings.
+///
+/// The indexer, the lake's rounds and the readers of rows tell it the forms of the keys that they read. While these agree,
+/// nothing more is done. Otherwise a census reads the whole topic, and the controller records what it has found. The leader
+/// of partition 0 then raises the alert, and repeats the census until the keys are repaired.
+package final class KeyWatch: Sendable {
+    /// Somebody who may read a topic.
+    package typealias Reader = (principal: Principal, address: IPAddress)
+    /// Makes a client of the broker's cluster; it gets the last reader of the topic, in case it needs those rights.
+    package typealias Dial = @Sendable (BrokerCore, Reader?) -> KafkaClient
+
+    private struct State {
+        var topics: [Uuid: WatchedTopic] = [:]
+        var readers: [Uuid: Reader] = [:]
+        var dial: Dial?
+        var isStopping: Bool = false
+    }
+
+    private let state: Monitor<State> = Monitor(State())
+    private let queue: WorkQueue
+    private let workspace: KeyWorkspace
+    private let log: Log
+
+    /// A reader waits for a census until it has run for so long.
+    private static let maxWaitMs: Int64 = 2000
+    /// Writers sample a topic again after this time, because this broker may see no other of its keys.
+    private static let sampleLifeMs: Int64 = 1000
+
+    init(_ context: ServiceContext, _ workspace: KeyWorkspace) {
+        queue = WorkQueue(
+            name: "strom-census", .background(threads: 2), execution: context.execution)
+        log = context.log
+        self.workspace = workspace
+    }
+
+    /// Gives it the means for a census; a simulation has none.
+    package func connect(by dial: @escaping Dial) { state.withLock { $0.dial = dial } }
+
+    private func update<Result: Sendable>(_ topic: Uuid, _ change: (inout WatchedTopic) -> Result)
+        -> Result
+    {
+        state.withLock { change(&$0.topics[topic, default: WatchedTopic()]) }
+    }
+
+    func add(_ topic: Uuid) { update(topic) { _ in } }
+
+    /// Takes the forms of keys that were read in the log, or else in the lake table below the log's start.
+    package func take(_ notes: KeyNotes, of topic: Uuid, areRetired: Bool = false) {
+        guard !notes.forms.isEmpty else { return }
+        update(topic) { known in
+            guard areRetired else { return known.add(notes) }
+            known.follow(partitionCount: notes.partitionCount)
+            known.retired[notes.partition] = notes.forms
+        }
+    }
+
+    // MARK: For readers and writers
+
+    /// Returns the forms of a topic's keys, and whether all keys are known to have one form and one hash.
+    ///
+    /// It calls `sample` unless that was done just now. With `isNeeded`, a census begins if there has been none.
+    package func forms(
+        of topic: TopicImage, on broker: BrokerCore, for reader: Reader, isNeeded: Bool,
+        sample: () throws -> Void
+    ) rethrows -> (forms: KeyForms, isCertain: Bool) {
+        let now: Instant = .now()
+        let known: WatchedTopic = update(topic.id) { known in
+            known.follow(partitionCount: topic.partitions.count)
+            return known
+        }
+        if known.forms.isEmpty
+            || known.sampledAt.map({ now.milliseconds(since: $0) > Self.sampleLifeMs }) ?? true
+        {
+            try sample()
+            update(topic.id) { $0.sampledAt = now }
+        }
+        let found: WatchedTopic = settled(topic, on: broker, for: reader) { known, _ in
+            isNeeded && known.census == nil
+        }
+        let forms: KeyForms = found.allForms
+        return (forms, found.census != nil && forms.isUniform())
+    }
+
+    /// Returns what a reader must know about the keys that this broker has seen; it may wait two seconds for a census.
+    ///
+    /// With `recounts`, keys that have diverged are counted again, since they may have been repaired.
+    package func warning(
+        of topic: TopicImage, on broker: BrokerCore, for reader: Reader, recounts: Bool
+    ) -> String? {
+        var recounts: Bool = recounts
+        let known: WatchedTopic = settled(topic, on: broker, for: reader) { known, configuration in
+            guard known.diverged(configuration).isEmpty else {
+                return exchange(&recounts, with: false)
+            }
+            return known.isInDoubt(configuration)
+        }
+        let configuration: TopicConfiguration = broker.configuration(of: topic)
+        let isCustom: Bool = configuration.keyPartitioning == .custom
+        let diverged: DivergedKeys = known.diverged(configuration)
+        let doubt: String =
+            "the keys of topic \(topic.name) are spelled or partitioned in several ways, so a key may have several rows"
+        if !diverged.isEmpty {
+            return
+                "\(diverged.problem(of: topic.name)), so old rows may show; `strom topic repair-keys \(topic.name)` removes them"
+        } else if known.isInDoubt(configuration) {
+            return "\(doubt); `strom topic repair-keys \(topic.name) --dry-run` counts them"
+        } else if !known.retired.isEmpty, !isCustom, topic.partitions.count > 1,
+            !known.allForms.isUniform()
+        {
+            return "\(doubt); `strom lake verify \(topic.name)` counts them"
+        }
+        return nil
+    }
+
+    /// Runs a census while one is wanted, for a short time, and returns what is known then.
+    private func settled(
+        _ topic: TopicImage, on broker: BrokerCore, for reader: Reader,
+        wantsCensus: (WatchedTopic, TopicConfiguration) -> Bool
+    ) -> WatchedTopic {
+        state.withLock { $0.readers[topic.id] = reader }
+        var known: WatchedTopic = update(topic.id) { $0 }
+        // A census that was under way may have missed the reader's keys, so a second one can follow.
+        for _ in 0..<2 where wantsCensus(known, broker.configuration(of: topic)) {
+            begin(topic, on: broker, forReader: true)
+            guard let start = update(topic.id, { $0.runningSince }) else {
+                return update(topic.id) { $0 }
+            }
+            let _: Void? = state.wait(
+                milliseconds: max(0, Self.maxWaitMs - Instant.now().milliseconds(since: start))
+            ) {
+                $0.topics[topic.id]?.runningSince == start ? nil : ()
+            }
+            known = update(topic.id) { $0 }
+        }
+        return known
+    }
+
+    // MARK: The census
+
+    /// Begins each census that is due, and raises and clears the alerts.
+    func proceed(on broker: BrokerCore) {
+        for (id, known) in state.withLock({ $0.topics }) {
+            var alert: NodeAlert?
+            let topic: TopicImage? = broker.image.topics[id]
+            if let topic,
+                !known.forms.isUniform() || known.census?.diverged.isEmpty == false
+                    || broker.image.hasDivergedKeys(topic)
+            {
+                alert = proceed(topic, known, on: broker)
+            }
+            if let alert, broker.alerts.raise(alert) {
+                log.warning("the keys of a table have diverged", ["problem": alert.problem])
+            }
+            if let old = known.alertSubject, alert == nil {
+                broker.alerts.clear(.divergedTable, subject: old)
+            }
+            guard topic == nil || known.alertSubject != alert?.subject else { continue }
+            state.withLock { state in
+                state.topics[id]?.alertSubject = alert?.subject
+                if topic == nil { (state.topics[id], state.readers[id]) = (nil, nil) }
+            }
+        }
+    }
+
+    private func proceed(_ topic: TopicImage, _ known: WatchedTopic, on broker: BrokerCore)
+        -> NodeAlert?
+    {
+        let configuration: TopicConfiguration = broker.configuration(of: topic)
+        let diverged: DivergedKeys = known.diverged(configuration)
+        // Without a record in the metadata, only this broker knows of its census.
+        let isOwn: Bool =
+            topic.partition(0)?.leader == broker.nodeID || configuration.divergedKeys.isEmpty
+        guard broker.isKeyed(topic) else {
+            if !configuration.divergedKeys.isEmpty, isOwn {
+                broker.report(DivergedKeys(), of: topic.name)
+            }
+            return nil
+        }
+        if known.isInDoubt(configuration) || !diverged.isEmpty && isOwn {
+            begin(topic, on: broker, forReader: false)
+        }
+        guard !diverged.isEmpty, isOwn else { return nil }
+        return NodeAlert(
+            .divergedTable, subject: "keys of \(topic.name)",
+            problem: diverged.problem(of: topic.name),
+            advice:
+                "Give its producers one partitioner and one serializer, and name that partitioner in \(TopicSettings.partitionerName). "
+                + "Then stop them, and run `strom topic repair-keys \(topic.name)`.")
+    }
+
+    private func begin(_ topic: TopicImage, on broker: BrokerCore, forReader: Bool) {
+        let (dial, reader) = state.withLock { ($0.dial, $0.readers[topic.id]) }
+        guard let dial, update(topic.id, { $0.begin(forReader: forReader, now: .now()) }) else {
+            return
+        }
+        queue.add { [self] in
+            let result: WatchedTopic.Census?
+            do {
+                let client: KafkaClient = dial(broker, reader)
+                client.isAbandoned = { [self] in state.withLock { $0.isStopping } }
+                result = try CensusJob(of: topic, on: broker, workspace).run(
+                    by: client, after: update(topic.id) { $0.census })
+            } catch {
+                result = nil
+                if !broker.isStopping {
+                    log.warning(
+                        "the keys of a topic cannot be counted",
+                        ["topic": topic.name, "reason": "\(error)"])
+                }
+            }
+            update(topic.id) { $0.end(with: result, now: .now()) }
+            state.wakeAll()
+        }
+    }
+
+    func stop() {
+        state.withLock { $0.isStopping = true }
+        queue.stop(waitingMs: 250)
+    }
+}
+
+extension MetadataImage {
+    fileprivate func hasDivergedKeys(_ topic: TopicImage) -> Bool {
+        overrides(of: .topic(topic.name))[DivergedKeys.overrideName] != nil
+    }
+}

@@ -1,0 +1,70 @@
+import Bytes
+package import ClusterBroker
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
+import KafkaProtocol
+import KeyedTables
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// What a broker keeps for the readers and writers of keyed topics.
+///
+/// It has no thread and no memory until somebody reads a topic's keys as those of a table.
+package final class KeyedTopics: Service {
+    package let watch: KeyWatch
+    package let scans: ScanCache
+    package let workspace: KeyWorkspace
+    private let nodeID: Int32
+    private let log: Log
+
+    /// The service of every broker.
+    package static let factory: ServiceFactory = ServiceFactory { context in
+        context.configuration.roles.isBroker ? KeyedTopics(context) : nil
+    }
+
+    private init(_ context: ServiceContext) {
+        nodeID = context.configuration.nodeID
+        log = context.log
+        workspace = KeyWorkspace(context)
+        watch = KeyWatch(context, workspace)
+        scans = ScanCache(workspace)
+    }
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {
+        if !configuration.divergedKeys.isEmpty { watch.add(replica.topicID) }
+        guard configuration.cleanupPolicy.contains(.compact),
+            replica.partition.partition.rawValue == 0,
+            partition.leader == nodeID,
+            !TopicSettings.isKeyed(
+                image.overrides(of: .topic(replica.partition.topic)), isCompacted: true)
+        else { return }
+        log.warning(
+            "each record of a compacted topic is a row, because of strom.lake.mode=append",
+            ["topic": replica.partition.topic])
+    }
+
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [
+            PeriodicTask { [self] round in
+                watch.proceed(on: broker)
+                scans.tidy(now: round.now)
+            }
+        ]
+    }
+
+    package func stop() { watch.stop() }
+}
+
+extension BrokerCore {
+    /// Whether a record of the topic replaces the row of its key.
+    package func isKeyed(_ topic: TopicImage) -> Bool {
+        TopicSettings.isKeyed(
+            image.overrides(of: .topic(topic.name)),
+            isCompacted: configuration(of: topic).cleanupPolicy.contains(.compact))
+    }
+}

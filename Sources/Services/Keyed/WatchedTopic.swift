@@ -1,0 +1,95 @@
+import Configuration
+import Fields
+import KafkaProtocol
+import Syscalls
+
+/// What a broker knows of the keys of one topic, and when they need a census.
+struct WatchedTopic: Sendable {
+    /// What a census has found below some offsets.
+    struct Census: Sendable {
+        let ranges: [Range<Offset>]
+        let forms: KeyForms
+        let diverged: DivergedKeys
+        let partitioning: TopicConfiguration.KeyPartitioning
+        /// Whether it has read so little that it can be repeated for any reader.
+        let isSmall: Bool
+    }
+
+    private(set) var census: Census?
+    /// When the census under way has begun.
+    private(set) var runningSince: Instant?
+    /// The keys that no census has read, and those that the one under way is reading.
+    private var news: KeyForms = KeyForms()
+    private var examined: KeyForms = KeyForms()
+    /// For each partition, keys that only the topic's lake table still has.
+    var retired: [Int32: KeyForms] = [:]
+    var sampledAt: Instant?
+    /// The subject of the alert that this broker has raised.
+    var alertSubject: String?
+    private var partitionCount: Int = 0
+    /// When the pause after the last census ends, and whether readers must wait for that too.
+    private var pause: (end: Instant, holdsReaders: Bool)?
+
+    /// The pause after a large census is this many times its duration, so one that takes a minute runs once an hour.
+    private static let pauseFactor: Int64 = 60
+    private static let minPauseMs: Int64 = 5000
+
+    /// The forms of the keys in the log.
+    var forms: KeyForms { (census?.forms ?? KeyForms()).adding(examined).adding(news) }
+
+    /// The same with those in the table.
+    var allForms: KeyForms { retired.values.reduce(forms) { $0.adding($1) } }
+
+    /// Forgets everything if the topic has got more partitions, because the hashes then give others.
+    mutating func follow(partitionCount count: Int) {
+        guard count > partitionCount else { return }
+        partitionCount = count
+        (census, news, examined, retired, sampledAt) = (nil, KeyForms(), KeyForms(), [:], nil)
+    }
+
+    mutating func add(_ notes: KeyNotes) {
+        follow(partitionCount: notes.partitionCount)
+        let known: Offset =
+            census?.ranges.dropFirst(Int(notes.partition)).first?.upperBound ?? .zero
+        if notes.partitionCount == partitionCount, notes.end > known.rawValue {
+            news = news.adding(notes.forms)
+        }
+    }
+
+    /// Whether a key may have several places without a census having found it.
+    func isInDoubt(_ topic: TopicConfiguration) -> Bool {
+        let isUnread: Bool =
+            !news.isEmpty || !examined.isEmpty || census?.partitioning != topic.keyPartitioning
+        return isUnread && !forms.isUniform(ignoringPartitions: topic.keyPartitioning == .custom)
+    }
+
+    /// What the metadata says, unless only this broker's census has found something.
+    func diverged(_ topic: TopicConfiguration) -> DivergedKeys {
+        topic.divergedKeys.isEmpty ? census?.diverged ?? DivergedKeys() : topic.divergedKeys
+    }
+
+    /// Returns whether a census may begin, and notes that it has.
+    mutating func begin(forReader: Bool, now: Instant) -> Bool {
+        guard runningSince == nil else { return false }
+        if let pause, now < pause.end, pause.holdsReaders || !forReader { return false }
+        runningSince = now
+        examined = exchange(&news, with: KeyForms())
+        return true
+    }
+
+    /// Notes the end of a census; nil if it has failed.
+    mutating func end(with result: Census?, now: Instant) {
+        let isSmall: Bool = result?.isSmall ?? false
+        let pauseMs: Int64 =
+            isSmall ? 0 : Self.pauseFactor * now.milliseconds(since: runningSince ?? now)
+        pause = (now.advanced(byMilliseconds: max(Self.minPauseMs, pauseMs)), !isSmall)
+        runningSince = nil
+        if let result, result.ranges.count >= partitionCount {
+            partitionCount = result.ranges.count
+            census = result
+        } else {
+            news = news.adding(examined)
+        }
+        examined = KeyForms()
+    }
+}
