@@ -47,13 +47,15 @@ struct ConfigSet: ParsableCommand {
     func run() throws {
         let file = try addConfigFile.map(PropertyLines.init)
         let set = (file?.entries ?? []).map { KeyValue(key: $0.key, value: $0.value) } + settings
+        let client: KafkaClient = try options.client()
         let changes = try SettingChanges(
-            set: set, reset: unset, of: target.resource, checkedBy: try options.client())
+            set: set, reset: unset, of: target.resource, checkedBy: client)
         do {
             try changes.apply()
         } catch {
             throw file?.locate(Failure(error)) ?? Failure(error)
         }
+        client.warnOfAppendMode(of: target.resource, after: set)
         try ConfigSet.report(set.map(\.key) + unset, of: target.resource, asJSON: options.json)
     }
 

@@ -65,5 +65,6 @@ struct TopicAlter: ParsableCommand {
             }
         }
         if !changes.isEmpty { try changes.apply() }
+        client.warnOfAppendMode(of: .topic(name), after: set)
     }
 }

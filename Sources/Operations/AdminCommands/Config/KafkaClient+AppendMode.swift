@@ -1,0 +1,25 @@
+import Administration
+import Commands
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import KeyedTables
+
+extension KafkaClient {
+    /// Warns if settings that were just given have left a compacted topic in the mode `append`, which also changes its rows.
+    func warnOfAppendMode(of resource: ConfigResource, after given: [KeyValue]) {
+        let names: [String] = ["strom.lake.mode", "cleanup.policy"]
+        guard case .topic(let topic) = resource, given.contains(where: { names.contains($0.key) }),
+            let configs = try? configs(of: resource, keys: names + [TopicSettings.changesName])
+        else { return }
+        var settings: [String: String] = [:]
+        for config in configs { settings[config.name] = config.value }
+        guard TopicConfiguration(overrides: settings).cleanupPolicy.contains(.compact),
+            !TopicSettings.isKeyed(settings, isCompacted: true)
+        else { return }
+        Notice.print(
+            "\(topic) is compacted, but with strom.lake.mode=append each of its records is a row, also for Flink, Spark and strom.read"
+        )
+    }
+}
