@@ -27,6 +27,10 @@ enum DescribeTable: Api {
             entry.index = replica.partition.partition.rawValue
             entry.compactedOffset = replica.compactedEnd.rawValue
             entry.sizeBytes = replica.estimatedByteCount
+            let log: StableRecords? = replica.stableRecords(
+                since: ReaderPosition(.zero, in: .none, lossCount: 0))
+            entry.purgedOffset = log?.purge.end.rawValue ?? 0
+            entry.cleanedInTier = log?.cleanedInTier.rawValue ?? 0
             return entry
         }
         return .reply(context.reply(response))

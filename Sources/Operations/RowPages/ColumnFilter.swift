@@ -46,6 +46,19 @@ package indirect enum ColumnFilter: FilterTree {
         }
     }
 
+    /// The values of which a field must have one in every row that passes; nil if the filter does not list them.
+    package func fixedValues(ofField id: Int) -> [Literal]? {
+        switch self {
+        case .all(let parts): return parts.lazy.compactMap { $0.fixedValues(ofField: id) }.first
+        case .any(let parts):
+            let lists: [[Literal]] = parts.compactMap { $0.fixedValues(ofField: id) }
+            return lists.count == parts.count ? Array(lists.joined()) : nil
+        case .order(let column, let orders, let literals, let wanted):
+            return column.field.id == id && orders == 0...0 && wanted ? literals : nil
+        case .isNull, .like: return nil
+        }
+    }
+
     /// The memory to reserve for its compiled patterns.
     var byteCount: Int {
         switch self {

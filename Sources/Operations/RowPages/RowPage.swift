@@ -31,9 +31,9 @@ package final class RowPage {
     package var lookup: Int32 = 0
     private let table: TableColumns
     private let columns: [PlacedField]
-    private var rows: RowGroup
+    var rows: RowGroup
     private var writer: RowWriter
-    private let firstOwnLeaf: Int
+    let firstOwnLeaf: Int
     /// What a row takes in Arrow at least, where a null has the size of a value.
     private let minArrowBytes: Int
     private let reserve: (Int) throws -> Void
@@ -60,9 +60,15 @@ package final class RowPage {
 
     /// Whether a record removes the row of its key; it throws like ``add(_:at:as:causedBy:)``.
     package func deletes(_ record: borrowing Record, at place: RowPlace) throws -> Bool {
+        guard record.key != nil else { return false }
         guard record.value != nil, table.unwraps else { return record.value == nil }
         try writer.prepare(record, at: place)
         return writer.isDelete(record, at: place)
+    }
+
+    /// Only checks that the table has the columns of a record; it throws like ``add(_:at:as:causedBy:)``.
+    package func check(_ record: borrowing Record, at place: RowPlace) throws {
+        try writer.prepare(record, at: place)
     }
 
     /// Adds the row of a record; `cause` is the record that has made the change.
@@ -76,15 +82,45 @@ package final class RowPage {
         _ = writer.append(record, at: place, to: &rows)
     }
 
+    /// Where a row is in its topic.
+    package struct Position: Hashable {
+        package let partition: Int64
+        package let offset: Int64
+
+        package init(partition: Int64, offset: Int64) {
+            self.partition = partition
+            self.offset = offset
+        }
+    }
+
     /// Adds rows that have the table's columns as inserts, in the order of their offsets.
-    package func add(stored: borrowing RowGroup) throws {
+    ///
+    /// With `found`, it adds for each look-up the newest of the rows at its positions instead.
+    package func add(
+        stored: borrowing RowGroup, found: [(lookup: Int, positions: [Position])]? = nil
+    ) throws {
         let starts: RowStarts = RowStarts(of: stored)
         let offsets: [Int64] = stored.integers(of: column(.offset).leaf)
         var times: [Int64?] = offsets.map { _ in nil }
         stored.forEachValue(of: column(.timestamp).leaf) {
             times[$0] = $1.integer(at: 0, as: Int64.self).byteSwapped
         }
-        for row in offsets.indices.sorted(by: { offsets[$0] < offsets[$1] }) {
+        var chosen: [(lookup: Int, row: Int)] = offsets.indices.sorted { offsets[$0] < offsets[$1] }
+            .map { (0, $0) }
+        if let found {
+            let positions: [Position] = zip(stored.integers(of: column(.partition).leaf), offsets)
+                .map(Position.init)
+            let numbers: [Position: Int] = Dictionary(zip(positions, 0...), uniquingKeysWith: max)
+            chosen = found.compactMap { lookup, candidates in
+                candidates.compactMap { numbers[$0] }.max {
+                    (times[$0] ?? -1, positions[$0].partition) < (
+                        times[$1] ?? -1, positions[$1].partition
+                    )
+                }.map { (lookup, $0) }
+            }
+        }
+        for (number, row) in chosen {
+            lookup = Int32(number)
             try fill(.insert, offset: offsets[row], microseconds: times[row])
             rows.append(leaves: 0..<firstOwnLeaf, ofRow: row, in: stored, starts, to: 0)
             rows.endRow()
@@ -108,7 +144,7 @@ package final class RowPage {
         rows.append(lookup, to: firstOwnLeaf + 3)
     }
 
-    private func column(_ own: RecordColumn) -> PlacedField {
+    func column(_ own: RecordColumn) -> PlacedField {
         guard let found = columns.last(where: { $0.field.id == own.id }) else {
             preconditionFailure("a table lacks \(own)")
         }
@@ -148,6 +184,11 @@ package final class RowPage {
                 reasons[row] = reason
             }
         }
+        return badRows(reasons)
+    }
+
+    /// Describes the rows with these numbers.
+    package func badRows(_ reasons: [Int: String]) -> [BadRow] {
         guard !reasons.isEmpty else { return [] }
         let partitions: [Int64] = rows.integers(of: column(.partition).leaf)
         let offsets: [Int64] = rows.integers(of: column(.offset).leaf)
@@ -176,12 +217,14 @@ package final class RowPage {
     ) throws -> [UInt8] {
         var isChosen: [Bool] = try results(of: filter)
         for row in skipped { isChosen[row.index] = false }
+        mendUpdates(without: Set(skipped.map(\.index)))
         // A struct can be chosen together with its fields, so the stream may be many times the rows.
         try reserve(rows.byteCount + 2 * arrowBytes(of: chosen))
         return ArrowWriter.stream(of: chosen, in: rows, where: isChosen)
     }
 
-    private func results(of filter: ColumnFilter) throws -> [Bool] {
+    /// Returns for each row whether it meets a filter.
+    package func results(of filter: ColumnFilter) throws -> [Bool] {
         let byteCount: Int = 3 * reservedBytes + filter.byteCount
         return try filter.results(in: rows) { try reserve(byteCount) }
     }

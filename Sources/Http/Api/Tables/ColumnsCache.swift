@@ -1,5 +1,6 @@
 import Bytes
 import Encoding
+import KafkaProtocol
 import LakeColumns
 import Syscalls
 
@@ -12,24 +13,41 @@ final class ColumnsCache: Sendable {
         let lakeVersion: Int64?
     }
 
-    private let entries: Lock<[Uuid: (origin: Origin, columns: TableColumns, byteCount: Int)]> =
-        Lock([:])
+    /// What only a topic's records tell; it outlasts a change of the origin.
+    struct Learned {
+        /// The schemas that have added columns, such as those of Connect's JSON.
+        var schemas: [SchemaUse] = []
+        /// For each partition, the offset below which no record has another such schema.
+        var ends: [Int32: Offset] = [:]
+        /// The fields of the key that have differed from the value's column of their name.
+        var apartFields: Set<String> = []
+    }
+
+    struct Entry {
+        let origin: Origin
+        let columns: TableColumns
+        let learned: Learned
+    }
+
+    private let entries: Lock<[Uuid: (entry: Entry, byteCount: Int)]> = Lock([:])
 
     private static let maxBytes: Int = 4 << 20
 
-    func columns(of topic: Uuid, from origin: Origin) -> TableColumns? {
-        entries.withLock { $0[topic] }.flatMap { $0.origin == origin ? $0.columns : nil }
-    }
+    func entry(of topic: Uuid) -> Entry? { entries.withLock { $0[topic]?.entry } }
 
     /// Makes room by dropping arbitrary others, because readers of many topics take turns.
-    func keep(_ columns: TableColumns, of topic: Uuid, from origin: Origin) {
-        let byteCount: Int = 1024 + 4 * columns.json.text.utf8.count
+    func keep(_ entry: Entry, of topic: Uuid) {
+        let texts: [JSON] = [entry.columns.json] + entry.learned.schemas.map(\.json)
+        let byteCount: Int = texts.reduce(1024 + 32 * entry.learned.ends.count) {
+            $0 + 4 * $1.text.utf8.count
+        }
         entries.withLock { entries in
+            entries[topic] = nil
             var total: Int = entries.values.reduce(byteCount) { $0 + $1.byteCount }
             while total > Self.maxBytes, let (_, dropped) = entries.popFirst() {
                 total -= dropped.byteCount
             }
-            entries[topic] = (origin, columns, byteCount)
+            entries[topic] = (entry, byteCount)
         }
     }
 }

@@ -2,9 +2,9 @@ extension Endpoint {
     /// Reading topics as tables, for Flink, Spark and Python.
     static var tables: [Endpoint] {
         let cache: ColumnsCache = ColumnsCache()
-        let read: [String] = ["topicId", "columns", "filter", "badRecords"]
+        let read: [String] = ["topicId", "columns", "filter", "badRecords", "twins"]
         let paged: [String] =
-            read + ["from", "to", "changes", "snapshotOffset", "logVersion", "maxWaitMs"]
+            read + ["from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs"]
         return [
             Endpoint("GET", "/topics/{topic}/table", query: ["topicId", "time"], lane: .rows) {
                 .json(try TableDescription(OpenTable($0, cache)).json())
@@ -17,6 +17,11 @@ extension Endpoint {
             Endpoint("POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false)
             {
                 try RowLookup(OpenTable($0, cache)).answer()
+            },
+            Endpoint(
+                "POST", "/topics/{topic}/places", query: ["topicId"], lane: .lookups, changes: false
+            ) {
+                .json(try KeyPlacer(OpenTable($0, cache)).json())
             },
         ]
     }

@@ -1,6 +1,13 @@
+import Arrow
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import Fields
+import KeyedService
 import LakeColumns
+import LakeService
+import Parquet
+import RowPages
 import SchemaFormats
 
 /// The columns by which rows can be looked up.
@@ -17,9 +24,72 @@ extension OpenTable {
 
     var keyNames: [String] { keyColumns.isEmpty ? ["__key"] : keyColumns.map(\.name) }
 
+    /// Whether columns with these names tell a key.
+    func isWholeKey(_ names: [String]) -> Bool {
+        names == ["__key"] || names.sorted() == keyNames.sorted()
+    }
+
     var hasIndex: Bool {
         TopicSettings.keepsChanges(overrides)
             || IndexedField.list(overrides[IndexedField.setting] ?? "") != nil
+    }
+
+    /// The fields of the key for which the value has a column of the same name and type.
+    var namesakes: [(key: Column, value: Column)] {
+        guard isKeyed, columns[.key].first?.kind == .record else { return [] }
+        return keyColumns.compactMap { _, key in
+            columns[.value].first { $0.name == key.name && [$0].outline == [key].outline }.map {
+                (key, $0)
+            }
+        }
+    }
+
+    /// The namesakes that are one column, so that engines show them once: the key has had the field in every version, and
+    /// no row has shown a difference.
+    var twins: [(key: Column, value: Column)] {
+        let namesakes = namesakes
+        guard !namesakes.isEmpty else { return [] }
+        let versions: [SubjectVersion] = (try? supplier(of: .key).versions()) ?? []
+        let earlier: [[Column]] = (versions.count > 1 ? versions : []).compactMap { version in
+            var own: TableColumns = TableColumns(mapping: 2)
+            own.begin(.key, with: version.schema, taken: [])
+            return own[.key].first?.parts
+        }
+        return namesakes.filter { key, _ in
+            !learned.apartFields.contains(key.name)
+                && earlier.allSatisfy {
+                    $0.flatMap(\.sourceNames).contains(where: key.sourceNames.contains)
+                }
+        }
+    }
+
+    /// Lets the key's fields stand for their twins in a page, and returns a field that turns out to be no twin.
+    func joinTwins(_ pairs: [(key: Column, value: Column)], in page: RowPage) -> String? {
+        let top: [PlacedField] = PlacedField.all(of: columns.fields)
+        let fields: [PlacedField] =
+            top + top.filter { $0.field.id == columns[.key].first?.id }.flatMap(\.children)
+        let apart: [String] = pairs.filter { key, value in
+            guard let own = fields.first(where: { $0.field.id == key.id }),
+                let twin = fields.first(where: { $0.field.id == value.id })
+            else { return false }
+            return !page.fill(own, fromTwin: twin).isEmpty
+        }.map(\.key.name)
+        if !apart.isEmpty { learn { $0.apartFields.formUnion(apart) } }
+        return apart.first
+    }
+
+    /// The caller, for a census that has no rights of its own.
+    var reader: KeyWatch.Reader { (call.request.principal, call.request.address) }
+
+    /// What a reader must know about keys that may have several rows.
+    func warningOfKeys(recounts: Bool) -> String? {
+        isKeyed
+            ? keyed.watch.warning(of: topic, on: call.broker, for: reader, recounts: recounts) : nil
+    }
+
+    /// Returns empty notes for the keys of a partition.
+    func newNotes(_ partition: Int32) -> KeyNotes {
+        KeyNotes(partition: partition, of: topic.partitions.count)
     }
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.

@@ -5,6 +5,7 @@ import Configuration
 import Fields
 import KafkaClient
 import KafkaProtocol
+import KeyedService
 import LakeColumns
 import LakeService
 import Parquet
@@ -30,8 +31,12 @@ final class OpenTable {
     let memory: ReservedMemory
     /// They are known after ``loadColumns(likeSnapshot:)``.
     private(set) var columns: TableColumns = TableColumns()
+    private(set) var learned: ColumnsCache.Learned = ColumnsCache.Learned()
+    /// What the answer's header `Strom-Warning` says.
+    var warning: String?
+    let keyed: KeyedTopics
+    let lakeTable: LakeTable?
     private let settings: TableConfiguration
-    private let lakeTable: LakeTable?
     private let cache: ColumnsCache
     private var origin: ColumnsCache.Origin?
     private var loadedSnapshot: TableSnapshot?
@@ -52,11 +57,9 @@ final class OpenTable {
         overrides = image.overrides(of: .topic(name))
         settings = TableConfiguration(assuming: overrides)
         modes = try ColumnModes(key: settings.key, value: settings.value)
-        isKeyed =
-            TopicSettings.keepsChanges(overrides)
-            || settings.shape(
-                isCompacted: call.broker.configuration(of: topic).cleanupPolicy.contains(.compact)
-            ).isUpsert
+        isKeyed = call.broker.isKeyed(topic)
+        guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
+        self.keyed = keyed
         lakeTable = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
         }
@@ -110,9 +113,12 @@ final class OpenTable {
         let origin = ColumnsCache.Origin(
             settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
         )
-        let isCurrent: Bool = self.origin == origin
-        let known: TableColumns? =
-            likeSnapshot ? nil : isCurrent ? columns : cache.columns(of: topic.id, from: origin)
+        var known: TableColumns? = self.origin == origin ? columns : nil
+        if known == nil, let entry = cache.entry(of: topic.id) {
+            learned = entry.learned
+            known = entry.origin == origin ? entry.columns : nil
+        }
+        if likeSnapshot { known = nil }
         self.origin = origin
         columns =
             try known ?? snapshot()?.columns
@@ -131,8 +137,20 @@ final class OpenTable {
             try columns.evolve(
                 forVersionsOf: part, by: supplier(of: part), taken: takenNames, widens: widens)
         }
-        cache.keep(columns, of: topic.id, from: origin)
+        for use in learned.schemas {
+            try columns.evolve(
+                for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
+        }
+        learn { _ in }
         try reserveColumns()
+    }
+
+    /// Keeps the columns, and what records have told, for later calls.
+    func learn(_ change: (inout ColumnsCache.Learned) -> Void) {
+        change(&learned)
+        guard let origin else { return }
+        cache.keep(
+            ColumnsCache.Entry(origin: origin, columns: columns, learned: learned), of: topic.id)
     }
 
     private func reserveColumns() throws {
@@ -169,11 +187,11 @@ final class OpenTable {
                     for: missing.use, by: supplier(of: missing.use.part), taken: takenNames,
                     widens: widens)
                 // With the same columns, the next attempt would stop at the same record.
-                guard columns != before, !call.isAbandoned, let origin else {
+                guard columns != before, !call.isAbandoned else {
                     throw ApiError(
                         503, "a schema of topic \(topic.name) is changing", advice: "Try again.")
                 }
-                cache.keep(columns, of: topic.id, from: origin)
+                learn { if !$0.schemas.contains(missing.use) { $0.schemas.append(missing.use) } }
                 try reserveColumns()
             }
         }
@@ -203,13 +221,19 @@ final class OpenTable {
         to page: RowPage
     ) throws -> Offset {
         try fetched.read(range, reserving: memory) { found, record in
-            let place = RowPlace(
-                partition: partition, leaderEpoch: found.leaderEpoch.rawValue,
-                offset: found.offset.rawValue, timestamp: found.timestamp)
+            let place: RowPlace = RowPlace(found, in: partition)
             let change: RowPage.Change =
                 try !isKeyed ? .insert : page.deletes(record, at: place) ? .delete : .updateAfter
             try page.add(record, at: place, as: change, causedBy: place)
             return !page.isFull
         }
+    }
+}
+
+extension RowPlace {
+    init(_ found: RecordPlace, in partition: Int32) {
+        self.init(
+            partition: partition, leaderEpoch: found.leaderEpoch.rawValue,
+            offset: found.offset.rawValue, timestamp: found.timestamp)
     }
 }

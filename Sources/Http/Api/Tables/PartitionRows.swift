@@ -1,14 +1,20 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import KeyedService
+import KeyedTables
 import LakeColumns
 import LakeService
 import Parquet
+import RecordScanning
 import RecordText
 import RowPages
+import SchemaFormats
+import Syscalls
 
 /// One page of a partition's rows: from its log, from its changes, or from the files of its lake table.
 ///
@@ -18,19 +24,23 @@ import RowPages
 /// the topic's id, and the log's version. If the topic was created again, or has lost records that the caller has
 /// read, the answer is 410 instead of other rows at the same offsets.
 final class PartitionRows {
-    private let table: OpenTable
+    let table: OpenTable
     private let call: ApiCall
-    private let leaders: TopicLeaders
-    private let partition: Int32
-    private let from: Offset?
-    private let end: Offset
+    let leaders: TopicLeaders
+    let partition: Int32
+    let from: Offset?
+    let end: Offset
     private let maxWaitMs: Int32
-    private var next: Offset = .zero
+    private let snapshot: Offset?
+    private let wantsChanges: Bool
+    /// Nil unless the topic is keyed.
+    private var origin: ReadOrigin?
+    var next: Offset = .zero
 
     /// The records of a fetch of this size mostly fit into one page, whose columns the allocator can reuse for the next.
-    private static let fetchBytes: Int = 512 << 10
+    static let fetchBytes: Int = 512 << 10
     /// A short range is fetched with this estimate for each offset.
-    private static let recordBytes: Int = 256
+    static let recordBytes: Int = 256
 
     init(_ table: OpenTable) throws {
         let call: ApiCall = table.call
@@ -44,32 +54,75 @@ final class PartitionRows {
         end = Offset(
             rawValue: try call.query.integer("to", in: (from?.rawValue ?? 0)...Int64.max) ?? .max)
         maxWaitMs = Int32(try call.query.integer("maxWaitMs", in: 0...10_000) ?? 0)
+        snapshot = try call.query.integer("snapshotOffset", in: 0...Int64.max).map {
+            Offset(rawValue: $0)
+        }
+        wantsChanges = try call.query.flag("changes")
+        let carried: Substring? = call.query.text("logVersion")?.split(separator: ".", maxSplits: 2)
+            .dropFirst(2).first
+        origin = try (call.query.text("origin")?[...] ?? carried).map { try ReadOrigin($0) }
         leaders = try TopicLeaders(of: table.topic.name, by: call.client)
         try leaders.check(partition)
     }
 
-    private var name: String { "partition \(partition) of \(table.topic.name)" }
+    var name: String { "partition \(partition) of \(table.topic.name)" }
 
     func answer() throws -> HttpAnswer {
         let version: LogVersion = try checkedVersion()
-        let snapshot: Int64? = try call.query.integer("snapshotOffset", in: 0...Int64.max)
-        var answer: HttpAnswer =
-            try call.query.flag("changes") || snapshot != nil ? changes(after: snapshot) : records()
+        var answer: HttpAnswer = try page()
+        let isInSnapshot: Bool = snapshot.map { from ?? .zero < $0 } ?? false
+        if isInSnapshot, next > from ?? .zero, let warning = table.warningOfKeys(recounts: false) {
+            answer.headers.append(("Strom-Warning", warning))
+        }
+        let carried: String = table.hasOrigins ? origin.map { ".\($0.text)" } ?? "" : ""
         // The reads name the topic, which may have been deleted and created again meanwhile.
         try table.require(id: call.client.topic(table.topic.name).topicId)
         answer.headers += [
             ("Strom-Next-Offset", "\(next.rawValue)"),
             ("Strom-Leader", "\(leaders.leaders[Int(partition)])"),
-            ("Strom-Log-Version", "\(version.epoch.rawValue).\(version.lossCount)"),
+            ("Strom-Log-Version", "\(version.epoch.rawValue).\(version.lossCount)\(carried)"),
         ]
         return answer
+    }
+
+    private func page() throws -> HttpAnswer {
+        let keepsChanges: Bool = TopicSettings.keepsChanges(table.overrides)
+        guard keepsChanges || !wantsChanges, table.isKeyed || snapshot == nil else {
+            throw ApiError(
+                409, "topic \(table.topic.name) keeps no old rows",
+                advice: "Give it the settings cleanup.policy=compact and strom.changes=true.")
+        }
+        if let snapshot, let page = try currentRows(at: snapshot) { return page }
+        return try keepsChanges && (wantsChanges || snapshot != nil) ? changes() : records()
+    }
+
+    /// Answers with the rows that `fill` adds.
+    func answer(_ fill: (RowPage) throws -> Void) throws -> HttpAnswer {
+        let causes: [String] =
+            wantsChanges || snapshot != nil ? ["__change_offset", "__change_timestamp"] : []
+        return try RowSelection.answer(of: table, extra: ["__change"] + causes, fill)
+    }
+
+    /// What the partition's leader knows of its compaction.
+    func facts() throws -> DescribeTableResponse.Partitions {
+        var request: DescribeTableRequest = DescribeTableRequest()
+        request.topic = table.topic.name
+        return try call.client.withLeader(of: partition, topic: request.topic) {
+            broker, _ throws(ClientError) in
+            let response: DescribeTableResponse = try broker.ask(request)
+            try call.client.check(response.errorCode, name, nil)
+            guard let own = response.partitions.first(where: { $0.index == partition }) else {
+                throw .refused(.notLeaderOrFollower, subject: name, message: nil)
+            }
+            return own
+        }
     }
 
     /// Returns the partition's version, unless it has lost records that the caller has read under an earlier one.
     private func checkedVersion() throws -> LogVersion {
         let current: LogVersion = leaders.versions[Int(partition)]
         guard let text = call.query.text("logVersion"), let from else { return current }
-        let numbers: [Int32] = text.split(separator: ".").compactMap { Int32($0) }
+        let numbers: [Int32] = text.split(separator: ".").prefix(2).compactMap { Int32($0) }
         guard numbers.count == 2 else {
             throw ApiError(
                 400, "logVersion is not valid", advice: "Send it as Strom-Log-Version gave it.")
@@ -96,11 +149,7 @@ final class PartitionRows {
             partition, from: start, maxBytes: maxBytes, waitingMs: waits ? maxWaitMs : 0)
     }
 
-    private func gone(_ what: String) -> ApiError {
-        ApiError(
-            410, "\(name) \(what)",
-            advice: "The table's description has the offsets at which a reader can begin.")
-    }
+    func gone(_ what: String) -> ApiError { table.gone(partition, what) }
 
     // MARK: Records
 
@@ -109,6 +158,14 @@ final class PartitionRows {
         let start: Offset =
             try from ?? table.start(of: partition, log: leaders.stableRanges(of: [partition])[0])
         let range: Range<Offset> = start..<max(start, end)
+        if origin == nil, snapshot == nil, table.hasOrigins {
+            let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
+            // Only a reader who has seen nothing yet can begin with the rows of the upsert table.
+            let last: Offset = min(end, log.upperBound)
+            origin = ReadOrigin(
+                compactedEnd: Offset(rawValue: try facts().compactedOffset),
+                log: (start == .zero ? min(log.lowerBound, last) : .zero)..<last)
+        }
         do {
             let count: Int = Int(
                 min(
@@ -129,19 +186,53 @@ final class PartitionRows {
         -> HttpAnswer
     {
         try table.loadColumns()
-        return try RowSelection.answer(of: table, extra: ["__change"]) {
-            next = try table.add(fetched, in: range, of: partition, to: $0)
+        if !fetched.isEmpty { try checkDeletes(before: fetched, from: range.lowerBound) }
+        return try answer { next = try table.add(fetched, in: range, of: partition, to: $0) }
+    }
+
+    /// Refuses to go on if compaction has purged a tombstone that the reader needs for a row that it has.
+    private func checkDeletes(before fetched: borrowing FetchedRecords, from start: Offset) throws {
+        let configuration: TopicConfiguration = call.broker.configuration(of: table.topic)
+        guard let known = snapshot ?? origin?.compactedEnd, table.isKeyed, start > .zero,
+            configuration.cleanupPolicy.contains(.compact)
+        else { return }
+        let own: DescribeTableResponse.Partitions = try facts()
+        let seen: Int64 = max(start, known).rawValue
+        var hasMissed: Bool = own.purgedOffset > seen
+        // The tier keeps no record of its purges, so the age of the next record decides.
+        if own.cleanedInTier > seen {
+            try fetched.read(start..<Offset(rawValue: .max), reserving: table.memory) { place, _ in
+                hasMissed =
+                    hasMissed
+                    || call.broker.wallTime.rawValue - place.timestamp
+                        > configuration.deleteRetentionMs
+                return false
+            }
         }
+        guard hasMissed else { return }
+        throw ApiError(
+            410,
+            "compaction may have purged deletes of \(name) that a reader at offset \(start) needs",
+            advice:
+                "Read the topic again from its start. A higher delete.retention.ms gives readers more time."
+        )
     }
 
     /// Reads what only the lake table still has.
     private func storedRows(in range: Range<Int64>, before logStart: Offset) throws -> HttpAnswer {
-        let lost: ApiError = gone(
-            "no longer has offset \(range.lowerBound); its log begins at \(logStart)")
-        guard !table.isKeyed, let snapshot = try table.snapshot(),
-            let stored = try snapshot.offsets(of: partition), stored ~= range.lowerBound
+        let lost: ApiError = table.gone(
+            partition, lacks: Offset(rawValue: range.lowerBound), logStart: logStart)
+        guard !table.isKeyed else {
+            // A reader who has had records of the log would miss the deletes that the table has applied since.
+            guard let log = origin?.log, range.lowerBound < log.lowerBound.rawValue,
+                let stored = try table.upsertTable(
+                    of: partition, below: log.lowerBound, before: log.upperBound)
+            else { throw lost }
+            return try rows(of: stored, in: range.clamped(to: 0..<log.lowerBound.rawValue))
+        }
+        guard let stored = try table.snapshot(), let offsets = try stored.offsets(of: partition),
+            offsets ~= range.lowerBound
         else { throw lost }
-        try table.loadColumns(likeSnapshot: true)
         // Files may have been written under other settings, with other names for masked fields.
         guard table.masks.isEmpty else {
             throw ApiError(
@@ -149,47 +240,49 @@ final class PartitionRows {
                 "strom.api.masked.fields applies to \(name), so it is read only from its log, which begins at \(logStart)"
             )
         }
-        try table.memory.need(RowGroup.fullByteCount, for: .fetched)
-        return try RowSelection.answer(of: table, extra: ["__change"]) { page in
-            var rows: RowGroup = RowGroup(fields: table.columns.fields)
-            let found = try snapshot.read(
-                range.clamped(to: stored), of: partition, maxBytes: RowPage.usualBytes, into: &rows)
-            call.charge(read: rows.byteCount)
-            if snapshot.hasLostOffsets, Set(found.offsets).count < found.next - range.lowerBound {
-                throw gone(
-                    "may lack records before offset \(found.next), because some were deleted before its table had them"
-                )
+        return try rows(of: stored, in: range.clamped(to: offsets))
+    }
+
+    /// Answers with the first rows of a range of the lake table.
+    func rows(
+        of stored: TableSnapshot, in range: Range<Int64>,
+        only isWanted: (Int64) -> Bool = { _ in true }
+    )
+        throws -> HttpAnswer
+    {
+        try table.loadColumns(likeSnapshot: true)
+        return try answer { page in
+            try table.addStored(to: page, from: stored) { rows in
+                let found = try stored.read(
+                    range, of: partition, maxBytes: RowPage.usualBytes, only: isWanted, into: &rows)
+                if stored.hasLostOffsets, Set(found.offsets).count < found.next - range.lowerBound {
+                    throw gone(
+                        "may lack records before offset \(found.next), because some were deleted before its table had them"
+                    )
+                }
+                next = Offset(rawValue: found.next)
             }
-            try snapshot.fillDefaults(of: &rows, as: table.columns, table.supplier)
-            try page.add(stored: rows)
-            next = Offset(rawValue: found.next)
         }
     }
 
     // MARK: Changes
 
-    private func changes(after snapshot: Int64?) throws -> HttpAnswer {
-        guard TopicSettings.keepsChanges(table.overrides) else {
-            throw ApiError(
-                409, "topic \(table.topic.name) keeps no old rows",
-                advice: "Give it the setting strom.changes=true.")
-        }
+    private func changes() throws -> HttpAnswer {
         var request: LookUpKeysRequest = LookUpKeysRequest()
         request.topic = table.topic.name
         request.partitions = [partition]
         request.timeoutMs = 3000
         request.changesFrom = from?.rawValue ?? -1
         request.changesTo = end.rawValue
-        request.snapshotOffset = snapshot ?? -1
+        request.snapshotOffset = snapshot?.rawValue ?? -1
         var response: LookUpKeysResponse = try ask(request)
         if let from, response.nextChange == from.rawValue, try hasRecords(at: from) {
             response = try ask(request)
         }
         try table.memory.need(response.memoryByteCount, for: .record)
         try table.loadColumns()
-        return try RowSelection.answer(
-            of: table, extra: ["__change", "__change_offset", "__change_timestamp"]
-        ) { page in
+        try noteKeys(of: response.hits)
+        return try answer { page in
             next = Offset(rawValue: response.nextChange)
             let hits: [LookUpKeysResponse.Hits] = response.hits
             // An old row precedes the record that replaces it. A page never ends between them, since the next one can
@@ -204,6 +297,19 @@ final class PartitionRows {
         }
     }
 
+    /// Notes the keys of a snapshot, because this broker's indexer may not have read them since its start.
+    private func noteKeys(of hits: [LookUpKeysResponse.Hits]) throws {
+        guard from ?? .zero < snapshot ?? .zero else { return }
+        var notes: KeyNotes = table.newNotes(partition)
+        let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
+        for hit in hits {
+            guard let key = hit.key else { continue }
+            _ = try keys.identity(of: key)
+            unsafe notes.add(key.span.bytes, keys.form == .bytes ? nil : keys.form, at: hit.offset)
+        }
+        table.keyed.watch.take(notes, of: table.topic.id)
+    }
+
     /// Waits for records as a consumer does.
     private func hasRecords(at offset: Offset) throws -> Bool {
         do { return try !fetch(from: offset, maxBytes: 1).isEmpty } catch ClientError.refused(
@@ -213,7 +319,7 @@ final class PartitionRows {
         }
     }
 
-    private func ask(_ request: LookUpKeysRequest) throws -> LookUpKeysResponse {
+    func ask(_ request: LookUpKeysRequest) throws -> LookUpKeysResponse {
         let response: LookUpKeysResponse = try call.client.withLeader(
             of: partition, topic: request.topic
         ) { broker, _ throws(ClientError) in
@@ -252,16 +358,6 @@ final class PartitionRows {
             }
             if !deletes { try page.add(record, at: cause, as: change, causedBy: cause) }
         }
-    }
-}
-
-extension OpenTable {
-    /// The first offset that a reader of a partition with this log can get.
-    func start(of partition: Int32, log: Range<Offset>) throws -> Offset {
-        guard log.lowerBound > .zero, !isKeyed, masks.isEmpty,
-            let stored = try snapshot()?.offsets(of: partition)
-        else { return log.lowerBound }
-        return min(log.lowerBound, Offset(rawValue: stored.lowerBound))
     }
 }
 

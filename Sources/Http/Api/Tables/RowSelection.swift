@@ -4,6 +4,8 @@ import ClusterMetadata
 import Fields
 import Filtering
 import KafkaClient
+import KafkaProtocol
+import KeyedTables
 import LakeColumns
 import Parquet
 import RowPages
@@ -40,16 +42,18 @@ final class RowSelection {
     private let top: Level
     /// By the id of a struct, its fields.
     private var inner: [Int: Level] = [:]
-    private let masked: MaskedColumns
-    /// The ids of the columns that were asked for.
-    private var used: Set<Int> = []
+    /// The ids of the masked columns.
+    private let masked: Set<Int>
+    /// The paths to the columns and fields that were asked for.
+    private var used: [[PlacedField]] = []
 
-    init(of table: OpenTable) throws {
+    /// Only a call that shows no rows may ignore masks.
+    init(of table: OpenTable, ignoringMasks: Bool = false) throws {
         self.table = table
         top = Level(
             PlacedField.all(of: table.columns.fields + RowPage.ownFields),
             table.columns[.value] + table.columns[.key])
-        masked = try MaskedColumns(of: table)
+        masked = ignoringMasks ? [] : try MaskedColumns(of: table).ids
     }
 
     /// Calls `body`, and again after a ``TableSample`` if it names a column that this broker has not met yet.
@@ -57,9 +61,17 @@ final class RowSelection {
         -> Result
     {
         do { return try body() } catch is UnknownColumn {}
-        _ = try TableSample(
-            of: table, TopicLeaders(of: table.topic.name, by: table.call.client).stableRanges())
+        let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
+            .stableRanges()
+        _ = try TableSample(of: table, logs)
+        let isComplete: Bool = try table.learnSchemas(in: logs)
         do { return try body() } catch let unknown as UnknownColumn {
+            guard isComplete else {
+                throw ApiError(
+                    503,
+                    "no record of topic \(table.topic.name) that this broker has read so far has a column \(unknown.name.prefix(200))",
+                    advice: "Try again.")
+            }
             throw ApiError(
                 400, "topic \(table.topic.name) has no column \(unknown.name.prefix(200))",
                 advice: "GET /api/v1/topics/\(table.topic.name)/table lists its columns.")
@@ -94,11 +106,11 @@ final class RowSelection {
         guard let path = name.readings.lazy.compactMap(path(along:)).first else {
             throw UnknownColumn(name: name.description)
         }
-        guard !masked.ids.contains(path[0].field.id) else {
+        guard !masked.contains(path[0].field.id) else {
             throw ApiError(
                 403, "strom.api.masked.fields applies to the column \(path[0].field.name)")
         }
-        used.insert(path[0].field.id)
+        used.append(path)
         return path
     }
 
@@ -120,7 +132,7 @@ final class RowSelection {
     private func chosen(extra: [String]) throws -> [PlacedField] {
         let names: [ColumnName] =
             table.query.columns
-            ?? (table.columns.fields.filter { !masked.ids.contains($0.id) }.map(\.name) + extra)
+            ?? (table.columns.fields.filter { !masked.contains($0.id) }.map(\.name) + extra)
             .map { ColumnName(steps: [$0]) }
         let chosen: [PlacedField] = try names.flatMap { name in
             name.isStar ? table.columns[.value].map { ColumnName(steps: [$0.name]) } : [name]
@@ -129,31 +141,71 @@ final class RowSelection {
         return chosen
     }
 
-    private func answer(_ page: RowPage, extra: [String]) throws -> HttpAnswer {
-        let chosen: [PlacedField] = try chosen(extra: extra)
-        let filter: ColumnFilter
-        do { filter = try ColumnFilter(table.query.filter, find: column) } catch let error
+    /// Parses the call's filter.
+    func filter() throws -> ColumnFilter {
+        do { return try ColumnFilter(table.query.filter, find: column) } catch let error
             as FilterError
         {
             throw ApiError(inFilter: error)
         }
+    }
+
+    private func answer(_ page: RowPage, extra: [String]) throws -> HttpAnswer {
+        let chosen: [PlacedField] = try chosen(extra: extra)
+        let chosenCount: Int = used.count
+        let filter: ColumnFilter = try filter()
         // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
         let policy: String =
             table.query.badRecords
             ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")
-        let bad: [RowPage.BadRow] = policy == "keep" ? [] : try page.badRows(in: used)
+        var bad: [RowPage.BadRow] =
+            policy == "keep" ? [] : try page.badRows(in: Set(used.map { $0[0].field.id }))
         if let first = bad.first, policy == "fail" {
             throw ApiError(
                 422,
-                "the record at offset \(first.offset) of partition \(first.partition) of \(table.topic.name) cannot be decoded"
-                    + (masked.ids.isEmpty ? ": \(first.reason)" : ""),
+                "\(name(of: first)) cannot be decoded"
+                    + (masked.isEmpty ? ": \(first.reason)" : ""),
                 advice: "With badRecords=skip, such records are left out and counted.")
         }
+        if table.query.joinsTwins { try joinTwins(in: page) }
+        let splits: SplitColumns = SplitColumns(
+            of: table.columns, masked: masked, find: path(along:))
+        var misfits: [Int: String] = try splits.fill(used[chosenCount...], in: page)
+        let unshown: [Int: String] = try splits.fill(used[..<chosenCount], in: page)
+        if !unshown.isEmpty {
+            let passes: [Bool] = try page.results(of: filter)
+            misfits.merge(unshown.filter { passes[$0.key] }) { first, _ in first }
+        }
+        for row in bad { misfits[row.index] = nil }
+        if let first = page.badRows(misfits).first, policy != "skip" {
+            throw ApiError(
+                422, "\(name(of: first)) \(first.reason)",
+                advice: "The type of that field has changed. Ask for both columns.")
+        }
+        bad += page.badRows(misfits)
         var answer = HttpAnswer(
             200, type: "application/vnd.apache.arrow.stream",
             try page.stream(of: chosen, where: filter, without: bad))
         answer.headers = [("Strom-Skipped-Rows", "\(bad.count)")]
+        if let warning = table.warning { answer.headers.append(("Strom-Warning", warning)) }
         return answer
+    }
+
+    private func name(of row: RowPage.BadRow) -> String {
+        "the record at offset \(row.offset) of partition \(row.partition) of \(table.topic.name)"
+    }
+
+    /// Makes sure that the fields of the key that stand for their twins have the same values.
+    private func joinTwins(in page: RowPage) throws {
+        let ids: Set<Int> = Set(used.joined().map(\.field.id))
+        let pairs = table.namesakes.filter {
+            ids.contains($0.key.id) && !masked.contains($0.value.id)
+        }
+        guard let name = table.joinTwins(pairs, in: page) else { return }
+        throw ApiError(
+            409,
+            "the key and the value of a record of \(table.topic.name) have different values in their fields \(name)",
+            advice: "Plan the query again; it then has a column for each.")
     }
 }
 

@@ -7,6 +7,7 @@ import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import KeyedTables
 import LakeColumns
 import LakeService
 import Parquet
@@ -20,6 +21,7 @@ struct TableDescription {
     private let leaders: TopicLeaders
     private let logs: [Range<Offset>]
     private let sample: TableSample
+    private let hasAllColumns: Bool
     private var urls: [(String, JSON)] = []
     /// What its leader says of each partition.
     private var facts: [Int32: DescribeTableResponse.Partitions] = [:]
@@ -32,6 +34,7 @@ struct TableDescription {
         try table.call.hold(rows: leaders.partitions.count)
         logs = try leaders.stableRanges()
         sample = try TableSample(of: table, logs)
+        hasAllColumns = try table.learnSchemas(in: logs)
         var request: DescribeTableRequest = DescribeTableRequest()
         request.topic = table.topic.name
         for leader in Set(leaders.leaders).sorted() {
@@ -50,12 +53,21 @@ struct TableDescription {
         let masked: Set<Int> = try MaskedColumns(of: table).ids
         let values: [Int: Column] = table.columns[.value].byID
         let keys: [Int: Column] = table.columns[.key].byID
+        let twins: [Int: String] = Dictionary(table.twins.map { ($0.key.id, $0.value.name) }) {
+            first, _ in first
+        }
+        let origins: [String: String] = Dictionary(
+            table.columns.splitFields.flatMap { field in
+                field.columns.dropFirst().map { ($0, field.columns[0]) }
+            }
+        ) { first, _ in first }
         let columns: [JSON] = (table.columns.fields + RowPage.ownFields).map { field in
             let part: RecordPart? =
                 values[field.id] != nil ? .value : keys[field.id] != nil ? .key : nil
-            return Self.json(of: field, values[field.id] ?? keys[field.id]).with([
-                ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
-            ])
+            return Self.json(of: field, values[field.id] ?? keys[field.id], at: "", twins, origins)
+                .with([
+                    ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
+                ])
         }
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
@@ -84,8 +96,25 @@ struct TableDescription {
             ("estimatedRows", JSON(rowCount)),
             ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),
             ("partitions", .array(partitions)), ("urls", .object(urls)),
-            ("listeners", .array(listeners)),
+            ("listeners", .array(listeners)), ("snapshots", .bool(true)),
+            ("warnings", .array(try warnings().map(JSON.string))),
         ])
+    }
+
+    /// Why a reader of the whole table may not get what was written to it.
+    private func warnings() throws -> [String] {
+        var all: [String] = [table.warningOfKeys(recounts: true)].compactMap { $0 }
+        for (partition, log) in zip(leaders.partitions, logs) {
+            guard
+                case .leftOut(let reason) = try table.olderRows(
+                    of: partition, before: log.lowerBound)
+            else { continue }
+            if !all.contains(reason) { all.append(reason) }
+        }
+        guard !hasAllColumns else { return all }
+        return all + [
+            "only the records of topic \(table.topic.name) tell its columns, and this broker has not read them all yet, so some may be missing"
+        ]
     }
 
     private func perRecord(_ byteCount: Int64) -> Int64 {
@@ -117,13 +146,18 @@ struct TableDescription {
             {
                 atTime = Offset(rawValue: first)
             }
+            let origin: ReadOrigin? =
+                table.hasOrigins
+                ? ReadOrigin(
+                    compactedEnd: Offset(rawValue: facts[partition]?.compactedOffset ?? 0), log: log
+                ) : nil
             return .object([
                 ("partition", JSON(partition)), ("leader", JSON(leaders.leaders[Int(partition)])),
                 ("startOffset", JSON(start.rawValue)),
                 ("logStartOffset", JSON(log.lowerBound.rawValue)),
                 ("endOffset", JSON(log.upperBound.rawValue)),
                 ("compactedOffset", JSON(facts[partition]?.compactedOffset ?? 0)),
-                ("offsetAtTime", JSON(known: atTime?.rawValue)),
+                ("offsetAtTime", JSON(known: atTime?.rawValue)), ("origin", JSON(origin?.text)),
             ])
         }
     }
@@ -151,7 +185,14 @@ struct TableDescription {
     }
 
     /// A field with its type; `kind` tells more where several meanings share a type.
-    private static func json(of field: Field, _ column: Column?) -> JSON {
+    ///
+    /// `origins` has the first column of each split field by the names of its others, in which `prefix` stands for the
+    /// structs around this field.
+    private static func json(
+        of field: Field, _ column: Column?, at prefix: String, _ twins: [Int: String],
+        _ origins: [String: String]
+    ) -> JSON {
+        let inner: String = column?.name.isEmpty == false ? "\(prefix)\(field.name)." : prefix
         let parts: [Int: Column] = column?.parts.byID ?? [:]
         var members: [(String, JSON)] = [
             ("name", .string(field.name)), ("type", .string(field.type.name)),
@@ -159,7 +200,15 @@ struct TableDescription {
             ("sourceNames", .array((column?.sourceNames ?? []).map(JSON.string))),
             (
                 "fields",
-                .array(field.type.children.map { json(of: $0, parts[$0.id]) })
+                .array(
+                    field.type.children.map {
+                        json(of: $0, parts[$0.id], at: inner, twins, origins)
+                    })
+            ),
+            ("twin", JSON(twins[field.id])),
+            (
+                "splitFrom",
+                JSON(origins[prefix + field.name].map { String($0.dropFirst(prefix.count)) })
             ),
         ]
         if case .decimal(let precision, let scale) = field.type {

@@ -1,10 +1,18 @@
+import ClusterMetadata
+import Fields
 import KafkaClient
 import KafkaProtocol
+import KeyedService
+import LakeColumns
 import RecordScanning
+import RowPages
+import SchemaFormats
+import Syscalls
 
 /// The oldest and the newest records of some partitions.
 ///
-/// They give a table the columns that no subject tells of, as those of Connect's JSON, and an estimate of its size.
+/// They give a table the columns that no subject tells of, as those of Connect's JSON, and an estimate of its size. They also
+/// show how the keys of a keyed topic are spelled and placed.
 struct TableSample {
     private(set) var recordCount: Int64 = 0
     /// The bytes of their keys and values, and those of their batches in the log.
@@ -36,6 +44,16 @@ struct TableSample {
                 // Retention has just passed it, or those who read it will be told of the damage.
             }
         }
+        guard table.isKeyed, recordCount == 0 else { return }
+        for (partition, log) in zip(Int32(0)..., logs).prefix(Self.maxPartitions) {
+            guard case .readable = try table.olderRows(of: partition, before: log.lowerBound),
+                let stored = try table.snapshot()
+            else { continue }
+            _ = try table.readKeys(
+                of: stored, 0..<log.lowerBound.rawValue, in: partition,
+                by: TopicKeys(table.supplier(of: .key))
+            ) { _, _ in }
+        }
     }
 
     private mutating func read(
@@ -45,10 +63,21 @@ struct TableSample {
         throws
     {
         guard !fetched.isEmpty else { return }
-        _ = try table.page { _ = try table.add(fetched, in: range, of: partition, to: $0) }
+        let page: RowPage = try table.page {
+            _ = try table.add(fetched, in: range, of: partition, to: $0)
+        }
+        _ = table.joinTwins(
+            table.namesakes.filter { !table.learned.apartFields.contains($0.key.name) }, in: page)
+        let keys: TopicKeys? = table.isKeyed ? TopicKeys(table.supplier(of: .key)) : nil
+        var notes: KeyNotes = table.newNotes(partition)
+        defer { table.keyed.watch.take(notes, of: table.topic.id) }
         let extent = try fetched.extent(before: range.upperBound)
         storedBytes += Int64(extent.byteCount)
-        try fetched.read(extent.offsets, reserving: table.memory) { _, record in
+        try fetched.read(extent.offsets, reserving: table.memory) { place, record in
+            if let keys, let key = record.key {
+                _ = try keys.identity(of: key, in: record)
+                notes.add(key, keys.form, at: place.offset.rawValue)
+            }
             recordCount += 1
             plainBytes += Int64((record.key?.byteCount ?? 0) + (record.value?.byteCount ?? 0))
             return true
@@ -56,11 +85,41 @@ struct TableSample {
     }
 }
 
-extension TopicLeaders {
-    /// The offsets of the committed records in these partitions, or in all.
-    func stableRanges(of chosen: [Int32]? = nil) throws -> [Range<Offset>] {
-        try ranges(of: chosen ?? Array(partitions), .readCommitted).sorted { $0.key < $1.key }.map {
-            try $0.value.get()
+extension OpenTable {
+    /// A call reads records for their schemas for so long; the next one goes on there.
+    private static let learningMs: Int64 = 1500
+
+    /// Reads all records whose schemas this broker has not seen, if schemas of records have given the table columns before.
+    ///
+    /// - Returns: false if some are left.
+    func learnSchemas(in logs: [Range<Offset>]) throws -> Bool {
+        guard !learned.schemas.isEmpty else { return true }
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.learningMs)
+        var ends: [Int32: Offset] = learned.ends
+        defer { if ends != learned.ends { learn { $0.ends = ends } } }
+        for (partition, log) in zip(Int32(0)..., logs) {
+            var next: Offset = max(
+                log.lowerBound, ends[partition] ?? .zero,
+                lakeTable?.pointer.position(partition).nextOffset ?? .zero)
+            while next < log.upperBound {
+                guard Instant.now() < deadline else { return false }
+                do {
+                    let fetched: FetchedRecords = try fetch(
+                        partition, from: next, maxBytes: 1 << 20, waitingMs: 100)
+                    let range: Range<Offset> = next..<log.upperBound
+                    _ = try page { page in
+                        next = try fetched.read(range, reserving: memory) { found, record in
+                            try page.check(record, at: RowPlace(found, in: partition))
+                            return true
+                        }
+                    }
+                } catch is ClientError {
+                    // A quota, retention or damage concerns only those who read these records.
+                    return false
+                }
+                ends[partition] = next
+            }
         }
+        return true
     }
 }

@@ -33,6 +33,8 @@ package struct DescribeTableResponse: ResponseMessage {
         package var index: Int32 = 0
         package var compactedOffset: Int64 = 0
         package var sizeBytes: Int64 = 0
+        package var purgedOffset: Int64 = 0
+        package var cleanedInTier: Int64 = 0
 
         package init() {}
 
@@ -40,14 +42,31 @@ package struct DescribeTableResponse: ResponseMessage {
             index = reader.int32()
             compactedOffset = reader.int64()
             sizeBytes = reader.int64()
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: purgedOffset = reader.int64()
+                case 1: cleanedInTier = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             writer.int32(index)
             writer.int64(compactedOffset)
             writer.int64(sizeBytes)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if purgedOffset != 0 {
+                writer.begin(0, &tags)
+                writer.int64(purgedOffset)
+                writer.end(&tags)
+            }
+            if cleanedInTier != 0 {
+                writer.begin(1, &tags)
+                writer.int64(cleanedInTier)
+                writer.end(&tags)
+            }
         }
     }
 }

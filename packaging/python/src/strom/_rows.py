@@ -8,7 +8,7 @@ import json
 import re
 import urllib.parse
 import warnings
-from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Tuple
 
 from strom._api import ApiError, call
 
@@ -23,19 +23,22 @@ def read(url: str, topic: str, *, columns: Optional[Sequence[str]] = None, filte
 
     A compacted topic has the current row of each key, unless `all_records` asks for a row for each record. `filter` is a
     condition in SQL, such as `amount > 10 and item is not null`. A record that cannot be decoded raises `ApiError`, unless
-    `bad_records` is `skip`, which warns of their number, or `keep`.
+    `bad_records` is `skip`, which warns of their number, or `keep`. It also warns if the broker knows that rows may be missing
+    or repeated.
 
     `url` is that of any broker's admin listener, and `headers` may have an `Authorization`.
     """
     if isinstance(columns, str):
         raise TypeError("columns takes a list of names")
     reader = _Reader(url, topic, bad_records, headers or {}, timeout)
-    if columns is None:
+    if columns is None and stream:
         columns = [each["name"] for each in reader.table["columns"] if not each["masked"] and each["name"] not in _OF_ANSWERS]
-    pages = reader.rows(list(columns), filter, bool(reader.table["key"]) and not all_records)
-    # A schema that is registered meanwhile can widen a column, or add fields to a struct.
+    pages = reader.rows(columns, filter, bool(reader.table["key"]) and not all_records)
+    # A schema that the broker meets meanwhile can add a column or widen one, or add fields to a struct.
     if not stream:
-        return reader.arrow.concat_tables(pages, promote_options="permissive")
+        tables = list(pages)
+        whole = reader.arrow.concat_tables(tables, promote_options="permissive")
+        return whole.select(list(dict.fromkeys(tables[-1].column_names + whole.column_names)))
     first = next(pages)
     batches = (batch for page in itertools.chain([first], pages) for batch in _fitting(page, first.schema).to_batches())
     return reader.arrow.RecordBatchReader.from_batches(first.schema, (batch for batch in batches if batch.num_rows))
@@ -65,47 +68,29 @@ class _Reader:
         self._bad_records: str = bad_records
         self._headers: Mapping[str, str] = headers
         self._timeout: float = timeout
-        self.table: Dict[str, Any] = self._describe()
+        self.table: Dict[str, Any] = json.loads(call(f"{self._url}/table", {}, None, headers, timeout)[0])
+        self._warnings: Dict[str, None] = dict.fromkeys(self.table.get("warnings", []))
 
-    def _describe(self) -> Any:
-        return json.loads(call(f"{self._url}/table", {}, None, self._headers, self._timeout)[0])
-
-    def rows(self, columns: List[str], condition: str, only_current: bool) -> Iterator[Any]:
-        """Yields at least one table for each partition."""
-        reads_twice = only_current and not self.table["changes"]
+    def rows(self, columns: Optional[Sequence[str]], condition: str, only_current: bool) -> Iterator[Any]:
+        """Yields at least one table for each partition; without `columns`, each has all that the broker knows by then."""
+        if only_current and not (self.table.get("snapshots") or self.table["changes"]):
+            raise ApiError(409, "the current rows of a topic without strom.changes=true need brokers of version 0.4.0")
+        query: Dict[str, object] = {"filter": condition} if columns is None else {"filter": condition, "columns": self._listed(columns)}
         skipped = 0
         for partition in self.table["partitions"]:
-            query = {"filter": condition, "columns": self._listed(columns + ["__offset"] * reads_twice)}
-            if only_current and not reads_twice:
-                query["snapshotOffset"] = partition["endOffset"]
-            current = self._current_offsets(partition) if reads_twice else None
-            for page, count in self._pages(partition, query):
+            for page, count in self._pages(partition, {**query, "snapshotOffset": partition["endOffset"]} if only_current else query):
                 skipped += count
-                if current is not None and page.num_rows:
-                    page = page.filter([offset in current for offset in page["__offset"].to_pylist()])
-                yield page.select(columns)
-        for before, now in zip(self.table["partitions"], self._describe()["partitions"] if reads_twice else []):
-            if now["compactedOffset"] > before["endOffset"]:
-                raise ApiError(410, "compaction may have removed rows while they were read. Read the topic again, or give it strom.changes=true.")
+                yield page.select([name for name in page.column_names if name not in _OF_ANSWERS] if columns is None else list(columns))
         if skipped:
-            warnings.warn(f"{skipped} records of {self.table['topic']} cannot be decoded, and were skipped", stacklevel=3)
+            self._warnings[f"{skipped} records of {self.table['topic']} cannot be decoded, and were skipped"] = None
+        for text in self._warnings:
+            warnings.warn(text, stacklevel=3)
 
-    def _listed(self, names: List[str]) -> str:
+    def _listed(self, names: Sequence[str]) -> str:
         """If the names would not fit into a URL, it asks for all columns of the value."""
         of_value = {each["name"] for each in self.table["columns"] if each["part"] == "value"}
         is_long = len(urllib.parse.quote(",".join(names))) > 6000
         return ",".join(dict.fromkeys("*" if is_long and name in of_value else _spelled(name) for name in names))
-
-    def _current_offsets(self, partition: Mapping[str, int]) -> frozenset[int]:
-        """Reads all keys of a partition whose broker does not know which records are replaced."""
-        names = list(dict.fromkeys(["__offset", "__change", "__key", *self.table["key"]]))
-        last: Dict[object, int] = {}
-        for page, _ in self._pages(partition, {"columns": ",".join(names), "badRecords": "keep"}):
-            for offset, change, raw, *fields in zip(*(column.to_pylist() for column in page.columns)):
-                # Nothing replaces a record without a key.
-                key = repr(fields) if any(field is not None for field in fields) else offset if raw is None else raw
-                last[key] = -1 if change == "-D" else offset
-        return frozenset(last.values())
 
     def _pages(self, partition: Mapping[str, int], wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
         """Yields each page with the number of rows that it has skipped."""
@@ -113,6 +98,8 @@ class _Reader:
                  "badRecords": self._bad_records, "maxWaitMs": 500, **wanted}
         while True:
             body, told = call(f"{self._url}/partitions/{partition['partition']}/rows", query, None, self._headers, self._timeout)
+            if told.get("Strom-Warning"):
+                self._warnings[told["Strom-Warning"]] = None
             yield self.arrow.ipc.open_stream(body).read_all(), int(told["Strom-Skipped-Rows"])
             query.update({"from": int(told["Strom-Next-Offset"]), "logVersion": told["Strom-Log-Version"]})
             if query["from"] >= query["to"]:

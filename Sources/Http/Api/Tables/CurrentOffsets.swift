@@ -1,0 +1,170 @@
+import ClusterMetadata
+import Encoding
+import Fields
+import KafkaClient
+import KafkaProtocol
+import KeyedService
+import LakeService
+import LogEngine
+import RecordScanning
+import RecordText
+import SchemaFormats
+import Spooling
+import Syscalls
+
+/// Finds the offsets of the records that were the current rows of a partition at the end of a range.
+///
+/// One pass brings the last offset of each key into a `KeyComparison`, first from the upsert table and then from the log.
+/// The winners are then sorted into *stretches* of the log, so that a page needs only one of them in memory. Both go to the
+/// disk when they are large. The readers' calls do the work, a slice each, under their own rights and quotas.
+final class CurrentOffsets: CachedScan {
+    /// The last record of a key.
+    private struct Last: SpooledFacts {
+        static let width: Int = 1
+
+        let offset: Int64
+        let isTombstone: Bool
+
+        var numbers: [Int64] { [isTombstone ? ~offset : offset] }
+
+        mutating func add(later: Last) { if later.offset >= offset { self = later } }
+
+        init(offset: Int64, isTombstone: Bool) {
+            self.offset = offset
+            self.isTombstone = isTombstone
+        }
+
+        init(in bytes: [UInt8], from start: Int) {
+            let number: Int64 = bytes.number(start)
+            self.init(offset: number < 0 ? ~number : number, isTombstone: number < 0)
+        }
+    }
+
+    let range: Range<Offset>
+    /// Whether its reader has made sure that compaction removed no row before the pass came to it.
+    var isChecked: Bool = false
+    private let partition: Int32
+    private var next: Offset
+    /// Nil when the winners are known.
+    private var lasts: KeyComparison<Last>?
+    private var firstName: String?
+    private var winners: NumberPiles
+    /// The first offset of each stretch, and the number of records in the last one.
+    private var starts: [Int64]
+    private var recordCount: Int = 0
+    private var loaded: (stretch: Int, offsets: [Int64])?
+
+    private static let stretchRecords: Int = 16_384
+    private static let fetchBytes: Int = 1 << 20
+    /// Between two calls it keeps no more of the winners in memory.
+    private static let idleBytes: Int = 64 << 10
+
+    init(of partition: Int32, in range: Range<Offset>, _ workspace: KeyWorkspace) {
+        self.partition = partition
+        self.range = range
+        next = range.lowerBound
+        starts = [range.lowerBound.rawValue]
+        lasts = KeyComparison(
+            maxKeys: workspace.comparisonBytes / KeyComparison<Last>.keyBytes, workspace.newSpool())
+        winners = NumberPiles(workspace.newSpool())
+    }
+
+    var byteCount: Int {
+        (lasts?.heldBytes ?? 0) + winners.byteCount + 128 * starts.count + 8
+            * (loaded?.offsets.count ?? 0)
+    }
+
+    /// Works until the deadline, and returns whether the winners are known.
+    func proceed(in table: OpenTable, logStart: Offset, until deadline: Instant) throws -> Bool {
+        guard let lasts else { return true }
+        let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
+        keys.firstName = firstName
+        defer { firstName = keys.firstName }
+        while next < range.upperBound {
+            try table.call.proceed()
+            if recordCount >= Self.stretchRecords, next.rawValue > starts[starts.count - 1] {
+                starts.append(next.rawValue)
+                recordCount = 0
+            }
+            next =
+                next < logStart
+                ? try readTable(table, below: logStart, keys) : try readLog(table, keys)
+            try table.memory.need(lasts.byteCount, for: .key)
+            guard next == range.upperBound || Instant.now() < deadline else {
+                try lasts.pause()
+                try winners.shrink(to: Self.idleBytes)
+                return false
+            }
+        }
+        while !lasts.isDone {
+            let found: [KeyHash: Last] = try lasts.nextKeys()
+            for last in found.values where !last.isTombstone { try keep(last.offset) }
+            try table.call.proceed()
+            guard found.isEmpty || lasts.isDone || Instant.now() < deadline else { return false }
+        }
+        try winners.shrink(to: Self.idleBytes)
+        self.lasts = nil
+        return true
+    }
+
+    /// The first winners from an offset on, in their order; empty if there are no more.
+    func offsets(from start: Offset) throws -> ArraySlice<Int64> {
+        for stretch in stretch(of: start.rawValue)..<starts.count {
+            let all: [Int64] =
+                try loaded.flatMap { $0.stretch == stretch ? $0.offsets : nil }
+                ?? Set(winners.numbers(in: stretch)).sorted()
+            loaded = (stretch, all)
+            let rest: ArraySlice<Int64> = all[all.partitionPoint { $0 < start.rawValue }...]
+            if !rest.isEmpty { return rest }
+        }
+        return []
+    }
+
+    private func stretch(of offset: Int64) -> Int {
+        max(0, starts.partitionPoint { $0 <= offset } - 1)
+    }
+
+    private func keep(_ offset: Int64) throws {
+        try winners.append([offset], to: stretch(of: offset))
+    }
+
+    /// Nothing replaces a record without a key.
+    private func note(_ rowKey: [UInt8]?, at offset: Int64, isTombstone: Bool) throws {
+        recordCount += 1
+        guard let rowKey else { return try keep(offset) }
+        try lasts?.note(Last(offset: offset, isTombstone: isTombstone), of: KeyHash(of: rowKey))
+    }
+
+    private func readTable(_ table: OpenTable, below logStart: Offset, _ keys: TopicKeys) throws
+        -> Offset
+    {
+        guard
+            let snapshot = try table.upsertTable(
+                of: partition, below: logStart, before: range.upperBound)
+        else {
+            throw table.gone(partition, lacks: next, logStart: logStart)
+        }
+        let wanted: Range<Int64> = next.rawValue..<min(logStart, range.upperBound).rawValue
+        return Offset(
+            rawValue: try table.readKeys(of: snapshot, wanted, in: partition, by: keys) {
+                try note($1, at: $0, isTombstone: false)
+            })
+    }
+
+    private func readLog(_ table: OpenTable, _ keys: TopicKeys) throws -> Offset {
+        var notes: KeyNotes = table.newNotes(partition)
+        defer { table.keyed.watch.take(notes, of: table.topic.id) }
+        return try table.fetch(partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)
+            .read(
+                next..<range.upperBound, reserving: table.memory
+            ) { place, record in
+                var rowKey: [UInt8]?
+                if let key = record.key {
+                    rowKey = try keys.rowKey(of: key, in: record)
+                    notes.add(key, keys.form, at: place.offset.rawValue)
+                }
+                try note(rowKey, at: place.offset.rawValue, isTombstone: record.value == nil)
+                return true
+            }
+    }
+}

@@ -1,0 +1,115 @@
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaMessages
+import LakeColumns
+import LakeService
+import RecordScanning
+import RecordText
+import SchemaClient
+import SchemaFormats
+import ServiceMessages
+import Syscalls
+
+/// Looks up keys that are given as the values of their columns.
+struct KeyFinder {
+    /// How the values are spelled for the index.
+    enum Spelling: Equatable {
+        /// By the key's subject if it has one, and else as text or JSON.
+        case usual
+        case plain
+        case schema(Int32)
+    }
+
+    let reader: KeyReader
+    private let table: OpenTable
+
+    /// `ask` sends a request to the leaders.
+    init(in table: OpenTable, ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]) {
+        self.table = table
+        reader = KeyReader(of: table.topic.name) {
+            [call = table.call, memory = table.memory] request in
+            try call.proceed()
+            let answers: [LookUpKeysResponse] = try ask(request)
+            try memory.need(answers.reduce(0) { $0 + $1.memoryByteCount }, for: .fetched)
+            return answers
+        }
+    }
+
+    /// Asks all leaders.
+    init(in table: OpenTable) {
+        self.init(in: table) { [call = table.call] in try KeyCalls.ask($0, for: call) }
+    }
+
+    /// Shows the result for each key with its number; `names` are `__key` or all columns of the key.
+    func find(
+        _ wanted: [(offset: Int, element: [JSON])], by names: [String],
+        as spelling: Spelling = .usual,
+        _ show: (Int, FoundKey) throws -> Void
+    ) throws {
+        guard names != ["__key"] else {
+            return try find(wanted.map { ($0, $1[0].plainText) }, as: .base64, show)
+        }
+        let columns: [Column] = table.keyColumns(named: names)
+        var schemaID: Int32?
+        if case .schema(let id) = spelling { schemaID = id }
+        let hasSchema: Bool =
+            try spelling != .plain && table.modes.key.usesSchemas
+            && !table.supplier(of: .key).schemas.get().versions().isEmpty
+        // Each key repeats the names of its fields, as text and in each of its spellings.
+        try table.memory.need(
+            4 * wanted.count * columns.flatMap(\.sourceNames).joined().utf8.count, for: .key)
+        let keys: [(Int, String)] = wanted.map { index, values in
+            let key: JSON = table.key(values, of: columns)
+            return (index, hasSchema ? key.text : key.plainText)
+        }
+        // A column is wider than Avro's `int` or an enum, so such a value can have its type and still be no key.
+        let mayMisfit: Bool = wanted.allSatisfy { _, values in
+            zip(columns, values).allSatisfy {
+                $0.kind == .long ? $1.integer != nil : $0.kind == .string && $1.string != nil
+            }
+        }
+        try find(
+            keys, as: hasSchema ? .schema : .plain(.text), schemaID: schemaID,
+            skipsMisfits: mayMisfit, show)
+    }
+
+    private func find(
+        _ keys: [(index: Int, text: String)], as notation: KeyNotation, schemaID: Int32? = nil,
+        skipsMisfits: Bool = false, _ show: (Int, FoundKey) throws -> Void
+    ) throws {
+        let speller = KeySpeller(notation, schemaID: schemaID) { [table] in
+            try table.supplier(of: .key).schemas.get()
+        }
+        if notation == .schema { try reader.tellMessage(to: speller) }
+        var rest = keys[...]
+        do {
+            try reader.find(keys.map(\.text), by: speller) {
+                try show(rest.removeFirst().index, $0)
+            }
+        } catch is Failure where skipsMisfits && notation == .schema && rest.count == keys.count {
+            // One key that does not fit has failed the whole batch, so each is tried alone.
+            for key in keys where keys.count > 1 {
+                try find([key], as: notation, schemaID: schemaID, skipsMisfits: true, show)
+            }
+        }
+    }
+}
+
+extension OpenTable {
+    /// The columns of the key with these names, in their order.
+    func keyColumns(named names: [String]) -> [Column] {
+        let byName: [String: Column] = Dictionary(keyColumns) { first, _ in first }
+        return names.compactMap { byName[$0] }
+    }
+
+    /// The JSON of the key whose columns have these values; its fields have their newest names, or else their first.
+    func key(_ values: [JSON], of chosen: [Column], hasFirstNames: Bool = false) -> JSON {
+        guard columns[.key][0].kind == .record else { return values[0] }
+        let members: [String] = chosen.map {
+            (hasFirstNames ? $0.sourceNames.first : $0.sourceNames.last) ?? $0.name
+        }
+        return .object(Array(zip(members, values)))
+    }
+}

@@ -1,0 +1,121 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import KeyedService
+import KeyedTables
+import LakeColumns
+import RecordText
+import ServiceMessages
+
+/// Tells a writer the bytes and the partition of each key, so that its record replaces the one of any other producer.
+///
+/// A key is spelled in the topic's commonest form, and placed by the declared hash or else the commonest. Unless a census
+/// has shown that all keys follow these two, the index is asked, and a key that it knows keeps its place.
+struct KeyPlacer {
+    private struct Place: Equatable {
+        let partition: Int32
+        let key: SpelledKey
+
+        var json: JSON {
+            .object([
+                ("partition", JSON(partition)), ("key", .string(Base64.text(key.bytes))),
+                ("header", JSON(key.header.map { Base64.text($0) })),
+            ])
+        }
+    }
+
+    private let table: OpenTable
+    private let question: KeyQuestion
+    private let partitioning: TopicConfiguration.KeyPartitioning
+
+    init(_ table: OpenTable) throws {
+        self.table = table
+        question = try KeyQuestion(of: table.call)
+        partitioning = table.call.broker.configuration(of: table.topic).keyPartitioning
+    }
+
+    private var declared: KeyPartitioner? { KeyPartitioner(rawValue: partitioning.rawValue) }
+
+    func json() throws -> JSON {
+        try table.loadColumns()
+        // The index would reveal whether a masked key exists.
+        let mayLookUp: Bool =
+            try table.hasIndex && !MaskedColumns(of: table).ids.contains(RecordColumn.key.id)
+        let (forms, isCertain) = try table.keyForms(needsCensus: mayLookUp)
+        let names: [String] = try question.names(in: table, mayBeMasked: true)
+        guard table.isWholeKey(names) else {
+            throw ApiError(
+                400,
+                "by must name the whole key of topic \(table.topic.name): \(table.keyNames.joined(separator: ", "))"
+            )
+        }
+        let speller: TypedKeySpeller = try TypedKeySpeller(of: names, in: table, forms)
+        let partitioner: KeyPartitioner = declared ?? forms.partitioner
+        var byteCount: Int = 0
+        var places: [[Place]] = try question.values.map { values in
+            guard let key = try speller.spelling(of: values) else {
+                throw ApiError(
+                    422,
+                    "\(JSON.array(values).text.prefix(200)) is no key of topic \(table.topic.name): \(speller.misfit)"
+                )
+            }
+            // A key in Connect's JSON has its whole schema, and the answer has each key in several copies.
+            byteCount += 8 * key.bytes.count
+            try table.memory.need(byteCount, for: .page)
+            return [
+                Place(
+                    partition: partitioner.partition(
+                        of: key.bytes, count: table.topic.partitions.count), key: key)
+            ]
+        }
+        if mayLookUp, !isCertain {
+            let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
+            try KeyFinder(in: table).find(Array(keys.enumerated()), by: ["__key"]) {
+                places[$0] = self.places(of: $1, orElse: places[$0][0])
+            }
+        }
+        let guess: String =
+            "the keys of topic \(table.topic.name) are spelled or partitioned in several ways, so a write may not replace "
+            + "the row of its key; `strom topic repair-keys \(table.topic.name)` gives them one"
+        let isGuess: Bool = !mayLookUp && !forms.isUniform()
+        return .object([
+            ("places", .array(places.map { .array($0.map(\.json)) })),
+            ("warnings", .array(isGuess ? [.string(guess)] : [])),
+        ])
+    }
+
+    /// The places that have a live record of a key, first the one to which its next record should go.
+    private func places(of found: FoundKey, orElse usual: Place) -> [Place] {
+        let known: [Place] = found.hits.compactMap { hit in
+            let bytes: [UInt8] = hit.key ?? usual.key.bytes
+            // Of a long key in another spelling, the index has only a part.
+            guard !hit.body.isEmpty, hit.key == nil || bytes.count <= WantedKey.maxWholeBytes else {
+                return nil
+            }
+            let hasFrame: Bool = hit.key != nil && bytes.first == 0
+            return Place(
+                partition: hit.partition,
+                key: SpelledKey(bytes, header: hasFrame ? nil : usual.key.header))
+        }
+        guard let first = known.first,
+            declared?.partition(of: first.key.bytes, count: table.topic.partitions.count)
+                ?? first.partition == first.partition
+        else { return [usual] + known.filter { $0 != usual } }
+        return known
+    }
+}
+
+extension OpenTable {
+    /// The forms of the topic's keys, and whether all keys are known to have one form and one hash.
+    func keyForms(needsCensus: Bool) throws -> (forms: KeyForms, isCertain: Bool) {
+        try keyed.watch.forms(of: topic, on: call.broker, for: reader, isNeeded: needsCensus) {
+            _ = try TableSample(
+                of: self, TopicLeaders(of: topic.name, by: call.client).stableRanges())
+        }
+    }
+}

@@ -1,0 +1,120 @@
+import ClusterBroker
+import ClusterMetadata
+import Fields
+import KafkaProtocol
+import KeyedService
+import LakeColumns
+import LakeService
+import Parquet
+import RecordText
+import RowPages
+import SchemaFormats
+
+/// The rows that retention has deleted from the log, and that the topic's lake table still has.
+///
+/// An append table goes on where the log begins. An upsert table is the compacted head of the log: below the log's start,
+/// its live rows stand for all records.
+extension OpenTable {
+    enum OlderRows {
+        case none
+        case readable(from: Offset)
+        /// Why a reader who begins at the start does not get them.
+        case leftOut(String)
+    }
+
+    func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {
+        guard logStart > .zero, let snapshot = try snapshot() else { return .none }
+        let stored: Range<Int64>? =
+            isKeyed
+            ? try snapshot.upsertPosition(of: partition, withRowsBelow: logStart.rawValue).map {
+                0..<$0
+            }
+            : try snapshot.offsets(of: partition)
+        guard let stored, stored.lowerBound < logStart.rawValue else { return .none }
+        let reason: String? =
+            if !masks.isEmpty {
+                "strom.api.masked.fields applies to the topic"
+            } else if stored.upperBound < logStart.rawValue || snapshot.hasLostOffsets {
+                "records were deleted before the table had them"
+            } else if isKeyed && call.broker.image.clusterVersion < 3 {
+                "reading them needs `strom cluster upgrade`"
+            } else {
+                nil
+            }
+        return reason.map {
+            .leftOut(
+                "the lake table of \(topic.name) has rows that are older than its log, and they are left out because \($0)"
+            )
+        } ?? .readable(from: Offset(rawValue: stored.lowerBound))
+    }
+
+    /// The first offset that a reader of a partition with this log gets.
+    func start(of partition: Int32, log: Range<Offset>) throws -> Offset {
+        guard case .readable(let start) = try olderRows(of: partition, before: log.lowerBound)
+        else {
+            return log.lowerBound
+        }
+        return start
+    }
+
+    /// The error for an offset that neither the log nor the table has.
+    func gone(_ partition: Int32, lacks offset: Offset, logStart: Offset) -> ApiError {
+        gone(partition, "no longer has offset \(offset); its log begins at \(logStart)")
+    }
+
+    func gone(_ partition: Int32, _ what: String) -> ApiError {
+        ApiError(
+            410, "partition \(partition) of \(topic.name) \(what)",
+            advice: "The table's description has the offsets at which a reader can begin.")
+    }
+
+    /// Returns the version of the upsert table that has all rows of a partition below `logStart`, as they were before `end`.
+    func upsertTable(of partition: Int32, below logStart: Offset, before end: Offset) throws
+        -> TableSnapshot?
+    {
+        guard case .readable = try olderRows(of: partition, before: logStart),
+            let snapshot = try snapshot()
+        else {
+            return nil
+        }
+        guard let position = snapshot.rewind(before: end.rawValue, in: partition),
+            position >= logStart.rawValue
+        else {
+            throw ApiError(
+                410,
+                "neither the log of \(topic.name) nor its lake table has the rows of partition \(partition) as they were at offset \(end)",
+                advice: "Read the topic again, up to its present end.")
+        }
+        return snapshot
+    }
+
+    /// Shows the keys of the first rows in a range of an upsert table, and returns where the next ones begin.
+    func readKeys(
+        of snapshot: TableSnapshot, _ range: Range<Int64>, in partition: Int32, by keys: TopicKeys,
+        _ take: (_ offset: Int64, _ rowKey: [UInt8]?) throws -> Void
+    ) throws -> Int64 {
+        var notes: KeyNotes = newNotes(partition)
+        defer { keyed.watch.take(notes, of: topic.id, areRetired: true) }
+        try memory.need(RowGroup.fullByteCount, for: .fetched)
+        return try snapshot.readKeys(range, of: partition, maxBytes: RowPage.usualBytes) {
+            offset, key, header in
+            guard let key else { return try take(offset, nil) }
+            try take(offset, keys.rowKey(of: key, header: header))
+            unsafe notes.add(key.span.bytes, keys.form, at: offset)
+        }
+    }
+
+    /// Adds rows that `read` takes from the table; the columns must have been loaded like those of the snapshot.
+    func addStored(
+        to page: RowPage, from snapshot: TableSnapshot,
+        found: [(lookup: Int, positions: [RowPage.Position])]? = nil,
+        read: (inout RowGroup) throws -> Void
+    ) throws {
+        try memory.need(RowGroup.fullByteCount, for: .fetched)
+        var rows: RowGroup = RowGroup(fields: columns.fields)
+        try read(&rows)
+        call.charge(read: rows.byteCount)
+        try snapshot.fillDefaults(of: &rows, as: columns, supplier)
+        try page.add(stored: rows, found: found)
+    }
+}

@@ -1,0 +1,155 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import KeyedService
+import KeyedTables
+import LakeColumns
+import LakeService
+import Parquet
+import RecordScanning
+import RowPages
+import Spooling
+import Syscalls
+
+/// The rows that were current at an offset. An index or a ``CurrentOffsets`` names their offsets, and only the records
+/// there become rows.
+extension PartitionRows {
+    /// A call works for so long on finding the offsets, and then answers with an empty page.
+    private static let sliceMs: Int64 = 2000
+
+    /// Returns nil if the page begins behind the snapshot, or if the topic's old rows serve it best.
+    func currentRows(at snapshot: Offset) throws -> HttpAnswer? {
+        let keepsChanges: Bool = TopicSettings.keepsChanges(table.overrides)
+        guard from ?? .zero < min(snapshot, end), !keepsChanges || !table.query.filter.isEmpty
+        else { return nil }
+        let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
+        let start: Offset = try from ?? table.start(of: partition, log: log)
+        guard start < min(snapshot, end) else { return nil }
+        guard snapshot <= log.upperBound else {
+            throw gone("ends at offset \(log.upperBound), before \(snapshot)")
+        }
+        try table.loadColumns()
+        let listed: [Int64]? =
+            start < log.lowerBound
+            ? nil : try KeyCondition(of: table)?.offsets(before: snapshot, in: partition, ask: ask)
+        guard listed != nil || !keepsChanges else { return nil }
+        next = start
+        do {
+            guard
+                let wanted = try listed?.drop(while: { $0 < start.rawValue })
+                    ?? currentOffsets(in: start..<snapshot, log)
+            else { return try answer { _ in } }
+            let limit: Int64 = min(snapshot, end).rawValue
+            guard let first = wanted.first, first < limit else {
+                next = Offset(rawValue: limit)
+                return try answer { _ in }
+            }
+            let range: Range<Int64> = first..<min(limit, wanted[wanted.endIndex - 1] + 1)
+            let page: HttpAnswer =
+                first < log.lowerBound.rawValue
+                ? try storedRows(in: range, of: Set(wanted), log, snapshot)
+                : try rows(at: wanted, in: range, snapshot)
+            // A look-up has named all offsets at once.
+            if listed != nil, next.rawValue == range.upperBound { next = Offset(rawValue: limit) }
+            return page
+        } catch ClientError.refused(.offsetOutOfRange, _, _) {
+            // Retention has just moved the log's start, which the next call sees.
+            next = start
+            return try answer { _ in }
+        }
+    }
+
+    /// Nil while they are not known yet.
+    private func currentOffsets(in range: Range<Offset>, _ log: Range<Offset>) throws -> ArraySlice<
+        Int64
+    >? {
+        let numbers: [Int64] = [
+            Int64(partition), range.upperBound.rawValue,
+            Int64(leaders.versions[Int(partition)].lossCount),
+        ]
+        return try table.keyed.scans.use(ScanCache.Name(table.topic.id, numbers)) {
+            (known: inout CurrentOffsets?) in
+            let scan: CurrentOffsets =
+                known.flatMap { $0.range.lowerBound <= range.lowerBound ? $0 : nil }
+                ?? CurrentOffsets(of: partition, in: range, table.keyed.workspace)
+            known = scan
+            do {
+                let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.sliceMs)
+                guard try scan.proceed(in: table, logStart: log.lowerBound, until: deadline) else {
+                    return nil
+                }
+                guard try scan.isChecked || facts().compactedOffset <= range.upperBound.rawValue
+                else {
+                    throw overtaken(range.upperBound)
+                }
+                scan.isChecked = true
+                return try scan.offsets(from: range.lowerBound)
+            } catch let error as SpoolError {
+                known = nil
+                throw ApiError(
+                    507, "the current rows of \(name) cannot be found: \(error)",
+                    advice: "Make room in the data directory.")
+            }
+        }
+    }
+
+    private func overtaken(_ snapshot: Offset) -> ApiError {
+        ApiError(
+            410, "compaction may have removed rows that \(name) had at offset \(snapshot)",
+            advice: "Read the topic again. A higher min.compaction.lag.ms gives readers more time.")
+    }
+
+    private func storedRows(
+        in range: Range<Int64>, of wanted: Set<Int64>, _ log: Range<Offset>, _ snapshot: Offset
+    )
+        throws -> HttpAnswer
+    {
+        guard
+            let stored = try table.upsertTable(
+                of: partition, below: log.lowerBound, before: snapshot)
+        else {
+            throw table.gone(
+                partition, lacks: Offset(rawValue: range.lowerBound), logStart: log.lowerBound)
+        }
+        return try rows(
+            of: stored, in: range.clamped(to: 0..<log.lowerBound.rawValue), only: wanted.contains)
+    }
+
+    /// Fetches only around the wanted offsets, which may lie far apart.
+    private func rows(at wanted: ArraySlice<Int64>, in range: Range<Int64>, _ snapshot: Offset)
+        throws -> HttpAnswer
+    {
+        try answer { page in
+            var rest: ArraySlice<Int64> = wanted.prefix { $0 < range.upperBound }
+            var byteCount: Int = 0
+            while let first = rest.first, !page.isFull, byteCount < Self.fetchBytes {
+                let near: Int64 =
+                    rest.prefix { $0 - first < Self.fetchBytes / Self.recordBytes }.last ?? first
+                let size: Int = Int(near - first + 1) * Self.recordBytes
+                byteCount += max(size, Self.fetchBytes / 64)
+                let fetched: FetchedRecords = try table.fetch(
+                    partition, from: Offset(rawValue: first), maxBytes: size, waitingMs: 500)
+                let reached: Offset = try fetched.read(
+                    Offset(rawValue: first)..<Offset(rawValue: range.upperBound),
+                    reserving: table.memory
+                ) { found, record in
+                    guard let offset = rest.first else { return false }
+                    guard found.offset.rawValue <= offset else { throw overtaken(snapshot) }
+                    guard found.offset.rawValue == offset else { return true }
+                    let place: RowPlace = RowPlace(found, in: partition)
+                    if try !page.deletes(record, at: place) {
+                        try page.add(record, at: place, as: .insert, causedBy: place)
+                    }
+                    rest.removeFirst()
+                    return !page.isFull
+                }
+                if let missed = rest.first, missed < reached.rawValue { throw overtaken(snapshot) }
+                guard reached.rawValue > first else { break }
+            }
+            next = Offset(rawValue: rest.first ?? range.upperBound)
+        }
+    }
+}

@@ -1,0 +1,136 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaClient
+import KafkaProtocol
+import KeyedService
+import KeyedTables
+import LakeService
+import Parquet
+import RecordText
+import RowPages
+import SchemaFormats
+import Spooling
+import Syscalls
+
+/// Looks up keys among the rows that only a topic's upsert table still has, since retention has deleted their records.
+///
+/// Below the log's start the table gains no rows. So one pass over their keys, which goes on when that start moves, gives
+/// their positions for all later calls. A row that was replaced meanwhile is not found at its position.
+struct RetiredRows {
+    typealias Found = (lookup: Int, positions: [RowPage.Position])
+
+    /// For each key its hash and its position, in the pile that the hash gives.
+    private final class Positions: CachedScan {
+        var piles: NumberPiles
+        var ends: [Int32: Int64] = [:]
+        var firstName: String?
+
+        init(_ spool: Spool) { piles = NumberPiles(spool) }
+
+        var byteCount: Int { piles.byteCount + 1024 * piles.count }
+
+        static func pile(of hash: KeyHash) -> Int { Int(hash.low & 0x3ff) }
+    }
+
+    private let table: OpenTable
+    private let snapshot: TableSnapshot
+    /// The log's start in each partition that has such rows.
+    private var starts: [(partition: Int32, offset: Int64)] = []
+
+    /// A call works for so long on the positions, and then asks its client to come again.
+    private static let sliceMs: Int64 = 5000
+
+    /// Nil if there are no such rows, or a gap behind the table makes them unreliable.
+    init?(of table: OpenTable) throws {
+        guard table.isKeyed, table.lakeTable != nil,
+            table.call.broker.configuration(of: table.topic).cleanupPolicy.contains(.delete)
+        else { return nil }
+        let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
+            .stableRanges()
+        for (partition, log) in zip(Int32(0)..., logs) {
+            switch try table.olderRows(of: partition, before: log.lowerBound) {
+            case .readable: starts.append((partition, log.lowerBound.rawValue))
+            case .leftOut(let reason): table.warning = reason
+            case .none: break
+            }
+        }
+        guard !starts.isEmpty, let snapshot = try table.snapshot() else { return nil }
+        self.table = table
+        self.snapshot = snapshot
+    }
+
+    /// Returns where the keys may be.
+    func find(_ wanted: [(lookup: Int, values: [JSON])], by names: [String]) throws -> [Found] {
+        let id: Uuid = table.lakeTable?.id ?? table.topic.id
+        let found: [Found]? = try table.keyed.scans.use(ScanCache.Name(id, [])) {
+            (known: inout Positions?) in
+            let all: Positions = known ?? Positions(table.keyed.workspace.newSpool())
+            known = all
+            let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
+            keys.firstName = all.firstName
+            defer { all.firstName = keys.firstName }
+            guard try complete(all, by: keys) else { return nil }
+            let speller: TypedKeySpeller = try TypedKeySpeller(
+                of: names, in: table, table.keyForms(needsCensus: false).forms)
+            return try wanted.compactMap { lookup, values in
+                guard let key = try speller.spelling(of: values) else { return nil }
+                let hash: KeyHash = KeyHash(of: try keys.rowKey(of: key.bytes, header: key.header))
+                let pile: [Int64] = try all.piles.numbers(in: Positions.pile(of: hash))
+                let positions: [RowPage.Position] = stride(from: 0, to: pile.count, by: 4)
+                    .filter { KeyHash(high: pile[$0], low: pile[$0 + 1]) == hash }
+                    .map { RowPage.Position(partition: pile[$0 + 2], offset: pile[$0 + 3]) }
+                return positions.isEmpty ? nil : (lookup, positions)
+            }
+        }
+        guard let found else {
+            var error: ApiError = ApiError(
+                503, "the keys of the lake table of \(table.topic.name) are being read",
+                advice: "Try again.")
+            error.headers = [("Retry-After", "1")]
+            throw error
+        }
+        return found
+    }
+
+    private func complete(_ all: Positions, by keys: TopicKeys) throws -> Bool {
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.sliceMs)
+        for (partition, start) in starts {
+            while all.ends[partition] ?? 0 < start {
+                guard Instant.now() < deadline else { return false }
+                all.ends[partition] = try table.readKeys(
+                    of: snapshot, (all.ends[partition] ?? 0)..<start, in: partition, by: keys
+                ) { offset, key in
+                    guard let hash = key.map(KeyHash.init(of:)) else { return }
+                    try all.piles.append(
+                        [hash.high, hash.low, Int64(partition), offset],
+                        to: Positions.pile(of: hash))
+                }
+            }
+        }
+        return true
+    }
+
+    /// Adds the rows that are still live at those positions.
+    func add(_ found: [Found], to page: RowPage) throws {
+        try table.addStored(to: page, from: snapshot, found: found) { rows in
+            for (partition, positions) in Dictionary(
+                grouping: found.flatMap(\.positions), by: \.partition)
+            {
+                let offsets: Set<Int64> = Set(positions.map(\.offset))
+                let end: Int64 = (offsets.max() ?? 0) + 1
+                var next: Int64 = offsets.min() ?? end
+                while next < end {
+                    next = try snapshot.read(
+                        next..<end, of: Int32(partition), maxBytes: RowPage.usualBytes,
+                        only: offsets.contains, into: &rows
+                    ).next
+                    try table.memory.need(rows.byteCount + RowGroup.fullByteCount, for: .fetched)
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+import ClusterMetadata
+import Encoding
+import Fields
+import KeyedTables
+import LakeColumns
+import LakeService
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// Spells the values of a key's columns as the topic's producers spell that key.
+final class TypedKeySpeller {
+    /// Why the last key had no spelling.
+    private(set) var misfit: String = "the topic has no schema for keys"
+    private let table: OpenTable
+    /// Empty for `__key`.
+    private let columns: [Column]
+    /// For the forms that the topic has, the commonest first, and then for the versions of its subject.
+    private var writers: [KeyWriter] = []
+    /// Whether a version may lack a field that is null.
+    private var mayOmitNulls: Bool = false
+
+    init(of names: [String], in table: OpenTable, _ forms: KeyForms) throws {
+        self.table = table
+        columns = table.keyColumns(named: names)
+        guard !columns.isEmpty, table.modes.key.usesSchemas else { return }
+        guard table.modes.key != .latest else {
+            throw ApiError(
+                409,
+                "the keys of topic \(table.topic.name) name no schema, so they cannot be spelled",
+                advice: "Give them by __key.")
+        }
+        let schemas: KeySchemas = KeySchemas { try table.supplier(of: .key).schemas.get() }
+        let versions: [CompiledSchema] = try table.supplier(of: .key).schemas.get().versions()
+        // An empty topic gets the first version, as it has from the connectors of 0.3.0.
+        let registered: [KeyForm] =
+            (versions.prefix(forms.commonest.isEmpty ? 1 : 0) + versions.reversed()).compactMap {
+                version in
+                version.registered.id.map {
+                    KeyForm(
+                        frame: SchemaFrame(.id($0), message: version.type == .protobuf ? [0] : [])
+                            .bytes)
+                }
+            }
+        writers = try forms.commonest.compactMap { use in
+            try use.form.flatMap { try schemas.writer(of: $0, escapesText: use.escapesText) }
+        }
+        writers += try registered.compactMap { try schemas.writer(of: $0, escapesText: false) }
+        mayOmitNulls = versions.count > 1
+    }
+
+    /// Nil if no form can hold the key.
+    func spelling(of values: [JSON]) throws -> SpelledKey? {
+        guard !columns.isEmpty else {
+            misfit = "it is no string in Base64"
+            return values[0].string.flatMap { Base64.bytes($0) }.map { SpelledKey($0) }
+        }
+        guard table.modes.key.usesSchemas else {
+            misfit = "it is null"
+            return values[0] == .null ? nil : SpelledKey(Array(values[0].plainText.utf8))
+        }
+        let values: [JSON] = zip(values, columns).map { $0.withNulls(for: $1) }
+        let named: JSON = table.key(values, of: columns)
+        let short: JSON? =
+            mayOmitNulls ? named.members.map { .object($0.filter { $0.1 != .null }) } : nil
+        var first: String?
+        for writer in writers {
+            for case let key? in [
+                named, short, table.key(values, of: columns, hasFirstNames: true),
+            ] {
+                do { return try writer.spell(key) } catch let error as DataError {
+                    first = first ?? "\(error)"
+                }
+            }
+        }
+        misfit = first ?? misfit
+        return nil
+    }
+}
+
+extension JSON {
+    /// Adds the fields of a column's structs that it leaves out; they are null, whatever their defaults are.
+    fileprivate func withNulls(for column: Column) -> JSON {
+        switch (self, column.kind) {
+        case (.array(let items), .list):
+            return .array(items.map { $0.withNulls(for: column.parts[0]) })
+        case (.object(let members), .map):
+            return .object(members.map { ($0, $1.withNulls(for: column.parts[1])) })
+        case (.object(let members), .record):
+            let given: [(String, JSON)] = members.map { name, member in
+                (
+                    name,
+                    column.parts.first { $0.sourceNames.contains(name) }.map(member.withNulls)
+                        ?? member
+                )
+            }
+            let missing: [Column] = column.parts.filter { part in
+                part.kind != .extra && !members.contains { part.sourceNames.contains($0.0) }
+            }
+            return .object(given + missing.map { ($0.sourceNames.last ?? $0.name, .null) })
+        default: return self
+        }
+    }
+}

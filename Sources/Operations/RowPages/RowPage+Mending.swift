@@ -1,0 +1,93 @@
+package import Arrow
+import Fields
+import Parquet
+
+/// Changes to the rows of a page that keep an answer true to what its reader has asked for.
+extension RowPage {
+    /// Gives a column the values that rows have in another one of the same field, and returns the rows whose value it
+    /// cannot hold.
+    ///
+    /// Without `mayConvert` the columns have different meanings, so that it holds none.
+    package func fill(_ column: PlacedField, fromSplit other: PlacedField, mayConvert: Bool) throws
+        -> [Int]
+    {
+        let isElsewhere: [Bool] = try results(
+            of: .all([.isNull(other, false), .isNull(column, true)]))
+        let numbers: [Int] = isElsewhere.indices.filter { isElsewhere[$0] }
+        guard mayConvert, !numbers.isEmpty else { return numbers }
+        let values: [Bound?] = rows.values(of: other.leaf)
+        var converted: [Int: Bound] = [:]
+        for row in numbers {
+            converted[row] = values[row]?.converted(from: other.field.type, to: column.field.type)
+        }
+        rows.replaceValues(of: column.leaf, by: converted)
+        return numbers.filter { converted[$0] == nil }
+    }
+
+    /// Gives a field of the key the values of a column of the same type where it has none, and returns the rows in which
+    /// the two differ.
+    package func fill(_ key: PlacedField, fromTwin column: PlacedField) -> [Int] {
+        guard column.children.isEmpty else { return [] }
+        var missing: [Int: Bound] = [:]
+        var differing: [Int] = []
+        for case (let row, (let own, let value?)) in zip(
+            rows.values(of: key.leaf), rows.values(of: column.leaf)
+        ).enumerated()
+        where own != value {
+            if own == nil { missing[row] = value } else { differing.append(row) }
+        }
+        if !missing.isEmpty { rows.replaceValues(of: key.leaf, by: missing) }
+        return differing
+    }
+
+    /// Makes an update an insert if its old row is skipped, and a delete if its new row is.
+    func mendUpdates(without skipped: Set<Int>) {
+        guard !skipped.isEmpty else { return }
+        func sign(_ change: Change) -> Bound { .bytes(Array(change.rawValue.utf8)) }
+        var signs: [Int: Bound] = [:]
+        for (row, old) in rows.values(of: firstOwnLeaf).enumerated()
+        where old == sign(.updateBefore) {
+            if skipped.contains(row) { signs[row + 1] = sign(.insert) }
+            if skipped.contains(row + 1) { signs[row] = sign(.delete) }
+        }
+        if !signs.isEmpty { rows.replaceValues(of: firstOwnLeaf, by: signs) }
+    }
+}
+
+extension Bound {
+    /// The same number or text in another type; nil if that cannot hold it exactly.
+    fileprivate func converted(from old: ColumnType, to new: ColumnType) -> Bound? {
+        let number: String
+        switch (self, old) {
+        case (.bytes(let bytes), _):
+            return new == .binary
+                || new == .string && String(validating: bytes, as: UTF8.self) != nil ? self : nil
+        case (.floating(let value), _) where new == .double || new == .float:
+            return new == .double || value.isNaN || Float(exactly: value) != nil ? self : nil
+        case (.floating(let value), _):
+            number =
+                Int128(exactly: value).map { "\($0)" }
+                ?? (old == .float ? "\(Float(value))" : "\(value)")
+        case (.integer(let digits), .decimal(_, let scale)): number = "\(digits)e-\(scale)"
+        case (.integer(let digits), _): number = "\(digits)"
+        }
+        func digits(scale: Int) -> Int128? {
+            let text: [UInt8] = Array(number.utf8)
+            return unsafe Int128.floor(of: text.span.bytes, scale: scale).flatMap {
+                $0.isExact ? $0.value : nil
+            }
+        }
+        switch new {
+        case .long:
+            return digits(scale: 0).flatMap { Int64(exactly: $0) == nil ? nil : .integer($0) }
+        case .decimal(let precision, let scale):
+            return digits(scale: scale).flatMap {
+                "\($0.magnitude)".utf8.count <= precision ? .integer($0) : nil
+            }
+        case .double: return digits(scale: 0).flatMap { Double(exactly: $0) }.map(Bound.floating)
+        case .float:
+            return digits(scale: 0).flatMap { Float(exactly: $0) }.map { .floating(Double($0)) }
+        default: return nil
+        }
+    }
+}
