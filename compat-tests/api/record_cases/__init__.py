@@ -72,11 +72,11 @@ def base64_of(data):
 
 
 @contextlib.contextmanager
-def request(api, path, body=None, headers=None, **query):
+def request(api, path, body=None, headers=None, method=None, **query):
     with contextlib.closing(http.client.HTTPConnection(api.broker.admin, timeout=120)) as connection:
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         headers = {"Content-Type": "application/json"} | api.headers | (headers or {})
-        connection.request("GET" if body is None else "POST", target, body, headers)
+        connection.request(method or ("GET" if body is None else "POST"), target, body, headers)
         with connection.getresponse() as answer:
             yield answer
 
