@@ -51,7 +51,7 @@ extension BrokerSettings {
         ),
         Setting(
             "diskless.append.commit.interval.ms", .int, "250", in: .between(1, 5000),
-            "Shortest time between two uploads of a broker's new records for diskless topics, unless diskless.append.buffer.max.bytes have come together. A shorter time lowers the latency and costs more requests."
+            "Shortest time between two uploads of a broker's new records for diskless topics, unless diskless.append.buffer.max.bytes have come together. It is halved while an idempotent producer of librdkafka can send no more. A shorter time lowers the latency and costs more requests."
         ),
         Setting(
             "diskless.append.buffer.max.bytes", .int, "4194304", in: .between(1024, 67_108_864),

@@ -41,7 +41,7 @@ struct TierVerify: ParsableCommand {
             valueName: "topic[:n,n]"))
     var topics: [TopicSelection] = []
 
-    @Flag(help: "Read only the ends of objects. That finds missing and short ones.")
+    @Flag(help: "Read only a small part of each object. That finds missing and short ones.")
     var quick = false
 
     @OptionGroup var options: CatalogOptions
