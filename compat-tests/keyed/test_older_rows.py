@@ -59,7 +59,7 @@ def test_a_gap_behind_a_table_leaves_the_log_readable_and_warns(api):
         run(api.broker, "lake", "flush", name, code=0)
         topic.configure({"strom.lake": None})
         topic.write({"id": n, "n": n} for n in range(3, 8))
-        api.post(f"/topics/{name}/delete-records", {"before": {"offset": 6}})
+        run(api.broker, "topic", "delete-records", name, "--before", "6", code=0)
         found, warned = rows(api, name, "id")
         assert found == [(6,), (7,)] and "deleted before the table had them" in warned
 
