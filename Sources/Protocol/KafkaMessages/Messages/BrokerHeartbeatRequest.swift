@@ -26,6 +26,8 @@ package struct BrokerHeartbeatRequest: RequestMessage {
     package var failedReplicas: [FailedReplicas] = []
     /// In versions 1+.
     package var isMetadataDoubtful: Bool = false
+    /// In versions 1+.
+    package var unindexedTopics: [Uuid] = []
 
     package init() {}
 
@@ -44,6 +46,7 @@ package struct BrokerHeartbeatRequest: RequestMessage {
             case 10051 where version >= 1: doubtfulLogDirs = reader.uuids(true)
             case 10052 where version >= 1: failedReplicas = reader.structs(true, version)
             case 10053 where version >= 1: isMetadataDoubtful = reader.bool()
+            case 10054 where version >= 1: unindexedTopics = reader.uuids(true)
             default: break
             }
         }
@@ -84,6 +87,11 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         if version >= 1, isMetadataDoubtful {
             writer.begin(10053, &tags)
             writer.bool(isMetadataDoubtful)
+            writer.end(&tags)
+        }
+        if version >= 1, !unindexedTopics.isEmpty {
+            writer.begin(10054, &tags)
+            writer.uuids(unindexedTopics, true)
             writer.end(&tags)
         }
     }

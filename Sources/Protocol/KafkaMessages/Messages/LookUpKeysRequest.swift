@@ -22,6 +22,8 @@ package struct LookUpKeysRequest: RequestMessage {
     package var changesFrom: Int64 = -1
     package var changesTo: Int64 = -1
     package var snapshotOffset: Int64 = -1
+    package var countsUndecodable: Bool = false
+    package var followerOffset: Int64 = -1
 
     package init() {}
 
@@ -42,6 +44,8 @@ package struct LookUpKeysRequest: RequestMessage {
             case 2: changesFrom = reader.int64()
             case 3: changesTo = reader.int64()
             case 4: snapshotOffset = reader.int64()
+            case 5: countsUndecodable = reader.bool()
+            case 6: followerOffset = reader.int64()
             default: break
             }
         }
@@ -80,6 +84,16 @@ package struct LookUpKeysRequest: RequestMessage {
         if snapshotOffset != -1 {
             writer.begin(4, &tags)
             writer.int64(snapshotOffset)
+            writer.end(&tags)
+        }
+        if countsUndecodable {
+            writer.begin(5, &tags)
+            writer.bool(countsUndecodable)
+            writer.end(&tags)
+        }
+        if followerOffset != -1 {
+            writer.begin(6, &tags)
+            writer.int64(followerOffset)
             writer.end(&tags)
         }
     }

@@ -21,6 +21,7 @@ package struct LookUpKeysResponse: ResponseMessage {
     package var listedTerms: Int32 = 0
     package var nextChange: Int64 = -1
     package var isRebuiltAfterMoves: Bool = false
+    package var undecodableCount: Int32 = 0
 
     package init() {}
 
@@ -41,6 +42,7 @@ package struct LookUpKeysResponse: ResponseMessage {
             case 2: listedTerms = reader.int32()
             case 3: nextChange = reader.int64()
             case 4: isRebuiltAfterMoves = reader.bool()
+            case 5: undecodableCount = reader.int32()
             default: break
             }
         }
@@ -79,6 +81,11 @@ package struct LookUpKeysResponse: ResponseMessage {
         if isRebuiltAfterMoves {
             writer.begin(4, &tags)
             writer.bool(isRebuiltAfterMoves)
+            writer.end(&tags)
+        }
+        if undecodableCount != 0 {
+            writer.begin(5, &tags)
+            writer.int32(undecodableCount)
             writer.end(&tags)
         }
     }
@@ -149,6 +156,7 @@ package struct LookUpKeysResponse: ResponseMessage {
         package var key: [UInt8]? = nil
         package var identity: [UInt8] = []
         package var isReplaced: Bool = false
+        package var isAmbiguous: Bool = false
 
         package init() {}
 
@@ -165,6 +173,7 @@ package struct LookUpKeysResponse: ResponseMessage {
                 case 0: key = reader.optionalBytes(true, nullable: true)
                 case 1: identity = reader.bytes(true)
                 case 2: isReplaced = reader.bool()
+                case 3: isAmbiguous = reader.bool()
                 default: break
                 }
             }
@@ -191,6 +200,11 @@ package struct LookUpKeysResponse: ResponseMessage {
             if isReplaced {
                 writer.begin(2, &tags)
                 writer.bool(isReplaced)
+                writer.end(&tags)
+            }
+            if isAmbiguous {
+                writer.begin(3, &tags)
+                writer.bool(isAmbiguous)
                 writer.end(&tags)
             }
         }
