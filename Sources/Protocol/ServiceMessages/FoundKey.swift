@@ -41,6 +41,20 @@ package struct FoundKey: Sendable {
         if isNewer != false { self = other }
     }
 
+    /// Applies ``StructNames`` to the hits of several leaders; `name` reads that of a key.
+    package mutating func separate(by name: ([UInt8]) -> String?) {
+        guard hits.count > 1 else { return }
+        let own: [String?] = hits.map { name($0.key ?? key) }
+        let names: StructNames = StructNames(of: zip(own, hits).map { ($0, $1.body.isEmpty) })
+        let isAmbiguous: Bool = names.isAmbiguous || hits.contains { $0.isAmbiguous }
+        let kept: [LookUpKeysResponse.Hits] = zip(own, hits).filter { names.admits($0.0) }.map {
+            $0.1
+        }
+        // A leader has left out the body of a record that another of its own beats.
+        if kept.first?.body != [0] { hits = kept }
+        for index in hits.indices { hits[index].isAmbiguous = isAmbiguous }
+    }
+
     private mutating func add(_ hit: LookUpKeysResponse.Hits) {
         let place = hits.firstIndex {
             ($0.timestamp, $0.partition) < (hit.timestamp, hit.partition)

@@ -36,6 +36,21 @@ import Testing
         #expect(hits.map(\.body) == [[]])
     }
 
+    @Test func `a key without a name is ambiguous while structs of two names have a record`() throws
+    {
+        let keys: [String] = ["a", "b"].map {
+            #"{"schema":{"type":"struct","fields":[],"name":"\#($0)"},"payload":{}}"#
+        }
+        try append([(keys[0], "first"), (keys[1], "second")])
+        let both: [LookUpKeysResponse.Hits] = try lookUp("{}", identity: "{}").hits
+        #expect(both.map(\.offset) == [1])
+        #expect(both.map(\.isAmbiguous) == [true])
+        try append([(keys[1], nil)])
+        let one: [LookUpKeysResponse.Hits] = try lookUp("{}", identity: "{}").hits
+        #expect(one.map(\.offset) == [0])
+        #expect(one.map(\.isAmbiguous) == [false])
+    }
+
     @Test func `a topic without an index refuses look-ups`() throws {
         #expect(try lookUp("a", in: "plain").errorCode == ErrorCode.invalidConfig.rawValue)
     }
@@ -53,12 +68,14 @@ import Testing
         world.settle()
     }
 
-    private func lookUp(_ key: String, in topic: String = "t") throws -> LookUpKeysResponse {
+    private func lookUp(_ key: String, identity: String? = nil, in topic: String = "t") throws
+        -> LookUpKeysResponse
+    {
         var request = LookUpKeysRequest()
         request.topic = topic
         request.partitions = [0]
         request.timeoutMs = 30_000
-        request.keys = [WantedKey(Array(key.utf8))]
+        request.keys = [WantedKey(Array(key.utf8), identity: identity.map { Array($0.utf8) })]
         let answer = Lock<LookUpKeysResponse?>(nil)
         world.broker.service(IndexService.self)?.answer(request, on: world.broker.core) {
             response in

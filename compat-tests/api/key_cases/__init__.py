@@ -26,6 +26,12 @@ def put(api, topic, values, **place):
                        for key, value in values.items()], compression_type="zstd")
 
 
+def wrapped(name, **payload):
+    """A struct of numbers in Connect's JSON."""
+    fields = [{"field": field, "type": "int32"} for field in payload]
+    return json.dumps({"schema": {"type": "struct", "fields": fields, "name": name}, "payload": payload})
+
+
 def table(records):
     return {record["key"]: record["value"] for record in records}
 

@@ -10,7 +10,7 @@ from lib.api import Api, quoted
 from lib.commands import run
 
 from ..record_cases import column, register, served
-from . import command, index_of, indexed, metric, put, table
+from . import command, index_of, indexed, metric, put, table, wrapped
 
 
 def record(name: str, *fields: dict[str, Any]) -> dict[str, Any]:
@@ -206,3 +206,16 @@ def test_schemas_that_are_imported_later_count_at_once(api: Api) -> None:
     registry(api, "POST", "/subjects/late-key/versions", {"schema": text, "id": 0x1000, "version": 1})
     assert index.get('{"n":1}')["value"] == {"n": 7}
     assert column(index.find("value.n", 7), "key") == [{"n": 1}]
+
+
+def test_structs_of_two_names_are_two_keys(api: Api) -> None:
+    index, (customer, supplier) = indexed(api, "names", 2), (wrapped(name, id=1) for name in ("customers.Key", "suppliers.Key"))
+    for partition in 0, 1:
+        put(api, "names", {customer: "customer"}, partition=0)
+        put(api, "names", {supplier: "supplier"}, partition=partition)
+        assert column(index.get_many([customer, supplier, '{"id":1}'])) == ["customer", "supplier", "supplier"]
+        assert column(index.scan()) == ["customer", "supplier"]
+        put(api, "names", {supplier: None}, partition=partition)
+        assert [each and each["value"] for each in index.get_many([customer, supplier, '{"id":1}'])] == ["customer", None, "customer"]
+    put(api, "names", {'{"id":1}': "nameless"}, partition=0)
+    assert index.get(customer)["value"] == "nameless"

@@ -20,6 +20,17 @@ package enum ConnectSchema {
         return try JSONSchema(parsing: translated(JSON(schema: text)).text, references: [])
     }
 
+    /// Returns the name of the struct that a whole key in Connect's JSON is; nil for any other key.
+    ///
+    /// Keys with two different names are two keys, although their identities are equal.
+    package static func structName(of key: [UInt8]) -> String? {
+        let text: RawSpan = unsafe key.span.bytes
+        guard mayBegin(text), let place = split(text, expecting: nil)?.schema,
+            let schema = JSON(reading: Array(key[place])), schema["type"] == "struct"
+        else { return nil }
+        return schema["name"]?.string
+    }
+
     /// Whether the text is an object whose first member may be one of the two.
     @inline(__always) static func mayBegin(_ text: RawSpan) -> Bool {
         var scanner = JSONScanner(text)

@@ -1,5 +1,6 @@
 import Administration
 import Configuration
+import Fields
 package import KafkaClient
 package import KafkaMessages
 import KafkaProtocol
@@ -285,7 +286,8 @@ package final class KeyReader {
         var request = pattern
         request.limit = 0
         request.keys = Array(keys.prefix(LookUpKeysRequest.maxKeys))
-        let found = FoundKey.all(of: request, in: try answers(to: request))
+        var found = FoundKey.all(of: request, in: try answers(to: request))
+        for index in found.indices { found[index].separate(by: ConnectSchema.structName) }
         guard !found.isEmpty || keys.isEmpty else {
             throw ClientError.refused(
                 .unknownServerError, subject: "topic \(request.topic)",

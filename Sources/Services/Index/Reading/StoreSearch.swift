@@ -1,6 +1,7 @@
 import Bytes
 import ClusterMetadata
 import ClusterReplication
+import Fields
 import KafkaMessages
 import KafkaProtocol
 import KeyStores
@@ -81,7 +82,8 @@ struct StoreSearch {
         var byteCount = 0
         for asked in request.keys where byteCount < Self.usualBytes {
             let winner = response.hits.count
-            for (entry, key, place) in try newest(of: asked) {
+            let (candidates, isAmbiguous) = try newest(of: asked)
+            for (entry, key, place) in candidates {
                 var hit = LookUpKeysResponse.Hits()
                 hit.keyIndex = response.answeredKeys
                 hit.partition = entry.partition
@@ -90,6 +92,7 @@ struct StoreSearch {
                 hit.hasTerm =
                     terms?[Int(asked.termIndex)].contains { entry.terms.contains($0) } ?? true
                 hit.identity = entry.identity
+                hit.isAmbiguous = isAmbiguous
                 hit.key = key == asked.key ? nil : key
                 hit.body = Array(entry.body)
                 if response.hits.count > winner, !entry.isTombstone {
@@ -113,8 +116,8 @@ struct StoreSearch {
     }
 
     /// The newest entry of each partition among all spellings of a key, the winner first.
-    private func newest(of asked: WantedKey) throws(Stop) -> [Candidate] {
-        var newest = try candidates(at: asked.key)
+    private func newest(of asked: WantedKey) throws(Stop) -> (all: [Candidate], isAmbiguous: Bool) {
+        let found: [Candidate] = try candidates(at: asked.key)
         var others = asked.spellings.map { $0.key }
         let identity =
             asked.identity.isEmpty && schemas.hasWrappedKeys
@@ -128,23 +131,53 @@ struct StoreSearch {
                 limit: mayBlock ? .max : Self.fewSpellings)
         }
         guard mayBlock || others.count < Self.fewSpellings else { throw .later }
-        for key in others where key != asked.key {
+        others.removeAll { $0 == asked.key }
+        guard !others.isEmpty else { return (found.sorted(by: Self.isNewer), false) }
+        let name: String? = ConnectSchema.structName(of: asked.key)
+        var named: [(name: String?, candidate: Candidate)] = found.map { (name, $0) }
+        for key in others {
+            let own: String? = ConnectSchema.structName(of: key)
+            guard StructNames.match(name, own) else { continue }
             // Where a header names the schema, the same bytes can be another key.
             for other in try candidates(at: key)
             where identity.isEmpty || other.entry.identity.isEmpty
                 || other.entry.terms.contains(term)
             {
-                if let rival = newest.firstIndex(where: { $0.place == other.place }) {
-                    if newest[rival].entry.offset < other.entry.offset { newest[rival] = other }
-                } else {
-                    newest.append(other)
-                }
+                named.append((own, other))
             }
         }
-        newest.sort {
-            ($0.entry.timestamp, $0.entry.partition) > ($1.entry.timestamp, $1.entry.partition)
+        return Self.newest(among: named)
+    }
+
+    /// Offsets decide within a partition, and timestamps between partitions.
+    private static func newest(among records: [(name: String?, candidate: Candidate)])
+        -> (all: [Candidate], isAmbiguous: Bool)
+    {
+        var current: [(name: String?, candidate: Candidate)] = []
+        var seen: [Int: Set<String?>] = [:]
+        for record in records.sorted(by: { $0.candidate.entry.offset > $1.candidate.entry.offset })
+        {
+            let newer: Set<String?> = seen[record.candidate.place] ?? []
+            if !newer.contains(where: { StructNames.match($0, record.name) }) {
+                current.append(record)
+            }
+            seen[record.candidate.place, default: []].insert(record.name)
         }
-        return newest
+        let names: StructNames = StructNames(
+            of: current.sorted { isNewer($0.candidate, $1.candidate) }.map {
+                ($0.name, $0.candidate.entry.isTombstone)
+            })
+        var places: Set<Int> = []
+        let newest: [Candidate] = current.filter {
+            names.admits($0.name) && places.insert($0.candidate.place).inserted
+        }.map { $0.candidate }
+        return (newest.sorted(by: isNewer), names.isAmbiguous)
+    }
+
+    private static func isNewer(_ first: Candidate, _ second: Candidate) -> Bool {
+        (first.entry.timestamp, first.entry.partition) > (
+            second.entry.timestamp, second.entry.partition
+        )
     }
 
     private func candidates(at key: [UInt8]) throws(Stop) -> [Candidate] {
