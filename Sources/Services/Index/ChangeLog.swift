@@ -10,13 +10,24 @@ import KeyStores
 ///
 /// The log can rebuild the links from its compaction point on, and the sweep removes those that concern only the time
 /// before it.
+///
+/// Compaction compares bytes, so it keeps a record that a tombstone in another spelling has deleted. If it purged that
+/// tombstone, a rebuild would take the record for a row. So such *needed* tombstones are listed, under the complement of
+/// their partition, and the indexer holds purges back at the first.
 struct ChangeLog {
     /// The links of one record.
     struct Links {
         let offset: Offset
         /// The offset at which it has ceased to be a row, which for a tombstone is its own.
         let successor: Offset
-        var predecessor: IndexEntry?
+        var predecessor: Predecessor?
+    }
+
+    /// The row that a record replaces.
+    struct Predecessor {
+        let entry: IndexEntry
+        /// Its key in the store; empty if it has the bytes of the new record's key.
+        let key: [UInt8]
     }
 
     private enum Kind: UInt8 {
@@ -24,33 +35,61 @@ struct ChangeLog {
     }
 
     private let prefix: [UInt8]
+    /// The prefix of the needed tombstones, each of which has a successor like a record.
+    private let tombstones: [UInt8]
 
     private static let never: Offset = Offset(rawValue: .max)
     /// The bytes of partition, run, offset and kind, with which the key of a link ends.
     private static let suffixBytes: Int = 17
 
     init(_ keys: IndexKeys, partition: Int32, run: Int32) {
-        var prefix: [UInt8] = keys.links
-        prefix.append(number: Int64(partition), bytes: 4)
-        prefix.append(number: Int64(run), bytes: 4)
-        self.prefix = prefix
+        func start(_ partition: Int32) -> [UInt8] {
+            var prefix: [UInt8] = keys.links
+            prefix.append(number: Int64(partition), bytes: 4)
+            prefix.append(number: Int64(run), bytes: 4)
+            return prefix
+        }
+        prefix = start(partition)
+        tombstones = start(~partition)
     }
 
     private func key(_ offset: Offset, _ kind: Kind) -> [UInt8] {
-        var key: [UInt8] = prefix
-        key.append(number: offset.rawValue)
-        key.append(kind.rawValue)
-        return key
+        prefix + Self.bytes(of: offset) + [kind.rawValue]
     }
 
-    /// Links a new record with the entry that it replaces.
-    func add(_ new: IndexEntry, replacing old: IndexEntry?, to batch: inout KeyBatch) {
-        var offset: [UInt8] = []
-        offset.append(number: new.offset.rawValue)
-        batch.put(key(new.offset, .successor), new.isTombstone ? offset : [])
-        guard let old, old.run == new.run, !old.isTombstone else { return }
-        batch.put(key(old.offset, .successor), offset)
-        batch.put(key(new.offset, .predecessor), Array(old.bytes))
+    /// Links a new record with the row that it replaces.
+    func add(
+        _ new: Offset, isTombstone: Bool, replacing old: Predecessor?, to batch: inout KeyBatch
+    ) {
+        batch.put(key(new, .successor), isTombstone ? Self.bytes(of: new) : [])
+        guard let old else { return }
+        batch.put(key(old.entry.offset, .successor), Self.bytes(of: new))
+        batch.put(key(new, .predecessor), Array(old.entry.bytes) + old.key)
+    }
+
+    /// Whether the record at an offset is still a row.
+    func isRow(_ offset: Offset, _ store: any KeyStore) throws(KeyStoreError) -> Bool {
+        try store.get(key(offset, .successor))?.isEmpty == true
+    }
+
+    /// Lists a needed tombstone, or notes the record with which its key has gone on.
+    func need(tombstone: Offset, until successor: Offset?, in batch: inout KeyBatch) {
+        batch.put(
+            tombstones + Self.bytes(of: tombstone) + [Kind.successor.rawValue],
+            successor.map(Self.bytes) ?? [])
+    }
+
+    /// Returns the first needed tombstone that has no successor before `firstChange`.
+    func firstNeededTombstone(for firstChange: Offset, _ store: any KeyStore) throws(KeyStoreError)
+        -> Offset?
+    {
+        var first: Offset?
+        try store.scan(from: tombstones, below: IndexKeys.end(of: tombstones)) { key, value in
+            guard Self.offset(in: value, at: 0) >= firstChange else { return true }
+            first = Self.offset(in: key, at: tombstones.count)
+            return false
+        }
+        return first
     }
 
     /// Returns the links of the first `limit` records in a range, and the offset up to which they are complete.
@@ -64,8 +103,9 @@ struct ChangeLog {
             let offset: Offset = Self.offset(in: key, at: prefix.count)
             if key.last == Kind.successor.rawValue {
                 found.append(Links(offset: offset, successor: Self.offset(in: value, at: 0)))
-            } else if found.last?.offset == offset {
-                found[found.count - 1].predecessor = IndexEntry.all(in: value).first
+            } else if found.last?.offset == offset, let entry = IndexEntry(atFrontOf: value) {
+                found[found.count - 1].predecessor = Predecessor(
+                    entry: entry, key: Array(value[entry.bytes.count...]))
             }
             return found.count <= limit
         }
@@ -77,7 +117,8 @@ struct ChangeLog {
     static func keeps(_ key: [UInt8], _ value: [UInt8], _ marks: TopicMarks) -> Bool {
         var reader = ByteReader(unsafe key.span.bytes)
         reader.skip(key.count - suffixBytes)
-        guard let mark = marks.partitions[reader.read(Int32.self)],
+        let partition: Int32 = reader.read(Int32.self)
+        guard let mark = marks.partitions[max(partition, ~partition)],
             mark.run == reader.read(Int32.self)
         else {
             return false
@@ -85,6 +126,12 @@ struct ChangeLog {
         let own: Offset = Offset(rawValue: reader.read(Int64.self))
         return (key.last == Kind.successor.rawValue ? offset(in: value, at: 0) : own)
             >= mark.firstChange
+    }
+
+    private static func bytes(of offset: Offset) -> [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.append(number: offset.rawValue)
+        return bytes
     }
 
     private static func offset(in bytes: [UInt8], at position: Int) -> Offset {

@@ -44,6 +44,12 @@ struct IndexEntry {
         return entries
     }
 
+    /// Reads the entry with which some bytes begin.
+    init?(atFrontOf value: [UInt8]) {
+        var reader = ByteReader(unsafe value.span.bytes)
+        self.init(&reader, value)
+    }
+
     private init?(_ reader: inout ByteReader, _ value: [UInt8]) {
         let start = reader.position
         partition = reader.read(Int32.self)

@@ -1,6 +1,7 @@
 import Bytes
 import Filtering
 import Security
+import ServiceMessages
 
 /// The layout of a topic's index among the keys of the store.
 ///
@@ -54,6 +55,11 @@ struct IndexKeys {
     /// The same for a value that is compared as a number or a time, which the upper bits of the field tell.
     static func term(_ term: FieldTerm, ofField field: Int) -> [UInt8] {
         self.term(term.bytes, ofField: term.kind.rawValue << 4 | field)
+    }
+
+    /// Returns the term whose postings are the spellings of a key.
+    static func term(ofIdentity identity: [UInt8]) -> [UInt8] {
+        term(WantedKey.digest(ofIdentity: identity), ofField: identityField)
     }
 
     /// Returns the first key after all those with a prefix.

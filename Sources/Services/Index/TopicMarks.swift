@@ -71,6 +71,10 @@ struct TopicMarks: Equatable {
     ///
     /// Version 1 lacks identities, long keys and typed terms, so it gets a review.
     private static let format: UInt8 = 3
+    /// The last byte of the marks, which Strom 0.3 neither reads nor writes.
+    ///
+    /// Without it the links go by the bytes of keys, so they are built again.
+    private static let revision: UInt8 = 1
     static let changesSuffix: String = ", with old rows"
 
     /// Creates the marks of an empty index; nil if the setting asks for no index.
@@ -138,6 +142,11 @@ struct TopicMarks: Equatable {
             partitions[mark.partition] = mark
         }
         if format == 1 { beginReview(ofKeys: true) }
+        guard reader.remaining == 0 else { return }
+        if keepsChanges {
+            partitions = [:]
+            garbageGeneration += 1
+        }
     }
 
     var bytes: [UInt8] {
@@ -157,6 +166,7 @@ struct TopicMarks: Equatable {
         bytes.append(reviewsKeys ? 1 : 0)
         schemas.append(to: &bytes)
         for number in numbers { bytes.append(number: number) }
+        bytes.append(Self.revision)
         return bytes
     }
 }

@@ -27,8 +27,6 @@ struct UsedSchemas: Equatable {
     private(set) var hasKeys: Bool = false
     /// Whether a key was a string or a number in Connect's JSON, so that any text may be an identity.
     var hasWrappedKeys: Bool = false
-    /// Whether a topic with old rows has one key in two spellings of JSON.
-    var hasRespelledKeys: Bool = false
     /// The revision of the registry with which the meanings agree; it is not stored.
     var revision: Int?
 
@@ -54,9 +52,7 @@ struct UsedSchemas: Equatable {
     }
 
     init(_ reader: inout ByteReader) {
-        let flags: UInt8 = reader.read(UInt8.self)
-        hasWrappedKeys = flags & 1 != 0
-        hasRespelledKeys = flags & 2 != 0
+        hasWrappedKeys = reader.read(UInt8.self) & 1 != 0
         for _ in 0..<min(Int(reader.read(UInt32.self)), reader.remaining) {
             let part: RecordPart = reader.readBool() ? .key : .value
             let mustBelong = reader.readBool()
@@ -68,7 +64,7 @@ struct UsedSchemas: Equatable {
     }
 
     func append(to bytes: inout [UInt8]) {
-        bytes.append((hasWrappedKeys ? 1 : 0) | (hasRespelledKeys ? 2 : 0))
+        bytes.append(hasWrappedKeys ? 1 : 0)
         bytes.append(number: Int64(meanings.count), bytes: 4)
         for (use, meaning) in meanings {
             bytes += [use.part == .key ? 1 : 0, use.mustBelong ? 1 : 0, UInt8(use.name.count)]

@@ -347,10 +347,10 @@ final class PartitionRows {
     private func add(
         _ new: LookUpKeysResponse.Hits, replacing old: LookUpKeysResponse.Hits?, to page: RowPage
     ) throws {
-        try new.show(key: new.key ?? [], in: partition) { record, cause in
-            let deletes: Bool = try page.deletes(record, at: cause)
+        try new.show(key: new.key, in: partition) { record, cause in
+            let deletes: Bool = try new.key != nil && page.deletes(record, at: cause)
             var change: RowPage.Change = .insert
-            try old?.show(key: new.key ?? [], in: partition) { before, place in
+            try old?.show(key: old?.key ?? new.key, in: partition) { before, place in
                 guard try !page.deletes(before, at: place) else { return }
                 try page.add(
                     before, at: place, as: deletes ? .delete : .updateBefore, causedBy: cause)
@@ -372,7 +372,7 @@ extension LookUpKeysResponse {
 extension LookUpKeysResponse.Hits {
     /// Shows its record; an index does not keep leader epochs.
     func show(
-        key: [UInt8], in partition: Int32, _ look: (borrowing Record, RowPlace) throws -> Void
+        key: [UInt8]?, in partition: Int32, _ look: (borrowing Record, RowPlace) throws -> Void
     ) throws {
         let place: RowPlace = RowPlace(
             partition: partition, leaderEpoch: -1, offset: offset, timestamp: timestamp)

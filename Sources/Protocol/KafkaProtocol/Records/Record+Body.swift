@@ -18,11 +18,15 @@ extension Record {
 
     /// Calls `look` with the record made of a key and a body; returns false if the body is malformed.
     package static func show(
-        key: [UInt8], body: [UInt8], to look: (borrowing Record) throws -> Void
+        key: [UInt8]?, body: [UInt8], to look: (borrowing Record) throws -> Void
     ) rethrows -> Bool {
         var cursor = RecordCursor(unsafe body.span.bytes)
         guard let layout = cursor.next() else { return false }
         let bare = cursor.record(layout)
+        guard let key else {
+            try look(bare)
+            return true
+        }
         try look(
             Record(
                 timestampDelta: 0, offsetDelta: 0, key: unsafe key.span.bytes, value: bare.value,

@@ -34,11 +34,6 @@ struct ChangeSearch {
         guard marks.keepsChanges else {
             throw .refused(.invalidConfig, "it lacks strom.changes=true")
         }
-        guard marks.schemas.keySchemaCount <= 1, !marks.schemas.hasRespelledKeys else {
-            throw .refused(
-                .invalidConfig,
-                "its keys have several schemas or spellings, so an update may not find its old row")
-        }
         let mark: PartitionMark = source.mark
         let oldest: Offset =
             request.snapshotOffset < 0 ? max(mark.firstChange, mark.start) : mark.start
@@ -76,9 +71,9 @@ struct ChangeSearch {
         var byteCount: Int = 0
         for record in try records(of: rest) where byteCount < StoreSearch.usualBytes {
             let links: ChangeLog.Links = rest.removeFirst()
-            if links.offset >= snapshot, let entry = links.predecessor {
-                let old: Hit = try replaced(entry)
-                byteCount += old.body.count
+            if links.offset >= snapshot, let predecessor = links.predecessor {
+                let old: Hit = try replaced(predecessor)
+                byteCount += old.body.count + (old.key?.count ?? 0)
                 response.hits.append(old)
             }
             response.hits.append(record)
@@ -120,14 +115,17 @@ struct ChangeSearch {
         return hits
     }
 
-    private func replaced(_ entry: IndexEntry) throws(Lookup.Stop) -> Hit {
+    /// The hit has a key only if that differs from the new record's.
+    private func replaced(_ old: ChangeLog.Predecessor) throws(Lookup.Stop) -> Hit {
+        let entry: IndexEntry = old.entry
         var hit: Hit = Hit()
+        hit.key = old.key
         hit.body = Array(entry.body)
         if hit.body.isEmpty { try StoreSearch.read(entry.offset, into: &hit, from: source) }
         guard !hit.body.isEmpty else { throw overtaken }
         hit.offset = entry.offset.rawValue
         hit.timestamp = entry.timestamp
-        hit.key = nil
+        if old.key.isEmpty { hit.key = nil }
         hit.isReplaced = true
         return hit
     }

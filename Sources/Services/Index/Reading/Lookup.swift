@@ -173,7 +173,10 @@ struct Lookup {
 
     /// Whether it asks for more than a review of keys leaves intact.
     private var needsIdentities: Bool {
-        request.keys.contains { !$0.identity.isEmpty || $0.key.count > WantedKey.maxWholeBytes }
+        request.asksForChanges
+            || request.keys.contains {
+                !$0.identity.isEmpty || $0.key.count > WantedKey.maxWholeBytes
+            }
     }
 
     /// Throws unless the indexer has seen each change of the registry that came before the look-up, and could matter.

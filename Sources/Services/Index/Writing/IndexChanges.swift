@@ -10,9 +10,9 @@ struct IndexChanges {
     private(set) var recordCount: Int64 = 0
     /// The error of a read from the store, after which the batch must not be written.
     private(set) var failure: KeyStoreError?
-    /// Whether a new key of a topic with old rows was known in another spelling.
-    private(set) var hasRespelledKeys: Bool = false
-    private var newIdentities: Set<[UInt8]> = []
+    /// Whether a review has given a key another identity.
+    private(set) var hasNewIdentities: Bool = false
+    private var linker: RowLinker
     private let keys: IndexKeys
     private let store: any KeyStore
     /// The entries that this batch has written, by key; only topics with indexed fields or old rows need them.
@@ -28,6 +28,7 @@ struct IndexChanges {
     init(_ keys: IndexKeys, _ store: any KeyStore) {
         self.keys = keys
         self.store = store
+        linker = RowLinker(keys, store)
         place = keys.entries(of: [])
     }
 
@@ -36,15 +37,22 @@ struct IndexChanges {
     var hasRoom: Bool { batch.bytes.count + readBytes < 8 * Self.usualBytes && failure == nil }
 
     /// Adds a record; unless the topic `hasFields` or a `history`, nothing is read from the store.
+    ///
+    /// With a `looseIdentity`, the record may replace a row whose key has other bytes.
     mutating func add(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
-        terms: [[UInt8]], hasFields: Bool, history: ChangeLog? = nil
+        terms: [[UInt8]], hasFields: Bool, history: ChangeLog? = nil, looseIdentity: [UInt8]? = nil
     ) {
-        guard moveToKey(of: record) else { return }
+        guard moveToKey(of: record) else {
+            history?.add(
+                header.baseOffset.advanced(by: record.offsetDelta), isTombstone: false,
+                replacing: nil, to: &batch)
+            return
+        }
         recordCount += 1
         IndexEntry.write(record, of: header, mark, terms: terms, to: &slot)
         if hasFields || history != nil {
-            for entry in IndexEntry.all(in: slot) { enter(entry, history) }
+            for entry in IndexEntry.all(in: slot) { enter(entry, history, looseIdentity) }
         } else {
             batch.merge(place, slot: slot)
             if !terms.isEmpty { movePostings(at: place, from: [], to: terms) }
@@ -59,9 +67,13 @@ struct IndexChanges {
         terms: [[UInt8]]
     ) -> Bool {
         guard moveToKey(of: record),
-            let old = storedEntries().first(where: { $0.run == mark.run })
+            let old = storedEntries(at: place).first(where: { $0.run == mark.run })
         else { return false }
         if old.offset == header.baseOffset.advanced(by: record.offsetDelta), old.terms != terms {
+            let identity: [UInt8]? = terms.first.flatMap {
+                $0[0] == IndexKeys.identityField ? $0 : nil
+            }
+            if Array(identity?.dropFirst(2) ?? []) != old.identity { hasNewIdentities = true }
             add(record, of: header, mark, terms: terms, hasFields: true)
         }
         return true
@@ -79,13 +91,14 @@ struct IndexChanges {
     }
 
     /// Writes only the present slot and its postings, for a key may be in thousands of partitions.
-    private mutating func enter(_ entry: IndexEntry, _ history: ChangeLog?) {
-        var entries = written.removeValue(forKey: place) ?? storedEntries()
-        if history != nil, entries.isEmpty { checkSpelling(of: entry) }
+    private mutating func enter(_ entry: IndexEntry, _ history: ChangeLog?, _ identity: [UInt8]?) {
+        var entries = written.removeValue(forKey: place) ?? storedEntries(at: place)
         let old: IndexEntry? = entries.firstIndex { $0.partition == entry.partition }.map {
             entries.remove(at: $0)
         }
-        history?.add(entry, replacing: old, to: &batch)
+        if let history {
+            link(entry, after: old?.run == entry.run ? old : nil, identity, in: history)
+        }
         let before: [[UInt8]] = old?.postedTerms ?? []
         if entries.isEmpty { batch.put(place, slot) } else { batch.merge(place, slot: slot) }
         let after = entry.postedTerms
@@ -98,29 +111,44 @@ struct IndexChanges {
         written[place] = entries
     }
 
-    /// Only JSON has several spellings under one schema, so other keys cost no read.
-    private mutating func checkSpelling(of entry: IndexEntry) {
-        guard place.last(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "}"),
-            let identity = entry.terms.first, identity[0] == IndexKeys.identityField
-        else { return }
-        let prefix: [UInt8] = keys.postings(of: identity)
-        var isKnown: Bool = !newIdentities.insert(identity).inserted
+    private mutating func link(
+        _ entry: IndexEntry, after old: IndexEntry?, _ identity: [UInt8]?, in history: ChangeLog
+    ) {
+        let key: [UInt8] = Array(place.dropFirst(keys.prefix.count + 1))
+        var others: [RowLinker.Spelling] = []
         do throws(KeyStoreError) {
-            try store.scan(from: prefix, below: IndexKeys.end(of: prefix)) { _, _ in
-                isKnown = true
-                return false
+            if let identity {
+                let digest: [UInt8] = WantedKey.digest(ofIdentity: identity)
+                for other in try linker.otherKeys(than: key, identity: identity) {
+                    let place: [UInt8] = keys.entries(of: other)
+                    // A posting may also be that of a key's meaning.
+                    for found in written[place] ?? storedEntries(at: place)
+                    where found.run == entry.run && [digest, []].contains(found.identity) {
+                        others.append((other, found))
+                    }
+                }
             }
+            try linker.link((key, entry), after: old, or: others, in: history, &batch)
         } catch {
             failure = error
         }
-        if isKnown { hasRespelledKeys = true }
     }
 
-    private mutating func storedEntries() -> [IndexEntry] {
+    private mutating func storedEntries(at place: [UInt8]) -> [IndexEntry] {
         var value: [UInt8]?
         do throws(KeyStoreError) { value = try store.get(place) } catch { failure = error }
         readBytes += value?.count ?? 0
         return IndexEntry.all(in: value ?? [])
+    }
+
+    /// Returns the offset from which on a partition's log must keep its tombstones for its links.
+    mutating func firstNeededTombstone(of history: ChangeLog, for firstChange: Offset) -> Offset? {
+        do throws(KeyStoreError) {
+            return try history.firstNeededTombstone(for: firstChange, store)
+        } catch {
+            failure = error
+            return .zero
+        }
     }
 
     /// Changes the entries at a key of the store, and their postings, in a batch without records.

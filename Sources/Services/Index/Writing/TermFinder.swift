@@ -6,7 +6,6 @@ import Filtering
 import KafkaMessages
 import KafkaProtocol
 import SchemaFormats
-import ServiceMessages
 
 /// Finds the terms of a topic's records: the identity and the meaning of the key, and the values of the indexed fields.
 final class TermFinder {
@@ -17,6 +16,8 @@ final class TermFinder {
     /// The indexed fields of keys follow them, and then those of values.
     private let inKeys: PartFields
     private let inValues: PartFields
+    /// The identity of the last record's key, unless no other spelling can have it.
+    private(set) var looseIdentity: [UInt8]?
 
     private struct PartFields {
         let reader: FieldReader
@@ -46,17 +47,19 @@ final class TermFinder {
 
     /// Throws if the registry must be asked first.
     func terms(of record: borrowing Record) throws -> [[UInt8]] {
+        looseIdentity = nil
         guard let key = record.key else { return [] }
         var terms: [[UInt8]] = []
         if let identity = try keys.identity(of: key, in: record) {
             for case let name? in [identity, keys.converter?.meaning(of: identity)] {
-                terms.append(
-                    IndexKeys.term(
-                        WantedKey.digest(ofIdentity: name), ofField: IndexKeys.identityField))
+                terms.append(IndexKeys.term(ofIdentity: name))
             }
             if identity.first != UInt8(ascii: "{"), !identity.contains(0) {
                 schemas.used.hasWrappedKeys = true
             }
+            if schemas.hasLooseKeys || !identity.contains(0) { looseIdentity = identity }
+        } else if schemas.used.hasWrappedKeys {
+            looseIdentity = key.array
         }
         guard let bytes = record.value else { return terms }
         for (field, name) in headers.enumerated() {

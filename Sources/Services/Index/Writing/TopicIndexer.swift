@@ -108,7 +108,6 @@ final class TopicIndexer {
 
     private func commit(_ changes: IndexChanges) throws(KeyStoreError) {
         if let failure = changes.failure { throw failure }
-        if changes.hasRespelledKeys { schemas.used.hasRespelledKeys = true }
         marks.schemas = schemas.used
         guard !changes.batch.shapes.isEmpty || marks != context.store.view.topics[topic] else {
             return
@@ -171,11 +170,11 @@ final class TopicIndexer {
             }
             marks.partitions[partition] = mark
         }
+        let history: ChangeLog? =
+            marks.keepsChanges ? ChangeLog(keys, partition: partition, run: mark.run) : nil
         do throws(ReadError) {
             if mark.next < log.end {
                 let hasFields = !marks.fields.isEmpty
-                let history: ChangeLog? =
-                    marks.keepsChanges ? ChangeLog(keys, partition: partition, run: mark.run) : nil
                 let page = try page(of: replica, log, at: mark.next)
                 if history != nil, page.lacksRecords {
                     firstChange = max(
@@ -184,11 +183,11 @@ final class TopicIndexer {
                 mark.next = try read(
                     page, log, from: mark.next, inRun: mark.run, on: broker, wake
                 ) {
-                    [mark] record, header, terms in
+                    [mark, finder] record, header, terms in
                     guard changes.hasRoom else { return false }
                     changes.add(
                         record, of: header, mark, terms: terms, hasFields: hasFields,
-                        history: history)
+                        history: history, looseIdentity: finder.looseIdentity)
                     return true
                 }
             }
@@ -199,7 +198,15 @@ final class TopicIndexer {
                 return false
             }
         }
-        replica.hold(.tombstones(from: mark.next))
+        var held: Offset = mark.next
+        if let history {
+            // A hold stops compaction in the tier, so there it could never wait for a higher first change.
+            let limit: Offset =
+                replica.configuration.remoteStorageEnable ? log.end : mark.firstChange
+            // The store lacks the needed tombstones of this batch.
+            held = changes.firstNeededTombstone(of: history, for: limit) ?? max(before, mark.start)
+        }
+        replica.hold(.tombstones(from: held))
         if mark.next > before { context.note(nil, of: "\(name)-\(partition)") }
         if mark.next >= max(log.end, log.cleanedInTier) { mark.isFirstPass = false }
         return mark.next > before && mark.next < log.end
@@ -215,7 +222,7 @@ final class TopicIndexer {
             let log = replica.stableRecords(since: mark.anchor), mark.continues(in: log)
         else { return false }
         let (start, end) = (mark.unreviewed.lowerBound, mark.unreviewed.upperBound)
-        let hasFields = !marks.fields.isEmpty
+        let readsAll: Bool = !marks.fields.isEmpty || marks.keepsChanges
         var lacksKey = false
         do throws(ReadError) {
             let page = try page(of: replica, log, at: start)
@@ -223,14 +230,15 @@ final class TopicIndexer {
                 record, header, terms in
                 guard changes.hasRoom, header.baseOffset.advanced(by: record.offsetDelta) < end
                 else { return false }
-                guard hasFields || !terms.isEmpty || record.hasLongKey else { return true }
+                guard readsAll || !terms.isEmpty || record.hasLongKey else { return true }
                 let isKnown = changes.revise(record, of: header, mark, terms: terms)
                 if !isKnown, record.hasLongKey { lacksKey = true }
                 return true
             }
             marks.partitions[partition]?.unreviewed = min(next, end)..<end
             // Only a new run can add keys, because a review may miss a tombstone that is purged meanwhile.
-            if lacksKey { abandon(partition) }
+            // Links follow the identities, so they need a new run too.
+            if lacksKey || marks.keepsChanges && changes.hasNewIdentities { abandon(partition) }
             if next > start { context.note(nil, of: "older records of \(name)-\(partition)") }
             return next > start
         } catch {

@@ -1,5 +1,7 @@
+import Avro
 import ClusterBroker
 import Configuration
+import Encoding
 import Fields
 import KafkaProtocol
 import SchemaClient
@@ -54,6 +56,8 @@ final class TopicSchemas {
     var used: UsedSchemas
     /// The record that is being read.
     var position: (run: Int32, offset: Offset) = (0, .zero)
+    /// Whether a key with a frame may have several spellings: under two schemas, in a format other than Avro, or in a map.
+    private(set) var hasLooseKeys: Bool = false
     private let topic: String
     private let answers: Lock<Answers> = Lock(Answers())
     /// The answers when the step began, and the schemas that it has read since.
@@ -143,8 +147,13 @@ final class TopicSchemas {
         let missing = SchemaLookup.missing(reason: "it is missing")
         guard used.meanings[use] != UsedSchemas.missing else { return missing }
         let lookup = try? schemas(of: part).schema(identifier, mustBelong: mustBelong)
-        if let lookup, case .found = lookup {
+        if let lookup, case .found(let schema, _) = lookup {
             if used.meanings[use] == nil { used.note(try meaning(of: use), of: use) }
+            if part == .key, !hasLooseKeys {
+                hasLooseKeys =
+                    used.keySchemaCount > 1 || !(schema is AvroSchema)
+                    || schema.canonicalText.contains(#""map""#)
+            }
             return lookup
         }
         let isFull = used.missingCount(of: part) >= Self.maxMissing && used.meanings[use] == nil
