@@ -106,6 +106,11 @@ package final class FieldReader {
         body(writer.bytes)
     }
 
+    /// Whether the bytes that were read last can have fields, because they fit a schema or are JSON.
+    package func isDecoded(_ bytes: RawSpan) -> Bool {
+        state == .json ? json.isJSON(bytes) : state != .empty
+    }
+
     /// Whether `body` holds for any value of a path in the bytes that were read last.
     ///
     /// In Connect's JSON, `schema` and `payload` are the envelope's members, and else the columns of these names. The

@@ -1,5 +1,6 @@
 import Bytes
 import Filtering
+import SchemaFormats
 import Security
 import ServiceMessages
 
@@ -60,6 +61,11 @@ struct IndexKeys {
     /// Returns the term whose postings are the spellings of a key.
     static func term(ofIdentity identity: [UInt8]) -> [UInt8] {
         term(WantedKey.digest(ofIdentity: identity), ofField: identityField)
+    }
+
+    /// Returns the term of the records whose key or value has indexed fields, but cannot be decoded.
+    static func term(ofUndecodable part: RecordPart) -> [UInt8] {
+        term([part == .key ? 0 : 1], ofField: 253)
     }
 
     /// Returns the first key after all those with a prefix.

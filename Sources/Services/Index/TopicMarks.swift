@@ -73,7 +73,8 @@ struct TopicMarks: Equatable {
     private static let format: UInt8 = 3
     /// The last byte of the marks, which Strom 0.3 neither reads nor writes.
     ///
-    /// Without it the links go by the bytes of keys, so they are built again.
+    /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get a review,
+    /// because they do not tell of records that cannot be decoded.
     private static let revision: UInt8 = 1
     static let changesSuffix: String = ", with old rows"
 
@@ -146,6 +147,8 @@ struct TopicMarks: Equatable {
         if keepsChanges {
             partitions = [:]
             garbageGeneration += 1
+        } else if fields.contains(where: { $0.path[0] != "headers" }) {
+            beginReview(ofKeys: false)
         }
     }
 

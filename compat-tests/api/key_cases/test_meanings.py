@@ -6,6 +6,7 @@ import urllib.request
 import uuid
 from typing import Any
 
+import pytest
 from lib.api import Api, quoted
 from lib.commands import run
 
@@ -219,3 +220,19 @@ def test_structs_of_two_names_are_two_keys(api: Api) -> None:
         assert [each and each["value"] for each in index.get_many([customer, supplier, '{"id":1}'])] == ["customer", None, "customer"]
     put(api, "names", {'{"id":1}': "nameless"}, partition=0)
     assert index.get(customer)["value"] == "nameless"
+
+
+def test_a_search_counts_the_current_records_that_it_cannot_decode(api: Api) -> None:
+    def count() -> int:
+        return api.get("/topics/unread/keys", field="value.n", value=1)["undecodable"]
+
+    index, (_, frame) = indexed(api, "unread", 1, "key,value.n"), register(api, "unread-value", record("Row", field("n", "int")))
+    put(api, "unread", {"avro": frame + b"\2", "json": {"n": 1}, "other": {"m": 1}, "deleted": None})
+    assert count() == 0
+    put(api, "unread", {"cut": frame + b"\x82", "unknown": b"\0\0\x70\0\0\2", '{"id":1}': '{"n":'})
+    assert count() == 3
+    with pytest.warns(UserWarning, match="cannot be decoded: 3"):
+        assert list(table(index.find("value.n", 1))) == ["avro", "json"]
+    assert "cannot be decoded: 3" in command(api, "get", "unread", "--by", "value.n=2")
+    put(api, "unread", {"cut": None, "unknown": {"n": 2}, '{"id": 1}': {"n": 2}})
+    assert count() == 0

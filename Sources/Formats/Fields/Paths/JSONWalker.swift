@@ -39,11 +39,17 @@ final class JSONWalker {
 
     func beginText() { isValid = nil }
 
+    /// Whether the whole text is valid.
+    @inline(__always) func isJSON(_ text: RawSpan) -> Bool {
+        if isValid == nil { isValid = pass(over: text) }
+        return isValid == true
+    }
+
     /// Whether `body` holds for a value of a path in the whole text, which has none unless it is JSON.
     func any(path: Int, in text: RawSpan, _ body: (FieldValue) -> Bool) -> Bool {
-        if isValid == nil { isValid = pass(over: text) }
+        guard isJSON(text) else { return false }
         let start = starts[path]
-        guard isValid == true, start.position >= 0 else { return false }
+        guard start.position >= 0 else { return false }
         return any(start.position, in: text.extracting(start.value.start..<start.value.end), body)
     }
 

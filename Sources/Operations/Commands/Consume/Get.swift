@@ -165,6 +165,11 @@ struct Get: ParsableCommand {
                 next = try reader.page(
                     search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
             }
+            if reader.undecodableCount > 0 {
+                Notice.print(
+                    "the search has left out records that cannot be decoded: \(reader.undecodableCount) or more"
+                )
+            }
         } else {
             let speller = KeySpeller(notation, schemaID: keySchemaId) {
                 formats.schemas(of: .key, SchemaCatalog(try decoding.registry.client(options)))

@@ -27,6 +27,10 @@ package final class KeyReader {
 
     /// For each partition, an offset below which all answers so far have seen every committed record.
     package private(set) var offsets: [Int64] = []
+    /// How many current records a search by a field could not decode, and so may have missed; it counts up to 1,000.
+    package private(set) var undecodableCount: Int = 0
+    /// The field for which they were counted.
+    private var countedField: String = ""
     /// What the last answers have said.
     private var hasSchemaKeys: Bool = false
     private var knowsSpellings: Bool = true
@@ -297,6 +301,8 @@ package final class KeyReader {
     }
 
     private func answers(to request: LookUpKeysRequest) throws -> [LookUpKeysResponse] {
+        var request: LookUpKeysRequest = request
+        request.countsUndecodable = !request.field.isEmpty && request.field != countedField
         let answers = try ask(request)
         let partitions = answers.flatMap(\.partitions)
         for answer in answers where answer.code != .none && answer.code != .offsetNotAvailable {
@@ -307,6 +313,11 @@ package final class KeyReader {
                 topic: request.topic,
                 indexed: partitions.reduce(0) { $0 &+ $1.nextOffset &- $1.startOffset },
                 total: partitions.reduce(0) { $0 &+ $1.endOffset &- $1.startOffset })
+        }
+        if request.countsUndecodable {
+            countedField = request.field
+            undecodableCount = min(
+                answers.reduce(0) { $0 + Int($1.undecodableCount) }, LookUpKeysRequest.maxKeys)
         }
         hasSchemaKeys = answers.contains { $0.hasSchemaKeys }
         knowsSpellings = answers.allSatisfy { $0.knowsSpellings }

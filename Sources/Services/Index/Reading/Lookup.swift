@@ -128,6 +128,10 @@ struct Lookup {
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
             terms: terms, schemas: marks.schemas, mayBlock: mayBlock)
+        if request.countsUndecodable, let searchedPart {
+            guard mayBlock else { throw .later }
+            response.undecodableCount = Int32(try search.countUndecodable(in: searchedPart))
+        }
         try request.limit > 0 ? search.list(into: &response) : search.find(into: &response)
     }
 

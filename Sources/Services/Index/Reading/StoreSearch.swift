@@ -77,6 +77,28 @@ struct StoreSearch {
         return found
     }
 
+    /// Counts the current records whose key or value cannot be decoded, up to the most keys of a listing.
+    func countUndecodable(in part: RecordPart) throws(Stop) -> Int {
+        let term: [UInt8] = IndexKeys.term(ofUndecodable: part)
+        let limit: Int = LookUpKeysRequest.maxKeys
+        var count: Int = 0
+        var start: [UInt8] = []
+        while count < limit {
+            let listed: [[UInt8]] = try list(
+                below: keys.postings(of: term), [], from: start, limit: limit)
+            for key in listed {
+                guard let entry = try candidates(at: key).first?.entry else { continue }
+                var asked: WantedKey = WantedKey(shortened: key)
+                asked.identity = entry.identity
+                guard let winner = try newest(of: asked).all.first else { continue }
+                if winner.key == key, winner.entry.terms.contains(term) { count += 1 }
+            }
+            guard listed.count == limit else { break }
+            start = listed[limit - 1] + [0]
+        }
+        return min(count, limit)
+    }
+
     /// Adds the hits of the request's first keys.
     func find(into response: inout LookUpKeysResponse) throws(Stop) {
         var byteCount = 0

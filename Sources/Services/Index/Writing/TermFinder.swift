@@ -20,12 +20,14 @@ final class TermFinder {
     private(set) var looseIdentity: [UInt8]?
 
     private struct PartFields {
+        let part: RecordPart
         let reader: FieldReader
         /// Their positions among all indexed fields.
         let numbers: Range<Int>
 
         init(of part: RecordPart, from first: Int, _ schemas: TopicSchemas) {
             let paths: [[PathStep]] = schemas.paths[part] ?? []
+            self.part = part
             reader = FieldReader(
                 paths, of: part, supplier: TopicSchemas.Supplier(part, schemas), entersArrays: true)
             numbers = first..<first + paths.count
@@ -76,15 +78,22 @@ final class TermFinder {
         _ fields: PartFields, in bytes: RawSpan, of record: borrowing Record,
         to terms: inout [[UInt8]]
     ) throws {
+        var isDecoded: Bool = false
         if case .bad = try fields.reader.read(bytes, of: record) {
-            fields.reader.read(printing: bytes) { add(fields, in: $0, to: &terms) }
+            fields.reader.read(printing: bytes) { isDecoded = add(fields, in: $0, to: &terms) }
         } else {
-            add(fields, in: bytes, to: &terms)
+            isDecoded = add(fields, in: bytes, to: &terms)
         }
+        guard !isDecoded else { return }
+        // The term needs a posting, so it precedes an overflow.
+        terms.insert(
+            IndexKeys.term(ofUndecodable: fields.part), at: min(terms.count, Self.maxPostings))
     }
 
-    private func add(_ fields: PartFields, in bytes: RawSpan, to terms: inout [[UInt8]]) {
+    /// Returns false if the bytes cannot be decoded.
+    private func add(_ fields: PartFields, in bytes: RawSpan, to terms: inout [[UInt8]]) -> Bool {
         let values: FieldReader = fields.reader
+        guard values.isDecoded(bytes) else { return false }
         var further: Set<[UInt8]> = []
         for (path, number) in fields.numbers.enumerated() {
             _ = values.any(path, in: bytes) { value in
@@ -98,5 +107,6 @@ final class TermFinder {
                 return false
             }
         }
+        return true
     }
 }

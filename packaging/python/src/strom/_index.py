@@ -8,6 +8,7 @@ import decimal
 import json
 import urllib.parse
 import uuid
+import warnings
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple, Union
 
 from strom._api import ApiError, call
@@ -93,6 +94,8 @@ class Index:
         cursor: Optional[str] = ""
         while cursor is not None:
             page = self._ask({**query, **_waiting(wait_for), "limit": "500", "cursor": cursor})
+            if page.get("undecodable") and not cursor:
+                warnings.warn(f"the search has left out records that cannot be decoded: {page['undecodable']} or more", stacklevel=2)
             yield from page["records"]
             cursor = page["cursor"]
 

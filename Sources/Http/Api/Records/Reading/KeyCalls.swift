@@ -157,6 +157,7 @@ final class KeyCalls {
             search, at: start, limit: query.limit,
             where: { try query.hides(indexed, in: $0) == false }, list)
         text += "],\"cursor\":\(JSON(next.map(Base64.address)).text)".utf8
+        if field != nil { text += ",\"undecodable\":\(reader.undecodableCount)".utf8 }
         return answer()
     }
 
