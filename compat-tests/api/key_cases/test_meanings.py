@@ -10,7 +10,7 @@ import pytest
 from lib.api import Api, quoted
 from lib.commands import run
 
-from ..record_cases import column, register, served
+from ..record_cases import column, create, register, served
 from . import command, index_of, indexed, metric, put, table, wrapped
 
 
@@ -236,3 +236,21 @@ def test_a_search_counts_the_current_records_that_it_cannot_decode(api: Api) -> 
     assert "cannot be decoded: 3" in command(api, "get", "unread", "--by", "value.n=2")
     put(api, "unread", {"cut": None, "unknown": {"n": 2}, '{"id": 1}': {"n": 2}})
     assert count() == 0
+
+
+def test_ranges_and_prefixes_of_uuids_cover_both_forms(api: Api) -> None:
+    create(api, "uuids", 1, "strom.index=key", "strom.key.format=uuid")
+    index = index_of(api, "uuids")
+    keys = [uuid.UUID(f"{n:02x}" * 16) for n in range(0, 256, 5)]
+    put(api, "uuids", {key.bytes if n % 2 else str(key): str(key) for n, key in enumerate(keys)})
+    put(api, "uuids", {str(keys[11]): str(keys[11]), keys[12].bytes: None})
+    live = [str(key) for key in keys if key != keys[12]]
+    for prefix in "", "3", "37", "37373737-3", "x":
+        assert sorted(column(index.scan(prefix))) == [key for key in live if key.startswith(prefix)], prefix
+    for first, last in (live[3], live[30]), (None, live[20]), (live[9], None):
+        assert sorted(column(index.range(first, last))) == [key for key in live if (first or "") <= key <= (last or "g")]
+    found, page = [], {"cursor": ""}
+    while page["cursor"] is not None:
+        page = api.get("/topics/uuids/keys", to=live[15], limit=1, cursor=page["cursor"])
+        found += column(page["records"])
+    assert sorted(found) == live[:16]

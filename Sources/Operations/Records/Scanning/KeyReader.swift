@@ -127,31 +127,38 @@ package final class KeyReader {
         var listing = request
         var left = limit
         var byteCount = 0
+        var search: KeySearch = search
+        (search, listing.from) = search.resumed(at: cursor)
         listing.field = search.field
-        listing.term = search.term
-        listing.from = cursor.isEmpty ? search.first : cursor
         for round in 0..<Self.maxLists {
+            listing.term = search.term
             let count = min((left + 1) << round, LookUpKeysRequest.maxKeys)
             listing.limit = Int32(count)
             let listed = Set(try answers(to: listing).flatMap { $0.keys.map(\.key) })
                 .filter { !search.ends(before: $0, from: listing.from) }
                 .sorted { $0.lexicographicallyPrecedes($1) }.prefix(count)
-            var rest = listed.filter(search.admits).map(WantedKey.init(shortened:))[...]
+            var rest = listed.filter(search.admits).map(search.wanted)[...]
             while !rest.isEmpty {
                 for found in try findFirst(of: rest, listing, orElse: { _ in [] }) {
                     rest.removeFirst()
                     guard let record = found.listedRecord, try isOpen(found)
                     else { continue }
-                    guard left > 0, byteCount < Self.pageBytes else { return found.key }
+                    guard left > 0, byteCount < Self.pageBytes else {
+                        return search.cursor(at: found.key)
+                    }
                     left = left - 1
                     byteCount = byteCount + record.body.count + (record.key?.count ?? 0)
                     try show(found)
                 }
             }
-            guard listed.count == count || search.wraps(from: listing.from) else { return nil }
-            listing.from = listed.count == count ? listed[count - 1] + [0] : [0]
+            if listed.count == count || search.wraps(from: listing.from) {
+                listing.from = listed.count == count ? listed[count - 1] + [0] : [0]
+            } else {
+                guard let next = search.nextPart else { return nil }
+                (search, listing.from) = search.resumed(at: next)
+            }
         }
-        return listing.from
+        return search.cursor(at: listing.from)
     }
 
     /// Shows the current records that have each of some values in an indexed field, with the index of the value.
