@@ -82,6 +82,9 @@ struct Get: ParsableCommand {
             valueName: "partition:offset"))
     var waitFor: String?
 
+    @Flag(help: "Answer although some partitions have no leader, and name them.")
+    var partial: Bool = false
+
     @Option(help: ArgumentHelp("Print each record in this format.", valueName: "text"))
     var format: String?
 
@@ -138,7 +141,7 @@ struct Get: ParsableCommand {
         let decoder = try decoding.decoder(options, client, keyFormat: keyFormat?.format)
         let formats = try TopicFormats(of: topic, by: client)
         let notation = keyFormat ?? .plain(formats.keyFormat ?? .text)
-        let reader = KeyReader(of: topic) { try client.askLeaders($0) }
+        let reader = KeyReader(of: topic) { try client.askLeaders($0, isPartial: partial) }
         var printed = 0
         var output = ByteOutput()
         defer { try? output.flush() }
@@ -183,6 +186,13 @@ struct Get: ParsableCommand {
             }
         }
         try output.flush()
+        if !reader.missingPartitions.isEmpty {
+            let partitions: String = reader.missingPartitions.map { "\($0)" }.joined(
+                separator: ", ")
+            Notice.print(
+                "records may be missing or outdated, because these partitions have no leader: \(partitions)"
+            )
+        }
         try decoder.finish()
         guard missing.isEmpty else {
             throw Failure(

@@ -27,6 +27,8 @@ package final class KeyReader {
 
     /// For each partition, an offset below which all answers so far have seen every committed record.
     package private(set) var offsets: [Int64] = []
+    /// The partitions that an answer has lacked, because `ask` has left out those without a leader.
+    package private(set) var missingPartitions: [Int32] = []
     /// How many current records a search by a field could not decode, and so may have missed; it counts up to 1,000.
     package private(set) var undecodableCount: Int = 0
     /// The field for which they were counted.
@@ -328,7 +330,13 @@ package final class KeyReader {
         }
         hasSchemaKeys = answers.contains { $0.hasSchemaKeys }
         knowsSpellings = answers.allSatisfy { $0.knowsSpellings }
-        while offsets.count < partitions.count { offsets.append(.max) }
+        let count: Int32 = answers.reduce(Int32(partitions.count)) { max($0, $1.partitionCount) }
+        while offsets.count < count { offsets.append(.max) }
+        if partitions.count < count {
+            let missing: Set<Int32> = Set(0..<count).subtracting(partitions.map(\.index))
+            missingPartitions = missing.union(missingPartitions).sorted()
+            for partition in missing { offsets[Int(partition)] = 0 }
+        }
         for partition in partitions where offsets.indices.contains(Int(partition.index)) {
             offsets[Int(partition.index)] = min(offsets[Int(partition.index)], partition.nextOffset)
         }
@@ -340,7 +348,9 @@ extension KafkaClient {
     /// Sends the request to the leaders of all partitions, and retries while leaders change.
     ///
     /// The new leader of a diskless partition has no index, so it also waits for that one, as long as the client may.
-    package func askLeaders(_ pattern: LookUpKeysRequest) throws(ClientError)
+    /// A look-up that `isPartial` leaves out the partitions without a leader, unless none has one.
+    package func askLeaders(_ pattern: LookUpKeysRequest, isPartial: Bool = false)
+        throws(ClientError)
         -> [LookUpKeysResponse]
     {
         var isRepeated = false
@@ -348,7 +358,8 @@ extension KafkaClient {
         do throws(ClientError) {
             return try retrying { () throws(ClientError) -> [LookUpKeysResponse] in
                 defer { isRepeated = true }
-                let answers: [LookUpKeysResponse] = try askLeadersOnce(pattern, fresh: isRepeated)
+                let answers: [LookUpKeysResponse] = try askLeadersOnce(
+                    pattern, fresh: isRepeated, isPartial: isPartial)
                 guard
                     let late = answers.first(where: {
                         $0.code == .offsetNotAvailable && $0.isRebuiltAfterMoves
@@ -363,12 +374,16 @@ extension KafkaClient {
         }
     }
 
-    private func askLeadersOnce(_ pattern: LookUpKeysRequest, fresh: Bool) throws(ClientError)
+    private func askLeadersOnce(_ pattern: LookUpKeysRequest, fresh: Bool, isPartial: Bool)
+        throws(ClientError)
         -> [LookUpKeysResponse]
     {
         let partitions = try topic(pattern.topic, fresh: fresh).partitions
         var answers: [LookUpKeysResponse] = []
-        for leader in Set(partitions.map(\.leaderId)).sorted() {
+        var leaders: Set<Int32> = Set(partitions.map(\.leaderId))
+        // Older metadata may lack a leader that is back.
+        if isPartial, fresh, leaders.count > 1 { leaders.remove(-1) }
+        for leader in leaders.sorted() {
             var request = pattern
             request.partitions = partitions.filter { $0.leaderId == leader }.map(\.partitionIndex)
             guard leader >= 0 else {

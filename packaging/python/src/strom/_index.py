@@ -31,11 +31,11 @@ class Index:
     without it, text, an `int` and a `UUID` go by the topic's `strom.key.format`.
 
     A call waits up to `timeout` seconds for an index that is being built, a leader or a quota, and for the records in
-    `wait_for`, which maps partitions to offsets.
+    `wait_for`, which maps partitions to offsets. With `partial` it leaves out partitions without a leader, and warns of them.
     """
 
     def __init__(self, url: str, topic: str, *, headers: Optional[Mapping[str, str]] = None, key_schema: bool = False,
-                 key_format: Optional[str] = None, timeout: float = 60.0) -> None:
+                 key_format: Optional[str] = None, timeout: float = 60.0, partial: bool = False) -> None:
         if key_schema and key_format:
             raise ValueError("give either key_schema or key_format")
         self._url: str = f"{url.rstrip('/')}/api/v1/topics/{urllib.parse.quote(topic, safe='')}/keys"
@@ -43,6 +43,7 @@ class Index:
         self._key_schema: bool = key_schema
         self._key_format: Optional[str] = key_format
         self._timeout: float = timeout
+        self._options: Dict[str, str] = {"partial": "true"} if partial else {}
 
     def get(self, key: Any, *, wait_for: Offsets = None) -> Optional[Record]:
         """None if the key is unknown or deleted."""
@@ -100,7 +101,11 @@ class Index:
             cursor = page["cursor"]
 
     def _ask(self, query: Mapping[str, str], body: Optional[bytes] = None) -> Any:
-        return json.loads(call(self._url, query, body, self._headers, self._timeout, LookupFailed)[0])
+        answer = json.loads(call(self._url, {**query, **self._options}, body, self._headers, self._timeout, LookupFailed)[0])
+        if "missingPartitions" in answer:
+            warnings.warn(f"records may be missing or outdated, because these partitions have no leader: {answer['missingPartitions']}",
+                          stacklevel=3)
+        return answer
 
 
 def _waiting(offsets: Offsets) -> Dict[str, str]:

@@ -25,7 +25,8 @@ final class KeyCalls {
     private var text: [UInt8] = []
 
     static var endpoints: [Endpoint] {
-        let shown = RecordQuery.encodings + ["fields", "keyFormat", "waitFor", "timeoutMs"]
+        let shown =
+            RecordQuery.encodings + ["fields", "keyFormat", "waitFor", "timeoutMs", "partial"]
         let keyed = shown + ["keySchemaId"]
         let paged = shown + ["prefix", "field", "value", "from", "to", "cursor", "limit"]
         return [
@@ -50,7 +51,8 @@ final class KeyCalls {
         let notation =
             try call.query.choice("keyFormat", of: KeyNotation.allCases, { $0.name })
             ?? .plain(formats.keyFormat ?? .text)
-        reader = KeyReader(of: query.topic) { try Self.ask($0, for: call) }
+        let isPartial: Bool = try call.query.flag("partial")
+        reader = KeyReader(of: query.topic) { try Self.ask($0, for: call, isPartial: isPartial) }
         // A look-up would reveal whether a masked key exists.
         guard !query.masks.contains(where: { $0.first == "key" }) else {
             throw ApiError(403, "strom.api.masked.fields applies to the keys of this topic")
@@ -70,7 +72,7 @@ final class KeyCalls {
     /// Sends a look-up to the partition leaders, unless the local index can answer for all partitions.
     ///
     /// The local shortcut bypasses the Kafka request path, which enforces quotas, so it is used only if there are none.
-    static func ask(_ request: LookUpKeysRequest, for call: ApiCall) throws
+    static func ask(_ request: LookUpKeysRequest, for call: ApiCall, isPartial: Bool = false) throws
         -> [LookUpKeysResponse]
     {
         let broker = call.broker
@@ -83,7 +85,7 @@ final class KeyCalls {
             if let answer, answer.errorCode == 0 { return [answer] }
         }
         guard call.beginWaiting() else { throw ApiError.mustWait }
-        let answers = try call.client.askLeaders(request)
+        let answers = try call.client.askLeaders(request, isPartial: isPartial)
         for answer in answers where answer.errorCode == ErrorCode.invalidConfig.rawValue {
             throw ApiError(
                 409, "topic \(request.topic): \(answer.errorMessage ?? "")",
@@ -197,8 +199,13 @@ final class KeyCalls {
         if let others = found.others { text += ",\"alsoIn\":\(others.text)".utf8 }
     }
 
-    /// Adds `readUpTo` to the open JSON object, and closes the response body.
+    /// Adds `readUpTo` and any `missingPartitions` to the open JSON object, and closes the response body.
     private func answer(_ status: Int = 200) -> HttpAnswer {
+        if !reader.missingPartitions.isEmpty {
+            text +=
+                ",\"missingPartitions\":\(JSON.array(reader.missingPartitions.map { JSON($0) }).text)"
+                .utf8
+        }
         text += ",\"readUpTo\":\(JSON.array(reader.offsets.map { JSON($0) }).text)}\n".utf8
         return HttpAnswer(status, type: "application/json", text)
     }

@@ -1,0 +1,44 @@
+"""Look-ups while a replica is away, or has an unfinished index."""
+
+import tempfile
+from collections.abc import Iterator
+
+import pytest
+from lib.api import SERVED, Api
+from lib.cluster import Cluster, until
+
+from . import command, index_of, put, table
+from .test_cache import QUICK
+
+
+@pytest.fixture(scope="module")
+def cluster() -> Iterator[Cluster]:
+    with tempfile.TemporaryDirectory() as tier, Cluster.joined(
+            3, [*SERVED, *QUICK, f"strom.tier=file://{tier}", "strom.quorum.growth.enable=false"]) as cluster:
+        yield cluster
+
+
+def create(cluster: Cluster, topic: str, replicas: str, *settings: str) -> Api:
+    api = Api(cluster.node(1))
+    options = [word for setting in ("strom.index=key", *settings) for word in ("--config", setting)]
+    command(api, "topic", "create", topic, "--replica-assignment", replicas, *options)
+    until(lambda: api.get(f"/topics/{topic}/keys"), "the leaders")
+    return api
+
+
+def test_a_partial_look_up_names_the_partitions_without_a_leader(cluster: Cluster) -> None:
+    api = create(cluster, "some", "1,3,2")
+    for partition in range(3):
+        put(api, "some", {f"k{partition}": "v"}, partition=partition)
+    assert "missingPartitions" not in api.get("/topics/some/keys/k1", partial="true")
+    cluster.node(3).end()
+    try:
+        answer = api.get("/topics/some/keys", partial="true")
+        assert (list(table(answer["records"])), answer["missingPartitions"], answer["readUpTo"]) == (["k0", "k2"], [1], [1, 0, 1])
+        assert api.get("/topics/some/keys/k1", partial="true", status=404)
+        with pytest.warns(UserWarning, match=r"no leader: \[1\]"):
+            assert index_of(api, "some", partial=True).get("k2")
+        assert command(api, "get", "some", "k0", "--partial").endswith("have no leader: 1\n")
+        assert "leader" in command(api, "get", "some", "k0", "--timeout", "1s", code=1)
+    finally:
+        cluster.node(3).start()
