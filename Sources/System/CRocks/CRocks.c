@@ -30,11 +30,12 @@ enum { PUT, REMOVE, REMOVE_RANGE, MERGE };
 // Filters and indexes lie in the cache in small pieces, so the memory does not grow with the keys. By `ttl`,
 // changes sink to the last level after a week, so that the values that they replace leave the disk.
 // The format is that of RocksDB 7.8, so that a store stays readable when an older library takes the place of a newer.
+// The files of the first level are soon merged, so only the others are compressed.
 #define OPTIONS                                                                                                        \
     "create_if_missing=true;write_buffer_size=%zu;max_write_buffer_number=2;max_bytes_for_level_base=%zu;"             \
-    "level_compaction_dynamic_level_bytes=true;compression=kNoCompression;max_open_files=256;"                         \
+    "level_compaction_dynamic_level_bytes=true;compression_per_level=kNoCompression:%s;max_open_files=256;"            \
     "table_cache_numshardbits=0;memtable_whole_key_filtering=true;memtable_prefix_bloom_size_ratio=0.02;"              \
-    "ttl=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                                               \
+    "compression=kNoCompression;ttl=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                    \
     "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
     "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;"                                   \
     "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
@@ -43,9 +44,9 @@ enum { PUT, REMOVE, REMOVE_RANGE, MERGE };
     "pin_l0_filter_and_index_blocks_in_cache=true}"
 
 /// Opens a database in a folder of an environment; null stands for the file system.
-static void *open_database(const char *folder, size_t memory, void *environment, char **error) {
-    char text[sizeof OPTIONS + 64];
-    snprintf(text, sizeof text, OPTIONS, memory / 6, memory * 2, memory / 3 * 2);
+static void *open_with_codec(const char *folder, size_t memory, const char *codec, void *environment, char **error) {
+    char text[sizeof OPTIONS + 80];
+    snprintf(text, sizeof text, OPTIONS, memory / 6, memory * 2, codec, memory / 3 * 2);
     void *defaults = lib.options_create(), *options = lib.options_create();
     lib.get_options_from_string(defaults, text, options, error);
     lib.options_set_merge_operator(
@@ -56,6 +57,16 @@ static void *open_database(const char *folder, size_t memory, void *environment,
     lib.options_destroy(options);
     lib.options_destroy(defaults);
     return database;
+}
+
+/// Opens it with LZ4, which slows a read least, unless the library was built without that.
+static void *open_database(const char *folder, size_t memory, void *environment, char **error) {
+    void *database = open_with_codec(folder, memory, "kLZ4Compression", environment, error);
+    if (!*error || !strstr(*error, "not linked"))
+        return database;
+    free(*error);
+    *error = NULL;
+    return open_with_codec(folder, memory, "kNoCompression", environment, error);
 }
 
 static const char *start(void *handle) {

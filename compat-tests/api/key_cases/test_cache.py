@@ -176,3 +176,12 @@ def test_one_look_up_reads_from_many_objects_of_the_tier(api):
     command(api, "config", "set", "--topic", "far", "local.retention.ms=1")
     until(lambda: len(list(pathlib.Path(api.broker.data, "far-0").glob("*.log"))) < 3, "the uploads", 60, pause=0.2)
     assert table(api.post("/topics/far/keys", {"keys": list(values)})["records"]) == values
+
+
+def test_the_lower_levels_of_the_index_are_compressed():
+    with served("strom.memory.bytes=67108864") as api:
+        index, values = indexed(api, "packed"), {f"k{n}": f"{n:09}" * 100 for n in range(30_000)}
+        put(api, "packed", values)
+        assert index.get("k29999")["value"] == values["k29999"]
+        until(lambda: 0 < metric(api, "size_bytes") < 12 << 20, "the merging of the files")
+        assert index.get("k7")["value"] == values["k7"]
