@@ -10,7 +10,7 @@ extension ApiTable {
         Row(PushTelemetry.self, needs: []),
         Row(ReportLoad.self, needs: [.clusterAction]),
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
-        Row(LookUpKeys.self, needs: [.read(.topic)]),
+        Row(LookUpKeys.self, needs: [.read(.topic), .clusterAction]),
         Row(DescribeTable.self, needs: [.read(.topic)]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(

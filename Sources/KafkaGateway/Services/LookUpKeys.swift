@@ -46,6 +46,10 @@ extension LookUpKeys {
     static func authorize(_ request: inout LookUpKeysRequest, _ access: Access) -> Refusal<
         LookUpKeysResponse
     >? {
-        Refusal(access.allows(.read(.topic), request.topic) ? nil : .topicAuthorizationFailed)
+        guard request.followerOffset < 0 else {
+            return Refusal(access.allows(.clusterAction) ? nil : .clusterAuthorizationFailed)
+        }
+        return Refusal(
+            access.allows(.read(.topic), request.topic) ? nil : .topicAuthorizationFailed)
     }
 }

@@ -15,6 +15,7 @@ final class IndexContext: Sendable {
     }
 
     let store: IndexStore
+    let followerHolds: FollowerHolds = FollowerHolds()
     let log: Log
     private let alerts: NodeAlerts
     /// The problems of the raised alerts, by subject; a look-up checks them for each partition that lags.

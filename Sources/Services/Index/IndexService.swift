@@ -61,6 +61,10 @@ package final class IndexService: Service {
         _ request: LookUpKeysRequest, on broker: BrokerCore, mayBlock: Bool = false
     ) -> LookUpKeysResponse? {
         let active = shared.withLock { $0 }
+        guard request.followerOffset < 0 else {
+            active?.followerHolds.note(request, on: broker)
+            return LookUpKeysResponse()
+        }
         var lookup = Lookup(request)
         if mayBlock || active == nil {
             return lookup.attempt(active, on: broker, mayBlock: mayBlock)

@@ -1,5 +1,7 @@
 """Look-ups while a replica is away, or has an unfinished index."""
 
+import json
+import shutil
 import tempfile
 from collections.abc import Iterator
 
@@ -7,7 +9,8 @@ import pytest
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
 
-from . import command, index_of, put, table
+from ..record_cases import write
+from . import command, index_of, metric, put, table
 from .test_cache import QUICK
 
 
@@ -42,3 +45,21 @@ def test_a_partial_look_up_names_the_partitions_without_a_leader(cluster: Cluste
         assert "leader" in command(api, "get", "some", "k0", "--timeout", "1s", code=1)
     finally:
         cluster.node(3).start()
+
+
+def test_compaction_in_the_tier_waits_for_the_index_of_a_follower(cluster: Cluster) -> None:
+    def is_built() -> bool:
+        put(api, "slow", {"filler": "v"})
+        assert metric(follower, "rebuilds_total") == 0
+        return metric(follower, "records_total") > count
+
+    api, count = create(cluster, "slow", "1:2", "cleanup.policy=compact", "remote.storage.enable=true", "delete.retention.ms=1"), 30_000
+    write(api, "slow", [{"key": json.dumps({"id": n, "pad": list(range(9))}), "value": "v"} for n in range(count)],
+          queue_buffering_max_messages=0)
+    cluster.node(2).end()
+    shutil.rmtree(f"{cluster.node(2).data}/key-index")
+    until(lambda: metric(api, "records_total") >= count, "the leader's index", 120, 0.2)
+    follower = Api(cluster.node(2).start())
+    until(lambda: metric(follower, "records_total") > 100, "the start of the build")
+    api.patch("/topics/slow/configs", {"configs": {"segment.ms": "100", "min.cleanable.dirty.ratio": "0"}})
+    until(is_built, "the follower's index", 120, 0.1, ignored=())

@@ -206,6 +206,13 @@ final class TopicIndexer {
             // The store lacks the needed tombstones of this batch.
             held = changes.firstNeededTombstone(of: history, for: limit) ?? max(before, mark.start)
         }
+        if replica.configuration.remoteStorageEnable {
+            let key: PartitionKey = PartitionKey(topic: topic, partition: partition)
+            if mark.next < log.end, replica.configuration.cleanupPolicy.contains(.compact) {
+                context.followerHolds.renew(key, from: mark.next, on: broker)
+            }
+            held = min(held, context.followerHolds.first(of: key, now: broker.clock()) ?? held)
+        }
         replica.hold(.tombstones(from: held))
         if mark.next > before { context.note(nil, of: "\(name)-\(partition)") }
         if mark.next >= max(log.end, log.cleanedInTier) { mark.isFirstPass = false }
