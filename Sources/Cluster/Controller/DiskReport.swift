@@ -14,6 +14,8 @@ package struct DiskReport: Sendable, Equatable {
     package var failedReplicas: Set<PartitionKey> = []
     /// Whether the directory with the metadata log is unwritable or doubtful.
     package var isMetadataDoubtful = false
+    /// The topics whose index of keys is unfinished, so that the broker could not answer their look-ups.
+    package var unindexedTopics: Set<Uuid> = []
 
     package init(
         unwritable: Set<Uuid> = [], doubtful: Set<Uuid> = [],
@@ -28,6 +30,11 @@ package struct DiskReport: Sendable, Equatable {
 
     /// The report of a broker whose disks work.
     package static let sound = DiskReport()
+
+    /// Whether a disk has a fault or is slow.
+    package var hasTrouble: Bool {
+        hasUnwritableReplicas || !doubtful.isEmpty || isMetadataDoubtful
+    }
 
     /// Whether the broker has replicas that cannot store records.
     package var hasUnwritableReplicas: Bool { !unwritable.isEmpty || !failedReplicas.isEmpty }
@@ -70,6 +77,7 @@ extension DiskReport {
         unwritable = Set(request.troubledLogDirs)
         doubtful = Set(request.doubtfulLogDirs)
         isMetadataDoubtful = request.isMetadataDoubtful
+        unindexedTopics = Set(request.unindexedTopics)
         for topic in request.failedReplicas {
             for index in topic.partitions {
                 failedReplicas.insert(PartitionKey(topic: topic.topicId, partition: index))
@@ -82,6 +90,7 @@ extension DiskReport {
         request.troubledLogDirs = unwritable.sorted()
         request.doubtfulLogDirs = doubtful.sorted()
         request.isMetadataDoubtful = isMetadataDoubtful
+        request.unindexedTopics = unindexedTopics.sorted()
         for key in failedReplicas.sorted() {
             if request.failedReplicas.last?.topicId != key.topic {
                 var topic = BrokerHeartbeatRequest.FailedReplicas()

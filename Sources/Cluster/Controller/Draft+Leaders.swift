@@ -131,6 +131,12 @@ extension Draft {
             image, on: configuration.nodeID, given: configuration)
         let usable = image.brokers.compactMap { $0 != absent && $1.isUsable ? $0 : nil }
         let demoted = image.demotedNodes
+        var unindexed: [Uuid: [Int32]] = [:]
+        for broker in image.brokers.values {
+            for topic in disks[broker]?.unindexedTopics ?? [] {
+                unindexed[topic, default: []].append(broker.id)
+            }
+        }
         return { topic in
             var known: ElectionSettings?
             let configuration = {
@@ -143,6 +149,7 @@ extension Draft {
                 hasDirectory: { image.hasDirectory(of: $1, on: $0) },
                 allowsUnclean: { configuration().allowsUnclean })
             election.demoted = demoted
+            election.unindexed = unindexed[topic.id] ?? []
             election.keepsHistory = keepsHistory
             election.countsLosses = image.countsLosses
             election.waitsForDisks = { configuration().durability == .sync }

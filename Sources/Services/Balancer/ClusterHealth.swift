@@ -38,7 +38,7 @@ struct ClusterHealth {
                 id: broker.id, rack: broker.rack, capacity: report.capacity)
             entry.mode = image.mode(of: broker.id)
             entry.isCordoned = broker.isCordoned
-            if let disks = disks[broker.id], disks != .sound {
+            if disks[broker.id]?.hasTrouble == true {
                 degradation = degradation ?? "node \(broker.id) has trouble with a disk"
             }
             if report.room < 0 || disks[broker.id]?.hasUnwritableReplicas == true {

@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import ClusterMetadata
 import ClusterReplication
 import KafkaProtocol
 import KeyStores
@@ -54,6 +55,27 @@ final class IndexContext: Sendable {
     }
 
     func problem(of subject: String) -> String? { problems.withLock { $0[subject] } }
+
+    /// Returns the topics in which a look-up could fail if this broker led its replicas.
+    func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
+        let image: MetadataImage = broker.image
+        let view: IndexStore.View = store.view
+        func isUnfinished(_ partition: Int32, of topic: TopicImage) -> Bool {
+            guard let replica = broker.replica(of: topic.id, partition) else { return false }
+            let end: Offset = replica.status.lastStableOffset
+            guard let mark = view.topics[topic.id]?.partitions[partition] else {
+                return replica.status.endOffset > .zero
+            }
+            return mark.isFirstPass || !mark.unreviewed.isEmpty
+                || end.rawValue - mark.next.rawValue > Lookup.maxLag
+                || problem(of: "\(topic.name)-\(partition)") != nil
+        }
+        let unfinished: [TopicImage] = image.topics.all.filter { topic in
+            !image.indexSetting(of: topic.name).isEmpty
+                && (0..<Int32(topic.partitions.count)).contains { isUnfinished($0, of: topic) }
+        }
+        return Set(unfinished.map(\.id))
+    }
 
     /// Writes the metrics; `context` is nil on a broker that has never had an index.
     static func writeMetrics(

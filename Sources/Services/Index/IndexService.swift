@@ -102,7 +102,11 @@ package final class IndexService: Service {
         return [
             PeriodicTask { [self] _ in
                 if shared.withLock({ $0 != nil }) { index(on: broker).wake() }
-            }
+            },
+            PeriodicTask(everyMs: 500) { [self] _ in
+                guard let active = shared.withLock({ $0 }) else { return }
+                broker.report(unindexedTopics: active.unfinishedTopics(on: broker))
+            },
         ]
     }
 

@@ -1,13 +1,16 @@
 """Look-ups while a replica is away, or has an unfinished index."""
 
 import json
+import pathlib
 import shutil
 import tempfile
+import time
 from collections.abc import Iterator
 
 import pytest
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
+from lib.commands import run
 
 from ..record_cases import write
 from . import command, index_of, metric, put, table
@@ -63,3 +66,26 @@ def test_compaction_in_the_tier_waits_for_the_index_of_a_follower(cluster: Clust
     until(lambda: metric(follower, "records_total") > 100, "the start of the build")
     api.patch("/topics/slow/configs", {"configs": {"segment.ms": "100", "min.cleanable.dirty.ratio": "0"}})
     until(is_built, "the follower's index", 120, 0.1, ignored=())
+
+
+def test_elections_prefer_a_replica_with_an_index(cluster: Cluster) -> None:
+    def partitions() -> list[dict]:
+        return api.get("/topics/led")["partitions"]
+
+    api, folder = create(cluster, "led", "3:1:2,2:3:1"), pathlib.Path(cluster.node(3).data, "key-index")
+    for partition in 0, 1:
+        put(api, "led", {f"k{partition}": "v"}, partition=partition)
+    cluster.node(3).end()
+    shutil.rmtree(folder)
+    folder.touch()
+    cluster.node(3).start()
+    until(lambda: all(len(each["inSync"]) == 3 for each in partitions()), "the third replica")
+    until(lambda: metric(Api(cluster.node(3)), "failing") == 1, "the failure")
+    time.sleep(3)  # Nothing shows when the controller has heard of it.
+    cluster.node(2).end()
+    run(api.broker, "topic", "elect", "led:0")
+    assert [each["leader"] for each in partitions()] == [1, 1]
+    assert list(table(index_of(api, "led").scan())) == ["k0", "k1"]
+    folder.unlink()
+    until(lambda: run(api.broker, "topic", "elect", "led:0") and partitions()[0]["leader"] == 3, "the preferred leader", 60, 0.5)
+    cluster.node(2).start()

@@ -1,3 +1,4 @@
+package import Bytes
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
@@ -17,6 +18,7 @@ final class DiskWatch: Sendable {
     private let state: Lock<[Watched]>
     private let failedReplicas = Lock<Set<PartitionKey>>([])
     private let metadataRefusal = Lock<Instant?>(nil)
+    fileprivate let unindexedTopics: Lock<Set<Uuid>> = Lock([])
 
     /// What is known of a directory.
     private struct Watched {
@@ -74,6 +76,7 @@ final class DiskWatch: Sendable {
     func report(at now: Instant, isCutOff: Bool) -> DiskReport {
         let healths = observe(at: now)
         var report = DiskReport(failedReplicas: failedReplicas.withLock { $0 })
+        report.unindexedTopics = unindexedTopics.withLock { $0 }
         report.isMetadataDoubtful = healths[0].fault != nil || healths[0].isDoubtful(at: now)
         for (directory, health) in zip(directories, healths) where directory.takesPartitions {
             if health.fault != nil || healths[0].fault == .hanging || isCutOff {
@@ -162,6 +165,13 @@ final class DiskWatch: Sendable {
                 fault, of: directory, failedLog: failedLog,
                 stopsWrites: stopsWrites(fault, directory))
         }
+    }
+}
+
+extension BrokerCore {
+    /// Tells the controller of the topics whose index is unfinished here, so that elections prefer other brokers.
+    package func report(unindexedTopics topics: Set<Uuid>) {
+        storage.disks.unindexedTopics.withLock { $0 = topics }
     }
 }
 

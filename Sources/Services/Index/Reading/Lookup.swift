@@ -47,7 +47,7 @@ struct Lookup {
     private var response: LookUpKeysResponse = LookUpKeysResponse()
 
     /// A look-up fails at once if the index lacks more offsets, because waiting for its build would take too long.
-    private static let maxLag: Int64 = 200_000
+    static let maxLag: Int64 = 200_000
 
     init(_ request: LookUpKeysRequest) {
         self.request = request
