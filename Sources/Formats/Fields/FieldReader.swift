@@ -67,6 +67,13 @@ package final class FieldReader {
                     ?? Lineage(versions: [route.schema], own: 0)
                 selection = try Selection(paths, from: starts, type, of: schema, lineage)
             }
+            if route.frame == nil {
+                route.columnPaths = Set(
+                    paths.starts.indices.filter { path in
+                        payloadStarts[path] != paths.starts[path]
+                            && selection.hasColumn(at: paths.starts[path])
+                    })
+            }
             return Plan(selection.root, of: schema)
         }
     }
@@ -113,23 +120,19 @@ package final class FieldReader {
 
     /// Whether `body` holds for any value of a path in the bytes that were read last.
     ///
-    /// In Connect's JSON, `schema` and `payload` are the envelope's members, and else the columns of these names. The
-    /// name alone stands for both, unless the value `isShown`.
-    package func any(
-        _ path: Int, in bytes: RawSpan, isShown: Bool = false, _ body: (FieldValue) -> Bool
-    ) -> Bool {
+    /// In Connect's JSON, `schema` and `payload` are the columns of these names, and else the envelope's members.
+    package func any(_ path: Int, in bytes: RawSpan, _ body: (FieldValue) -> Bool) -> Bool {
         guard state != .empty else { return false }
         let start = paths.starts[path]
-        if state == .connect, payloadStarts[path] != start {
-            if any(path, from: payloadStarts[path], in: bytes, body) { return true }
-            if paths.isEnd(start) { return false }
-            if isShown || !paths.isEnd(start + 1),
-                any(path, from: payloadStarts[path], in: bytes, { _ in true })
-            {
-                return false
-            }
+        if state == .connect, payloadStarts[path] != start, !namesColumn(path) {
+            return any(path, from: payloadStarts[path], in: bytes, body)
         }
         return any(path, from: state == .json ? nil : start, in: bytes, body)
+    }
+
+    /// Whether a path that begins with `schema` or `payload` leads to a column of the last record in Connect's JSON.
+    package func namesColumn(_ path: Int) -> Bool {
+        router.route?.columnPaths.contains(path) == true
     }
 
     /// Whether `body` holds for a form of the value; `body` must not use the reader.

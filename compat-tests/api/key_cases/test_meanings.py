@@ -168,8 +168,14 @@ def test_columns_with_the_names_of_the_envelope_are_found_in_its_payload(api: Ap
         for path in name, f"payload.{name}":
             assert column(index.find(f"value.{path}", value), "offset") == [0]
             assert command(api, "consume", "outbox", "--where", f"key.{path} = '{value}'", "--format", "%o") == "0"
-    shown = command(api, "consume", "outbox", "--where", "schema.type = 'struct' and payload contains 'schema'", "--fields", "payload")
-    assert json.loads(shown) == {"payload": row}
+    shown = command(api, "consume", "outbox", "--where", "schema.type = 'struct'", "--fields", "schema,payload")
+    assert json.loads(shown) == row
+    assert command(api, "consume", "outbox", "--where", "payload contains 'schema' or schema contains 'struct'") == ""
+    inner = {"type": "struct", "field": "payload", "fields": [{"field": "id", "type": "int32"}]}
+    nested = {"type": "struct", "fields": [inner, *({"field": name, "type": "int32"} for name in ("id", "n"))]}
+    put(api, "outbox", {"nested": {"schema": nested, "payload": {"payload": {"id": 1}, "id": 2, "n": 3}}})
+    shown = command(api, "consume", "outbox", "--where", "n = 3", "--fields", "payload.id,id,payload.n")
+    assert json.loads(shown) == {"payload.id": 1, "id": 2, "payload.n": 3}
 
 
 def test_fields_are_compared_by_their_types(api: Api) -> None:

@@ -88,6 +88,7 @@ def test_a_mask_holds_in_columns_with_the_names_of_the_envelope(api: Api) -> Non
         write(api, topic, [{"key": "k", "value": json.dumps({"schema": schema, "payload": row})}])
         for condition in "schema = 's'", "payload = 'p'":
             assert len(read_all(api, f"/topics/{topic}/records", filter=condition)) == count, (topic, condition)
+    assert not read_all(api, "/topics/ill-outbox/records", filter="payload contains 'sick'")
     for guess in "st":
         api.get("/topics/branch3/keys", field="value.schema", value=guess, status=403)
 

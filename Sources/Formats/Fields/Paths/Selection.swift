@@ -34,6 +34,20 @@ struct Selection {
         root = field
     }
 
+    /// Whether the root has the field with which a path begins, and that field can have the path's next step.
+    func hasColumn(at start: Int) -> Bool {
+        guard let name = paths.name(at: start) else { return false }
+        func part(_ name: [UInt8], of record: SourceField) -> SourceField? {
+            record.parts.first { $0.key == name && $0.kind != .extra }
+        }
+        guard root.kind == .record, let column = part(name, of: root) else { return false }
+        guard let next = paths.name(at: start + 1) else { return true }
+        if column.kind == .list {
+            return paths.entersArrays && part(next, of: column.parts[0]) != nil
+        }
+        return column.kind == .map || column.kind == .record && part(next, of: column) != nil
+    }
+
     private mutating func select(
         _ field: inout SourceField, at given: [Int], of outer: MappedSchema, _ relatives: Relatives?
     ) throws(SchemaError) {

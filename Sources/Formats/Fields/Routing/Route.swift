@@ -27,6 +27,8 @@ package final class Route {
     /// Nil until ``TopicKeys`` has tried to compile it.
     var identity: KeyIdentity??
     var converter: KeyConverter?
+    /// The numbers of the paths that begin like a member of Connect's envelope, but lead to a column.
+    var columnPaths: Set<Int> = []
     private var codec: (any SchemaCore.Codec)?
 
     /// The route of payloads that name no schema; the caller gives it its plan.

@@ -8,7 +8,7 @@ extension FieldReader {
     )
         -> Bool
     {
-        any(path, in: bytes, isShown: use == .display) { value in
+        any(path, in: bytes) { value in
             var spelling = FieldSpelling.text
             var isTime = true
             switch (use, value.content) {

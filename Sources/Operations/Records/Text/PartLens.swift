@@ -41,7 +41,7 @@ final class PartLens {
     private let reader: FieldReader
     /// Reads printed or masked JSON; it has each path as it is, and then as Connect's JSON spells it.
     private let textReader: FieldReader?
-    /// For each path of the readers, whether it is first looked for in the envelope of Connect's JSON.
+    /// For each path of the readers, whether it begins at the envelope of Connect's JSON, unless it names a column.
     private let namesEnvelope: [Bool]
     private var textReaderByteCount: Int = 0
     private let memory: ReservedMemory
@@ -283,15 +283,9 @@ extension PartLens: PartFields {
         return withText(of: stored) { text in
             if !hasFields.text { textReader.read(json: text) }
             hasFields.text = true
-            if hasEnvelope, namesEnvelope[slot] {
-                if textReader.any(2 * slot, in: text, for: use, body) { return true }
-                if use == .display || paths[path].steps.count != 1,
-                    textReader.any(2 * slot, in: text, { _ in true })
-                {
-                    return false
-                }
-            }
-            return textReader.any(2 * slot + (hasEnvelope ? 1 : 0), in: text, for: use, body)
+            let isInPayload: Bool =
+                hasEnvelope && (!namesEnvelope[slot] || reader.namesColumn(slot))
+            return textReader.any(2 * slot + (isInPayload ? 1 : 0), in: text, for: use, body)
         }
     }
 
