@@ -15,6 +15,10 @@ extension PartSchemas: SchemaSupplier {
         }
     }
 
+    package func foreignSchema(_ identifier: SchemaIdentifier) throws -> SchemaLookup? {
+        try schema(guessing: identifier).map { .found($0.schema, id: $0.registered.id) }
+    }
+
     package func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) throws -> Bool
     {
         try owns(identifier)

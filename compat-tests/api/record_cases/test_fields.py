@@ -62,7 +62,7 @@ def test_a_long_key_is_not_decoded_by_the_schema_of_another_topic(api: Api) -> N
         path = create(api, topic)
         write(api, topic, [{"key": key, "value": ""}])
         [record] = read_all(api, path)
-        assert record["keyEncoding"] == encoding and "keyError" not in record, record
+        assert record["keyEncoding"] == encoding and ("keyError" in record) == (topic == "longs"), record
     number = int.from_bytes(key, "big")
     assert column(read_all(api, path, keyEncoding="long", filter=f"key = {number}"), "key") == [number]
     assert column(read_all(api, path, keyEncoding="schema"), "key") == [32961]
@@ -87,6 +87,7 @@ def test_eight_bytes_have_the_field_of_another_topics_schema_that_a_condition_na
     expect(api, "borrower", {"key.lent = 32961": [0], "key.lent is null": [1, 2]})
     assert ["keyError" in record for record in read_all(api, path, filter="key.other is null")] == [True, False, False]
     assert "schema" not in column(read_all(api, path), "keyEncoding")
+    assert ["keyError" in record for record in read_all(api, path)] == [True, False, False]
 
 
 def test_filters_and_indexes_find_the_records_that_a_table_cannot_hold(api: Api) -> None:

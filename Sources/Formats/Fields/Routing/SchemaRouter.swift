@@ -206,7 +206,12 @@ package final class SchemaRouter {
             _ = reader.readUnsignedVarint()
         }
         if let known = known(bytes.extracting(first: reader.position)) { return known }
-        switch try supplier?.schema(identifier, mustBelong: mustBelong) {
+        var lookup: SchemaLookup? = try supplier?.schema(identifier, mustBelong: mustBelong)
+        // A key that fits the schema of another topic is reported, so that schema is needed too.
+        if mustBelong, isDoubtful, case .missing? = lookup {
+            lookup = try supplier?.foreignSchema(identifier)
+        }
+        switch lookup {
         case .found(let schema, let id)?:
             let front = bytes.extracting(first: Self.maxFrameBytes).array
             do {

@@ -25,4 +25,11 @@ package protocol SchemaSupplier: AnyObject {
 
     /// The versions of the schema's subject; nil if they are not known.
     func lineage(of identifier: SchemaIdentifier, recordName: String?) throws -> Lineage?
+
+    /// Returns a schema of any subject for bytes that may well be a number; nil if it is unknown or too dear to ask for.
+    func foreignSchema(_ identifier: SchemaIdentifier) throws -> SchemaLookup?
+}
+
+extension SchemaSupplier {
+    package func foreignSchema(_ identifier: SchemaIdentifier) throws -> SchemaLookup? { nil }
 }

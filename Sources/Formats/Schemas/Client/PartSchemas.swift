@@ -83,6 +83,15 @@ package final class PartSchemas {
         }
     }
 
+    /// The same for an id that may be part of a plain number; nil if there is no such schema, or the user may not read it.
+    package func schema(guessing identifier: SchemaIdentifier) throws(RegistryError)
+        -> CompiledSchema?
+    {
+        // Without a highest id, each plain number would cost a request.
+        if missed.count == Self.maxMisses, try highest() == .max { return nil }
+        return try readable(identifier)
+    }
+
     /// The latest version of ``subject``.
     package func latest() throws(RegistryError) -> CompiledSchema {
         try catalog.schema(of: subject, version: nil)
