@@ -58,6 +58,14 @@ def test_the_command_advises_a_key_format_if_it_may_not_read_the_setting(cluster
         words = api.broker, "get", "n", "7", "--command-config", login.name
         until(lambda: "give --key-format" in run(*words).stderr, "the advice")
         until(lambda: run(*words, "--key-format", "long").stderr.endswith("not found in topic n: 7\n"), "no advice")
+        api.post("/topics", {"topic": "m", "configs": {"strom.key.format": "long"}}, status=201)
+        allow(api, "User:carol", "read topic m")
+        write(api, "m", [{"key": (7).to_bytes(8, "big"), "value": "v"}], **CLIENT)
+        words = api.broker, "consume", "m", "--command-config", login.name, "--where"
+        until(lambda: "give --key-format" in run(*words, "key = 7").stderr, "the warning")
+        for more in ["key = 7", "--key-format", "long"], ["value = 'v'"]:
+            done = run(*words, *more)
+            assert done.stdout == "v\n" and "--key-format" not in done.stderr, done
 
 
 def test_any_broker_answers_readers_and_a_new_leader_needs_no_new_index(cluster):

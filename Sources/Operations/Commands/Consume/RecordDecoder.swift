@@ -1,6 +1,7 @@
 import ClusterMetadata
 import Configuration
 import Encoding
+import Filtering
 import KafkaClient
 import KafkaProtocol
 import RecordText
@@ -109,7 +110,14 @@ final class RecordDecoder {
         let formats = try TopicFormats(of: topic, by: client)
         var own = options
         if topic == TopicName.consumerOffsets { own.groupParts = parts }
-        if own.keyFormat == nil, parts != [.key] { own.keyFormat = formats.keyFormat }
+        if own.keyFormat == nil, parts != [.key] {
+            own.keyFormat = formats.keyFormat
+            if formats.isRefused, own.filter?.paths.contains(where: { $0.root == .key }) == true {
+                Notice.print(
+                    "reading strom.key.format of topic \(topic) needs DESCRIBE_CONFIGS; unless the keys are text or have a schema, give --key-format"
+                )
+            }
+        }
         for part in parts {
             own.schemas[part] = catalog.map { formats.schemas(of: part, $0) }
             own.schemas[part]?.ownsAll = parts == [part]
