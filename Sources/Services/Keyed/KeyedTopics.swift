@@ -50,7 +50,7 @@ package final class KeyedTopics: Service {
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask { [self] round in
+            PeriodicTask(everyMs: 1000) { [self] round in
                 watch.proceed(on: broker)
                 scans.tidy(now: round.now)
             }

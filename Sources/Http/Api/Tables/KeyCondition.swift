@@ -107,7 +107,9 @@ struct KeyCondition {
             try table.call.proceed()
             return nil
         }
-        guard hits.allSatisfy({ $0.offset < snapshot.rawValue }) else { return nil }
+        guard hits.allSatisfy({ $0.offset < snapshot.rawValue && !$0.isAmbiguous }) else {
+            return nil
+        }
         return Set(hits.filter { !$0.body.isEmpty }.map(\.offset)).sorted()
     }
 }

@@ -348,7 +348,7 @@ final class PartitionRows {
         _ new: LookUpKeysResponse.Hits, replacing old: LookUpKeysResponse.Hits?, to page: RowPage
     ) throws {
         try new.show(key: new.key, in: partition) { record, cause in
-            let deletes: Bool = try new.key != nil && page.deletes(record, at: cause)
+            let deletes: Bool = try page.deletes(record, at: cause)
             var change: RowPage.Change = .insert
             try old?.show(key: old?.key ?? new.key, in: partition) { before, place in
                 guard try !page.deletes(before, at: place) else { return }

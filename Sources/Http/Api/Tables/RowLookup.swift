@@ -59,6 +59,10 @@ final class RowLookup {
             ) {
                 try keep(wanted[$0].offset, $1)
             }
+            if finder.reader.undecodableCount > 0 {
+                table.warning =
+                    "topic \(table.topic.name) has rows that cannot be decoded, which a search by a column does not find"
+            }
         } else {
             throw ApiError(
                 409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
@@ -84,6 +88,10 @@ final class RowLookup {
     private func keep(_ index: Int, _ result: FoundKey) throws {
         if result.hits.isEmpty { missed.append(index) }
         guard let hit = result.current else { return }
+        if hit.isAmbiguous {
+            table.warning =
+                "topic \(table.topic.name) has keys of several types with equal fields, and a look-up finds only the newest"
+        }
         foundBytes += 256 + hit.body.count + (hit.key ?? result.key).count
         try table.memory.need(foundBytes, for: .record)
         found.append((index, hit.key ?? result.key, hit))

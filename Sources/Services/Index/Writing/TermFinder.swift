@@ -47,6 +47,9 @@ final class TermFinder {
         inValues = PartFields(of: .value, from: inKeys.numbers.upperBound, schemas)
     }
 
+    /// How the last record's key was spelled.
+    var form: KeyForm { keys.form }
+
     /// Throws if the registry must be asked first.
     func terms(of record: borrowing Record) throws -> [[UInt8]] {
         looseIdentity = nil

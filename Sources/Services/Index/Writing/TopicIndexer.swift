@@ -3,8 +3,10 @@ import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import Configuration
+import Fields
 import KafkaProtocol
 import KeyStores
+import KeyedService
 import LogEngine
 import SchemaFormats
 import ServiceToolkit
@@ -180,6 +182,14 @@ final class TopicIndexer {
                     firstChange = max(
                         firstChange, replica.compactedEndOfSources(now: broker.wallTime))
                 }
+                var notes: KeyNotes? =
+                    replica.configuration.cleanupPolicy.contains(.compact)
+                    ? broker.image.topics[topic].map {
+                        KeyNotes(partition: partition, of: $0.partitions.count)
+                    } : nil
+                defer {
+                    if let notes { broker.service(KeyedTopics.self)?.watch.take(notes, of: topic) }
+                }
                 mark.next = try read(
                     page, log, from: mark.next, inRun: mark.run, on: broker, wake
                 ) {
@@ -188,6 +198,11 @@ final class TopicIndexer {
                     changes.add(
                         record, of: header, mark, terms: terms, hasFields: hasFields,
                         history: history, looseIdentity: finder.looseIdentity)
+                    if let key = record.key {
+                        notes?.add(
+                            key, finder.form,
+                            at: header.baseOffset.advanced(by: record.offsetDelta).rawValue)
+                    }
                     return true
                 }
             }
