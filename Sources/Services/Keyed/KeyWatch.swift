@@ -169,7 +169,10 @@ package final class KeyWatch: Sendable {
             guard topic == nil || known.alertSubject != alert?.subject else { continue }
             state.withLock { state in
                 state.topics[id]?.alertSubject = alert?.subject
-                if topic == nil { (state.topics[id], state.readers[id]) = (nil, nil) }
+                state.topics[id]?.wasMissing = topic == nil
+                if topic == nil, known.wasMissing {
+                    (state.topics[id], state.readers[id]) = (nil, nil)
+                }
             }
         }
     }

@@ -21,7 +21,7 @@ package final class KeyWorkspace: Sendable {
     package var comparisonBytes: Int { min(ledger.ceiling / 16, 32 << 20) }
 
     /// The same for all scans that wait for their readers.
-    var cacheBytes: Int { ledger.ceiling / 4 }
+    var cacheBytes: Int { ledger.ceiling / 8 }
 
     /// Returns a spool in the data directory.
     package func newSpool() -> Spool {

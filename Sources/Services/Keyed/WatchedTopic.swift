@@ -26,6 +26,8 @@ struct WatchedTopic: Sendable {
     var sampledAt: Instant?
     /// The subject of the alert that this broker has raised.
     var alertSubject: String?
+    /// Whether the metadata has lacked the topic once; replicas learn of a new image before it is in force.
+    var wasMissing: Bool = false
     private var partitionCount: Int = 0
     /// When the pause after the last census ends, and whether readers must wait for that too.
     private var pause: (end: Instant, holdsReaders: Bool)?

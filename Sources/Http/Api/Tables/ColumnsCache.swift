@@ -16,11 +16,20 @@ final class ColumnsCache: Sendable {
     /// What only a topic's records tell; it outlasts a change of the origin.
     struct Learned {
         /// The schemas that have added columns, such as those of Connect's JSON.
-        var schemas: [SchemaUse] = []
+        private(set) var schemas: [SchemaUse] = []
+        /// Whether some were too large to be kept, so that a new origin must read the records again.
+        private(set) var lacksSchemas: Bool = false
         /// For each partition, the offset below which no record has another such schema.
         var ends: [Int32: Offset] = [:]
         /// The fields of the key that have differed from the value's column of their name.
         var apartFields: Set<String> = []
+
+        mutating func add(_ use: SchemaUse) {
+            guard !schemas.contains(use) else { return }
+            lacksSchemas =
+                schemas.reduce(0) { $0 + $1.json.text.utf8.count } > ColumnsCache.maxBytes / 16
+            if !lacksSchemas { schemas.append(use) }
+        }
     }
 
     struct Entry {

@@ -141,7 +141,7 @@ final class OpenTable {
             try columns.evolve(
                 for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
         }
-        learn { _ in }
+        learn { if $0.lacksSchemas { $0.ends = [:] } }
         try reserveColumns()
     }
 
@@ -191,7 +191,7 @@ final class OpenTable {
                     throw ApiError(
                         503, "a schema of topic \(topic.name) is changing", advice: "Try again.")
                 }
-                learn { if !$0.schemas.contains(missing.use) { $0.schemas.append(missing.use) } }
+                learn { $0.add(missing.use) }
                 try reserveColumns()
             }
         }

@@ -18,7 +18,7 @@ import Syscalls
 
 /// One page of a partition's rows: from its log, from its changes, or from the files of its lake table.
 ///
-/// The broker keeps nothing between pages. Each answer says at which offset the next one begins.
+/// The broker keeps only caches between pages. Each answer says at which offset the next one begins.
 ///
 /// So any broker can serve the next page, but the caller must bring what shows that its offset still means the same:
 /// the topic's id, and the log's version. If the topic was created again, or has lost records that the caller has

@@ -44,9 +44,11 @@ struct TopicRepairKeys: ParsableCommand {
         let client: KafkaClient = try options.client()
         let settings: [String: String] = try checkedSettings(client)
         let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)
-        let schemas: KeySchemas = KeySchemas {
-            TopicFormats(of: topic, settings: settings).schemas(
-                of: .key, SchemaCatalog(try registry.client(options)))
+        let formats: TopicFormats = TopicFormats(of: topic, settings: settings)
+        let schemas: KeySchemas = KeySchemas(
+            hasNone: [.int, .long, .binaryUUID].contains(formats.keyFormat)
+        ) {
+            formats.schemas(of: .key, SchemaCatalog(try registry.client(options)))
         }
         let disk: PosixDisk = PosixDisk(root: Environment.value(of: "TMPDIR") ?? "/tmp")
         func newSpool() -> Spool {

@@ -7,9 +7,14 @@ package import SchemaFormats
 /// The schemas of a topic's keys; it turns to the registry only when a key needs one.
 package final class KeySchemas: SchemaSupplier {
     private let connect: () throws -> PartSchemas
+    private let hasNone: Bool
     private var connected: PartSchemas?
 
-    package init(connect: @escaping () throws -> PartSchemas) { self.connect = connect }
+    /// With `hasNone`, a number that looks like a frame needs no registry either.
+    package init(hasNone: Bool = false, connect: @escaping () throws -> PartSchemas) {
+        self.hasNone = hasNone
+        self.connect = connect
+    }
 
     private func schemas() throws -> PartSchemas {
         let schemas: PartSchemas = try connected ?? connect()
@@ -18,7 +23,9 @@ package final class KeySchemas: SchemaSupplier {
     }
 
     package func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) throws -> SchemaLookup {
-        try schemas().schema(identifier, mustBelong: mustBelong)
+        hasNone
+            ? .missing(reason: "the keys have no schema")
+            : try schemas().schema(identifier, mustBelong: mustBelong)
     }
 
     package func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) throws -> Bool
