@@ -142,11 +142,21 @@ class KeyedTopic(Topic):
         condition = f"{self.key_names[0]} in ({', '.join(repr(f'key {k}' if self.keys == 'bytes' else k) for k in some)})"
         assert rows(self.api, self.name, "k", "n", filter=condition)[0] == [row for row in self.rows if row[0] in some], "a condition on the key"
         assert self.replayed() == self.rows, "the records"
-        if "strom.index" in self.settings or "strom.changes" in self.settings:
-            found = self.look_up(self.key_names, [self.typed(k) for k in range(KEY_COUNT)], columns="__lookup,n")
-            assert found == sorted((k, n) for k, n in self.newest.items() if n is not None), "look-ups"
         if "strom.changes" in self.settings:
             assert self.summed() == self.rows, "the changes"
+        self.check_look_ups()
+        self.check_lake()
+
+    @property
+    def has_index(self):
+        return "strom.index" in self.settings or "strom.changes" in self.settings
+
+    def check_look_ups(self):
+        if self.has_index:
+            found = self.look_up(self.key_names, [self.typed(k) for k in range(KEY_COUNT)], columns="__lookup,n")
+            assert found == sorted((k, n) for k, n in self.newest.items() if n is not None), "look-ups"
+
+    def check_lake(self):
         if "strom.lake" in self.settings:
             until(lambda: run(self.api.broker, "lake", "flush", self.name).returncode == 0, "a flush")
             found = tuples(pyarrow.table(attached(self.api.broker).sql(f"SELECT k, n FROM lake.strom.{self.name}")))
