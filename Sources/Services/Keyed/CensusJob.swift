@@ -61,15 +61,10 @@ struct CensusJob {
     }
 
     private func registry() throws -> RecordSchemas {
-        let slot: Monitor<Result<RecordSchemas, RegistryResponse>?> = Monitor(nil)
-        broker.service(RegistryService.self)?.schemas(on: broker) { answer in
-            slot.withLock { $0 = answer }
-            slot.wakeAll()
-        }
-        guard
-            case .success(let schemas)? = slot.wait(
-                milliseconds: RegistryService.maxAnswerMs, for: { $0 })
-        else {
+        let answer: Result<RecordSchemas, RegistryResponse>? =
+            broker.service(RegistryService.self)?.awaitAnswer(
+                to: { $0.schemas(on: broker, $1) }, unless: { broker.isStopping })
+        guard case .success(let schemas)? = answer else {
             throw Failure("the schema registry is not available")
         }
         return schemas

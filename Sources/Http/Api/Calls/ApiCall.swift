@@ -101,16 +101,7 @@ final class ApiCall {
     func answerOfRegistry<Answer: Sendable>(
         _ ask: (RegistryService, @escaping @Sendable (Answer) -> Void) -> Void
     ) -> Answer? {
-        guard let registry = broker.service(RegistryService.self) else { return nil }
-        let slot = Monitor<Answer?>(nil)
-        ask(registry) { answer in
-            slot.withLock { $0 = answer }
-            slot.wakeAll()
-        }
-        for _ in 0...RegistryService.maxAnswerMs / 100 where !isAbandoned {
-            if let answer = slot.wait(milliseconds: 100, for: { $0 }) { return answer }
-        }
-        return nil
+        broker.service(RegistryService.self)?.awaitAnswer(to: ask, unless: { isAbandoned })
     }
 
     /// Throws unless the caller may read a topic.
