@@ -87,6 +87,7 @@ public final class RowLookup implements Serializable {
             found.addAll(find(wanted.subList(wanted.size() / 2, wanted.size()), skipped));
             return found;
         }
+        answer.headers().allValues("Strom-Warning").forEach(scan.table()::warn);
         answer.headers().firstValueAsLong("Strom-Skipped-Rows").ifPresent(skipped);
         wanted.forEach(each -> found.add(new ArrayList<>()));
         for (Object[] row : new ArrowBatch(answer.body()).rows(fields)) {

@@ -74,6 +74,9 @@ public record RowScan(
      * excludes are done.
      */
     public List<RowRange> plan(long start, boolean isBounded) {
+        if (mode == Mode.CURRENT && !table.keepsChanges()) {
+            table.requireSnapshots("Reading the current rows of");
+        }
         // The place and the time of a keyed row change with its updates, so only the partition says
         // something.
         Condition bounds = table.isKeyed() ? Condition.ALWAYS : condition;

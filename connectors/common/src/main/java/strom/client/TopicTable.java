@@ -15,7 +15,7 @@ public final class TopicTable implements Serializable {
      * The offsets of a partition's rows; `atTime` is the first that may have the time which was
      * asked for, or 0.
      */
-    public record Partition(int index, long start, long end, long compacted, long atTime) {}
+    public record Partition(int index, long start, long end, long atTime) {}
 
     private final Connection connection;
 
@@ -25,6 +25,7 @@ public final class TopicTable implements Serializable {
     private TopicTable(Connection connection, Json description) {
         this.connection = connection;
         this.description = (Serializable) description.value();
+        description.get("warnings").texts().forEach(this::warn);
     }
 
     public static Optional<TopicTable> find(Connection connection, String topic) {
@@ -54,6 +55,28 @@ public final class TopicTable implements Serializable {
                             + " was deleted and created again, so the offsets of the checkpoint"
                             + " mean nothing in it.");
         }
+    }
+
+    /** Whether the brokers find the current rows, the twins and the places of a keyed topic. */
+    private boolean servesSnapshots() {
+        return get("snapshots").isTrue();
+    }
+
+    /** Refuses an action, such as "Writing to", that the brokers are too old for. */
+    void requireSnapshots(String action) {
+        if (!servesSnapshots()) {
+            throw new StromException(
+                    action
+                            + " the keyed topic "
+                            + topic()
+                            + " needs brokers of version 0.4.0 or later. Upgrade them, or use the"
+                            + " connector of their version.");
+        }
+    }
+
+    /** Shows a warning of the broker about this topic. */
+    void warn(String text) {
+        Warnings.show("Topic " + topic() + ": " + text);
     }
 
     Api api() {
@@ -112,7 +135,6 @@ public final class TopicTable implements Serializable {
                                         (int) each.get("partition").number(),
                                         each.get("startOffset").number(),
                                         each.get("endOffset").number(),
-                                        each.get("compactedOffset").number(),
                                         each.get("offsetAtTime").number()))
                 .toList();
     }
