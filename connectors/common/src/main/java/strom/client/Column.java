@@ -95,6 +95,10 @@ public record Column(
                 json.get("sourceNames").texts());
     }
 
+    public Column named(String other) {
+        return new Column(other, kind, precision, scale, fields, sourceNames);
+    }
+
     /** The position of the column that a schema or an engine calls by a name, or -1. */
     public static int find(List<Column> columns, String name) {
         List<java.util.function.Predicate<Column>> rules =

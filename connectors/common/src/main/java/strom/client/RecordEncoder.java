@@ -64,9 +64,8 @@ public final class RecordEncoder implements Serializable {
         if (columns.isEmpty()) {
             return new Part(List.of(raw.column()), new int[] {fields.indexOf(raw)}, null);
         }
-        List<Column> given = fields.stream().map(TableField::column).toList();
-        int[] positions =
-                columns.stream().mapToInt(each -> Column.find(given, each.name())).toArray();
+        List<String> given = fields.stream().map(TableField::name).toList();
+        int[] positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
         String mode = table.get(name + "Mode").text();
         if (mode.matches("string|json") && columns.size() == 1) {
             return new Part(columns, positions, null);

@@ -101,7 +101,10 @@ public record RowScan(
         return ranges;
     }
 
-    /** The parameters of a call that returns these columns. */
+    /**
+     * The parameters of a call that returns these columns. Engines check their filters again, so
+     * the columns include those of the filter.
+     */
     String query(List<TableField> columns, Condition filter) {
         String names =
                 columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
@@ -121,6 +124,7 @@ public record RowScan(
                 + table.id()
                 + "&badRecords="
                 + (skipsBadRecords ? "skip" : "fail")
+                + (table.standsForTwin(columns) ? "&twins=true" : "")
                 + "&columns="
                 + Api.escape(names).replace("%2C", ",")
                 + "&filter="

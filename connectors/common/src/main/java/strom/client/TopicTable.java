@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** A topic as a table, as a broker has described it at one moment. */
 public final class TopicTable implements Serializable {
@@ -16,6 +17,8 @@ public final class TopicTable implements Serializable {
      * asked for, or 0.
      */
     public record Partition(int index, long start, long end, long atTime) {}
+
+    private static final String DECODED_KEY = "__key_decoded";
 
     private final Connection connection;
 
@@ -163,26 +166,57 @@ public final class TopicTable implements Serializable {
         return choices.stream().filter(each -> get("key").texts().contains(each.path())).toList();
     }
 
-    /** Gives a field of the key another name if the value has one of its name with another type. */
+    /**
+     * Names a field of the key. It takes the name of its twin, the value's column that is the same,
+     * and yields its name to any other column of the value.
+     */
     private Column apart(Column field) {
+        String twin = twins().get(field.name());
+        if (twin != null) {
+            return field.named(twin);
+        }
+        List<Column> values = columns("value");
         boolean clashes =
-                columns("value").stream()
-                        .anyMatch(
-                                each ->
-                                        each.name().equals(field.name())
-                                                && each.kind() != field.kind());
-        return clashes
-                ? new Column(
-                        "__key_" + field.name(),
-                        field.kind(),
-                        field.precision(),
-                        field.scale(),
-                        field.fields(),
-                        field.sourceNames())
-                : field;
+                servesSnapshots()
+                        ? Column.find(values, field.name()) >= 0
+                        : values.stream()
+                                .anyMatch(
+                                        each ->
+                                                each.name().equals(field.name())
+                                                        && each.kind() != field.kind());
+        return clashes ? field.named("__key_" + field.name()) : field;
     }
 
-    /** The fields of the key and of the value; a name that both have is one field. */
+    /** For each field of the decoded key that has a twin, the name of that column. */
+    private Map<String, String> twins() {
+        return members(DECODED_KEY).stream()
+                .filter(each -> !each.get("twin").text().isEmpty())
+                .collect(
+                        Collectors.toMap(
+                                each -> each.get("name").text(), each -> each.get("twin").text()));
+    }
+
+    /** Whether one of these fields is read from the key in the place of its twin. */
+    boolean standsForTwin(List<TableField> fields) {
+        return twins().keySet().stream()
+                .map(name -> DECODED_KEY + "." + name)
+                .anyMatch(path -> fields.stream().anyMatch(each -> each.path().equals(path)));
+    }
+
+    /** The descriptions of the parts of the column at a path; none if there is no such column. */
+    List<Json> members(String path) {
+        List<Json> level = get("columns").items();
+        for (String step : path.split("\\.")) {
+            level =
+                    level.stream()
+                            .filter(each -> each.get("name").text().equals(step))
+                            .flatMap(each -> each.get("fields").items().stream())
+                            .toList();
+        }
+        return level;
+    }
+
+    /** The fields of the key and of the value; twins are one field. */
     public List<TableField> fields() {
         List<Column> values = columns("value");
         List<TableField> fields =
