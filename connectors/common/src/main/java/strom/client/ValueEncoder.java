@@ -1,0 +1,137 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Turns rows into the values of a topic's records, with the newest schema of its subject. */
+final class ValueEncoder implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private final ArrayList<Column> columns;
+
+    /** For each column, its position in a row, or -1. */
+    private final int[] positions;
+
+    /** The registry's entry as parsed JSON; null for bytes and text. */
+    private final Serializable version;
+
+    /** Reads the schema for rows that have these fields, and throws if it cannot be written. */
+    ValueEncoder(TopicTable table, List<TableField> fields) {
+        List<Column> decoded = table.columns("value");
+        columns = new ArrayList<>(decoded.isEmpty() ? List.of(TableField.VALUE.column()) : decoded);
+        List<String> given = fields.stream().map(TableField::name).toList();
+        positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
+        String mode = table.get("valueMode").text();
+        boolean isPlain = decoded.isEmpty() || mode.matches("string|json") && decoded.size() == 1;
+        version = isPlain ? null : (Serializable) newestVersion(table, mode).value();
+        compile();
+    }
+
+    private static Json newestVersion(TopicTable table, String mode) {
+        Json version =
+                table.api()
+                        .find(
+                                "GET",
+                                Tables.subjectPath(table.topic(), "value") + "/versions/latest")
+                        .orElse(new Json(null));
+        if (version.value() == null
+                || !mode.matches("auto|schema")
+                || version.get("schemaType").text().equals("PROTOBUF")) {
+            throw new StromException(
+                    "Cannot write the values of "
+                            + table
+                            + ". The connector writes bytes, text, and the Avro or JSON Schema of"
+                            + " the subject "
+                            + table
+                            + "-value.");
+        }
+        return version;
+    }
+
+    Function<Object[], byte[]> compile() {
+        if (version == null) {
+            return row -> (byte[]) pick(row)[0];
+        }
+        Json entry = new Json(version);
+        Json schema = Json.parse(entry.get("schema").text());
+        boolean isStruct =
+                schema.has("fields")
+                        || schema.has("properties")
+                        || columns.size() > 1
+                        || !columns.get(0).name().equals("value");
+        Column root =
+                isStruct
+                        ? Column.of(
+                                entry.get("subject").text(),
+                                Column.Kind.STRUCT,
+                                columns.toArray(Column[]::new))
+                        : columns.get(0);
+        AvroEncoder.Writer writer =
+                entry.get("schemaType").text().equals("JSON")
+                        ? jsonWriter(root, schema)
+                        : AvroEncoder.compile(schema, root);
+        byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
+        return row -> {
+            ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+            out.writeBytes(frame);
+            writer.accept(isStruct ? pick(row) : pick(row)[0], out);
+            return out.toByteArray();
+        };
+    }
+
+    private Object[] pick(Object[] row) {
+        Object[] own = new Object[positions.length];
+        Arrays.setAll(own, index -> positions[index] < 0 ? null : row[positions[index]]);
+        return own;
+    }
+
+    private static AvroEncoder.Writer jsonWriter(Column root, Json schema) {
+        if (schema.toString().contains("\"connect.")) {
+            throw new StromException(
+                    "Cannot write "
+                            + root.name()
+                            + ", whose JSON Schema has types of Kafka Connect.");
+        }
+        return (value, out) -> {
+            requireFinite(value);
+            out.writeBytes(
+                    new Json(withRequired(root.json(value), schema)).toString().getBytes(UTF_8));
+        };
+    }
+
+    /** A null is left out of its object, unless the schema requires the member. */
+    private static Object withRequired(Object value, Json schema) {
+        if (!(value instanceof Map<?, ?> given)) {
+            return value;
+        }
+        Map<Object, Object> members = new LinkedHashMap<>(given);
+        members.replaceAll(
+                (name, member) ->
+                        withRequired(member, schema.get("properties").get((String) name)));
+        for (String name : schema.get("required").texts()) {
+            if (members.putIfAbsent(name, null) == null
+                    && !schema.get("properties").get(name).toString().contains("\"null\"")) {
+                throw new StromException(
+                        "Cannot write the column " + name + ": its field cannot be null.");
+            }
+        }
+        return members;
+    }
+
+    private static void requireFinite(Object value) {
+        if (value instanceof Object[] parts) {
+            Arrays.stream(parts).forEach(ValueEncoder::requireFinite);
+        } else if (value instanceof Double number && !Double.isFinite(number)) {
+            throw new StromException("JSON has no number for " + number + ". Use the format avro.");
+        }
+    }
+}
