@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Compiles an Avro schema into a function that writes the values of a column in Avro's binary form.
@@ -20,8 +21,6 @@ final class AvroEncoder {
     /** The named types by their simple names. */
     private final Map<String, Json> named = new HashMap<>();
 
-    private AvroEncoder() {}
-
     static Writer compile(Json schema, Column column) {
         return new AvroEncoder().writer(schema, column);
     }
@@ -30,7 +29,26 @@ final class AvroEncoder {
         return new StromException("Cannot write the column " + column.name() + ": " + reason + ".");
     }
 
-    private Writer writer(Json schema, Column column) {
+    /** Learns the named types within a schema. */
+    void define(Json schema) {
+        if (schema.has("name")) {
+            named.put(simple(schema.get("name").text()), schema);
+        }
+        schema.items().forEach(this::define);
+        schema.get("fields").items().forEach(field -> define(field.get("type")));
+        Stream.of("items", "values").filter(schema::has).map(schema::get).forEach(this::define);
+    }
+
+    /** The definition of a type that may be given by its name. */
+    Json resolve(Json given) {
+        return named.getOrDefault(simple(given.text()), given);
+    }
+
+    static String typeOf(Json schema) {
+        return schema.has("type") ? schema.get("type").text() : schema.text();
+    }
+
+    Writer writer(Json schema, Column column) {
         boolean isUnion = schema.value() instanceof List;
         List<Json> branches = isUnion ? schema.items() : List.of(schema);
         List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
@@ -60,11 +78,11 @@ final class AvroEncoder {
     }
 
     private Writer plain(Json given, Column column) {
-        Json schema = named.getOrDefault(simple(given.text()), given);
+        Json schema = resolve(given);
         if (schema.has("name")) {
             named.put(simple(schema.get("name").text()), schema);
         }
-        String type = schema.has("type") ? schema.get("type").text() : schema.text();
+        String type = typeOf(schema);
         return switch (type + " " + column.kind().stored()) {
             case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
             case "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
@@ -79,6 +97,7 @@ final class AvroEncoder {
                     "fixed BINARY",
                     "fixed DECIMAL" ->
                     bytes(schema, column);
+            case "string TIMESTAMPTZ" -> text(bytes(schema, column), column);
             case "enum STRING" -> symbol(schema.get("symbols").texts(), column);
             case "record STRUCT" -> record(schema, column);
             case "array LIST" -> block(writer(schema.get("items"), column.fields().get(0)));
@@ -136,6 +155,11 @@ final class AvroEncoder {
             }
             out.writeBytes(bytes);
         };
+    }
+
+    /** Debezium's ZonedTimestamp is text in the form of ISO 8601. */
+    private static Writer text(Writer bytes, Column column) {
+        return (value, out) -> bytes.accept(column.json(value).toString().getBytes(UTF_8), out);
     }
 
     private static Writer symbol(List<String> symbols, Column column) {
@@ -202,7 +226,7 @@ final class AvroEncoder {
         };
     }
 
-    private static void number(long number, ByteArrayOutputStream out) {
+    static void number(long number, ByteArrayOutputStream out) {
         long folded = number << 1 ^ number >> 63;
         for (; folded >>> 7 != 0; folded >>>= 7) {
             out.write((int) folded | 0x80);

@@ -24,6 +24,8 @@ final class ValueEncoder implements Serializable {
     /** The registry's entry as parsed JSON; null for bytes and text. */
     private final Serializable version;
 
+    private final boolean hasEnvelope;
+
     /** Reads the schema for rows that have these fields, and throws if it cannot be written. */
     ValueEncoder(TopicTable table, List<TableField> fields) {
         List<Column> decoded = table.columns("value");
@@ -31,7 +33,10 @@ final class ValueEncoder implements Serializable {
         List<String> given = fields.stream().map(TableField::name).toList();
         positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
         String mode = table.get("valueMode").text();
-        boolean isPlain = decoded.isEmpty() || mode.matches("string|json") && decoded.size() == 1;
+        hasEnvelope = mode.equals("debezium");
+        boolean isPlain =
+                decoded.isEmpty() && !hasEnvelope
+                        || mode.matches("string|json") && decoded.size() == 1;
         version = isPlain ? null : (Serializable) newestVersion(table, mode).value();
         compile();
     }
@@ -43,16 +48,17 @@ final class ValueEncoder implements Serializable {
                                 "GET",
                                 Tables.subjectPath(table.topic(), "value") + "/versions/latest")
                         .orElse(new Json(null));
-        if (version.value() == null
-                || !mode.matches("auto|schema")
-                || version.get("schemaType").text().equals("PROTOBUF")) {
+        String format = version.get("schemaType").text();
+        boolean isAvro = version.value() != null && format.matches("|AVRO");
+        if (!(isAvro && mode.matches("auto|schema|debezium")
+                || format.equals("JSON") && mode.matches("auto|schema"))) {
             throw new StromException(
-                    "Cannot write the values of "
+                    "Cannot insert or update rows of "
                             + table
-                            + ". The connector writes bytes, text, and the Avro or JSON Schema of"
-                            + " the subject "
+                            + ". The connector writes bytes, text, Avro, JSON Schema, and"
+                            + " Debezium's events in Avro, with the subject "
                             + table
-                            + "-value.");
+                            + "-value. Rows in Protobuf or in Connect's JSON can only be deleted.");
         }
         return version;
     }
@@ -78,7 +84,9 @@ final class ValueEncoder implements Serializable {
         AvroEncoder.Writer writer =
                 entry.get("schemaType").text().equals("JSON")
                         ? jsonWriter(root, schema)
-                        : AvroEncoder.compile(schema, root);
+                        : hasEnvelope
+                                ? AvroEnvelope.compile(schema, root)
+                                : AvroEncoder.compile(schema, root);
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);

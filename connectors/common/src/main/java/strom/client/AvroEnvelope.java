@@ -1,0 +1,73 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/**
+ * Writes rows as Debezium's change events in Avro: the row is {@code after}, and {@code op} is
+ * {@code u}. The other fields describe a database that had no part in it, so they are null or zero.
+ */
+final class AvroEnvelope {
+    private final AvroEncoder encoder = new AvroEncoder();
+
+    private AvroEnvelope() {}
+
+    static AvroEncoder.Writer compile(Json schema, Column row) {
+        if (!schema.get("fields").items().stream()
+                .map(each -> each.get("name").text())
+                .toList()
+                .containsAll(List.of("after", "op"))) {
+            throw new StromException(
+                    "Cannot write "
+                            + row.name()
+                            + ", whose newest schema is no change event of Debezium.");
+        }
+        AvroEnvelope envelope = new AvroEnvelope();
+        // The row's type is defined in `before`, which is not compiled.
+        envelope.encoder.define(schema);
+        List<AvroEncoder.Writer> fields =
+                schema.get("fields").items().stream()
+                        .map(field -> envelope.writer(field, row))
+                        .toList();
+        return (value, out) -> fields.forEach(field -> field.accept(value, out));
+    }
+
+    private AvroEncoder.Writer writer(Json field, Column row) {
+        String name = field.get("name").text();
+        if (name.equals("after")) {
+            return encoder.writer(field.get("type"), row);
+        }
+        ByteArrayOutputStream constant = new ByteArrayOutputStream();
+        if (name.equals("op")) {
+            encoder.writer(field.get("type"), Column.of(name, Column.Kind.STRING))
+                    .accept("u".getBytes(UTF_8), constant);
+        } else {
+            appendNeutral(field.get("type"), constant);
+        }
+        byte[] bytes = constant.toByteArray();
+        return (value, out) -> out.writeBytes(bytes);
+    }
+
+    private void appendNeutral(Json given, ByteArrayOutputStream out) {
+        if (given.value() instanceof List) {
+            int branch = Math.max(0, given.items().indexOf(new Json("null")));
+            AvroEncoder.number(branch, out);
+            appendNeutral(given.items().get(branch), out);
+            return;
+        }
+        Json schema = encoder.resolve(given);
+        // One byte of zero is false, 0, the first symbol, and an empty text, array or map.
+        int zeros =
+                switch (AvroEncoder.typeOf(schema)) {
+                    case "null", "record" -> 0;
+                    case "float" -> 4;
+                    case "double" -> 8;
+                    case "fixed" -> (int) schema.get("size").number();
+                    default -> 1;
+                };
+        out.writeBytes(new byte[zeros]);
+        schema.get("fields").items().forEach(field -> appendNeutral(field.get("type"), out));
+    }
+}
