@@ -99,6 +99,14 @@ public record Column(
         return new Column(other, kind, precision, scale, fields, sourceNames);
     }
 
+    public Column with(List<Column> parts) {
+        return new Column(name, kind, precision, scale, parts, sourceNames);
+    }
+
+    public int leafCount() {
+        return Math.max(1, fields.stream().mapToInt(Column::leafCount).sum());
+    }
+
     /** The position of the column that a schema or an engine calls by a name, or -1. */
     public static int find(List<Column> columns, String name) {
         List<java.util.function.Predicate<Column>> rules =

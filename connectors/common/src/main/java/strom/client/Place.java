@@ -1,6 +1,9 @@
 package strom.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Base64;
+import java.util.Objects;
 
 /**
  * Where the records of a key are, and how they spell it.
@@ -16,6 +19,23 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
                 (int) json.get("partition").number(),
                 bytes(json.get("key")),
                 bytes(json.get("header")));
+    }
+
+    /** The place of a record, from the values of {@link RecordEncoder#PLACE}. */
+    static Place ofRecord(Object[] headers, byte[] key, long partition) {
+        if (key == null) {
+            throw new StromException(
+                    "A record without a key is a row of its own, which cannot be updated or"
+                        + " deleted.");
+        }
+        byte[] schemaId = null;
+        for (Object each : Objects.requireNonNullElse(headers, new Object[0])) {
+            Object[] header = (Object[]) each;
+            if (new String((byte[]) header[0], UTF_8).equals(SCHEMA_HEADER)) {
+                schemaId = (byte[]) header[1];
+            }
+        }
+        return new Place((int) partition, key, schemaId);
     }
 
     /** The same key, for a producer with a partitioner of its own. */

@@ -13,6 +13,13 @@ import java.util.stream.IntStream;
 public final class RecordEncoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
+    /**
+     * A row that ends with these fields replaces the record from which they were read. That is
+     * exact even if the broker could not place its key.
+     */
+    public static final List<TableField> PLACE =
+            List.of(TableField.HEADERS, TableField.KEY, TableField.PARTITION);
+
     private final TopicTable table;
     private final ArrayList<TableField> fields;
 
@@ -22,12 +29,17 @@ public final class RecordEncoder implements Serializable {
      */
     private final int[] keyPositions;
 
+    private final boolean hasPlaces;
+
+    /** Null if all rows are deleted. */
     private final ValueEncoder values;
 
     /** Prepares for rows that have these fields, and throws if they cannot be written. */
-    public RecordEncoder(TopicTable table, List<TableField> fields) {
+    public RecordEncoder(TopicTable table, List<TableField> fields, Statement statement) {
+        statement.check(table);
         this.table = table;
         this.fields = new ArrayList<>(fields);
+        hasPlaces = fields.contains(TableField.PARTITION);
         List<TableField> key = table.isKeyed() ? table.key() : List.of(TableField.KEY);
         keyPositions = key.stream().mapToInt(fields::indexOf).toArray();
         if (asksForPlaces()) {
@@ -41,7 +53,7 @@ public final class RecordEncoder implements Serializable {
                                 + ".");
             }
         }
-        values = new ValueEncoder(table, fields);
+        values = statement == Statement.DELETE ? null : new ValueEncoder(table, fields);
     }
 
     public TopicTable table() {
@@ -52,7 +64,7 @@ public final class RecordEncoder implements Serializable {
      * Whether the broker must place the {@link #key} of a row. Otherwise it has a {@link #place}.
      */
     boolean asksForPlaces() {
-        return table.isKeyed();
+        return table.isKeyed() && !hasPlaces;
     }
 
     /** The values of a row's key, as the broker takes them in JSON. */
@@ -63,10 +75,14 @@ public final class RecordEncoder implements Serializable {
     }
 
     Place place(Object[] row) {
+        if (hasPlaces) {
+            int at = row.length - PLACE.size();
+            return Place.ofRecord((Object[]) row[at], (byte[]) row[at + 1], (Long) row[at + 2]);
+        }
         return new Place(null, keyPositions[0] < 0 ? null : (byte[]) row[keyPositions[0]], null);
     }
 
     Function<Object[], byte[]> values() {
-        return values.compile();
+        return values == null ? row -> null : values.compile();
     }
 }

@@ -96,6 +96,11 @@ final class Converter implements Serializable {
                 IntStream.range(0, types.size()));
     }
 
+    /** The column without the fields of structs that the type leaves out. */
+    Column declared() {
+        return column.with(Arrays.stream(parts).map(Converter::declared).toList());
+    }
+
     /** Only the key is known of a row that a tombstone deletes, so its other fields may be null. */
     GenericRowData row(Object[] values, RowKind kind) {
         GenericRowData row = new GenericRowData(kind, parts.length);

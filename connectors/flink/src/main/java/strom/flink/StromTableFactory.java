@@ -105,7 +105,6 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         if (opened.view != TableView.ROWS) {
             throw new ValidationException("The history of " + opened.table + " can only be read.");
         }
-        return new StromTableSink(
-                opened.table, Definitions.physicalType(opened.schema), opened.options);
+        return new StromTableSink(opened.table, opened.schema, opened.options);
     }
 }

@@ -8,13 +8,19 @@ import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.catalog.Column;
+import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.RowLevelModificationScanContext;
 import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete;
+import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 
 import strom.client.RecordEncoder;
+import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
@@ -23,8 +29,39 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
-record StromTableSink(TopicTable table, RowType type, Configuration options)
-        implements DynamicTableSink {
+final class StromTableSink
+        implements DynamicTableSink, SupportsRowLevelUpdate, SupportsRowLevelDelete {
+    private final TopicTable table;
+    private final ResolvedSchema schema;
+    private final Configuration options;
+    private SinkColumns columns;
+
+    StromTableSink(TopicTable table, ResolvedSchema schema, Configuration options) {
+        this.table = table;
+        this.schema = schema;
+        this.options = options;
+        columns = SinkColumns.of(Statement.INSERT, table, schema);
+    }
+
+    @Override
+    public RowLevelUpdateInfo applyRowLevelUpdate(
+            List<Column> updated, RowLevelModificationScanContext scan) {
+        columns = SinkColumns.of(Statement.UPDATE, table, schema);
+        for (Column column : updated) {
+            if (Definitions.key(schema).contains(column.getName())) {
+                throw Statement.changedKey(table, column.getName());
+            }
+        }
+        columns.requireAllFields(table);
+        return columns;
+    }
+
+    @Override
+    public RowLevelDeleteInfo applyRowLevelDelete(RowLevelModificationScanContext scan) {
+        columns = SinkColumns.of(Statement.DELETE, table, schema);
+        return columns;
+    }
+
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
         // A topic that refuses deletes still takes a query that might make some, and fails it if it
@@ -37,6 +74,7 @@ record StromTableSink(TopicTable table, RowType type, Configuration options)
      * row.
      */
     private boolean takesBareKeys() {
+        RowType type = Definitions.physicalType(schema);
         List<TableField> fields = table.fields(type.getFieldNames());
         List<TableField> key = table.key();
         return IntStream.range(0, fields.size())
@@ -55,11 +93,10 @@ record StromTableSink(TopicTable table, RowType type, Configuration options)
                             + StromOptions.PREFIX.key()
                             + "', with a name that no other sink has.");
         }
-        List<TableField> fields = table.fields(type.getFieldNames());
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(table, fields),
-                        Converter.ofRows(type.getChildren(), fields),
+                        new RecordEncoder(table, columns.fields(), columns.statement()),
+                        columns.converter(),
                         prefix,
                         options.get(StromOptions.IGNORES_LOST));
         return (ids, input) -> {
@@ -86,7 +123,9 @@ record StromTableSink(TopicTable table, RowType type, Configuration options)
 
     @Override
     public DynamicTableSink copy() {
-        return new StromTableSink(table, type, options);
+        StromTableSink copy = new StromTableSink(table, schema, options);
+        copy.columns = columns;
+        return copy;
     }
 
     @Override

@@ -52,7 +52,7 @@ final class StromScanBuilder
         this.table = table;
         this.options = options;
         fields = table.fields();
-        Stream.concat(StromTable.METADATA.stream(), fields.stream())
+        Stream.concat(StromTable.metadata(table), fields.stream())
                 .forEach(field -> named.put(field.name(), field));
         for (String name : options.keySet()) {
             if (name.matches(OTHERS) && !OPTIONS.contains(name)) {

@@ -3,10 +3,13 @@ package strom.spark;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
+import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.IntegerType;
@@ -15,17 +18,22 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.RecordEncoder;
+import strom.client.Statement;
 import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A topic as a table of Spark. */
 record StromTable(TopicTable table)
-        implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
-    static final List<TableField> METADATA =
+        implements SupportsRead,
+                SupportsWrite,
+                SupportsMetadataColumns,
+                SupportsRowLevelOperations {
+    private static final List<TableField> METADATA =
             List.of(
                     TableField.PARTITION,
                     TableField.OFFSET,
@@ -34,7 +42,13 @@ record StromTable(TopicTable table)
                     TableField.HEADERS,
                     TableField.CHANGE);
 
-    private record Metadata(String name, DataType dataType) implements MetadataColumn {}
+    private record Metadata(String name, DataType dataType, boolean isNullable)
+            implements MetadataColumn {}
+
+    /** The columns that a query gets only by their names. */
+    static Stream<TableField> metadata(TopicTable table) {
+        return Stream.concat(METADATA.stream(), RowChange.oldKey(table).stream());
+    }
 
     @Override
     public String name() {
@@ -50,8 +64,13 @@ record StromTable(TopicTable table)
 
     @Override
     public MetadataColumn[] metadataColumns() {
-        return METADATA.stream()
-                .map(field -> new Metadata(field.name(), SparkTypes.of(field.column())))
+        return metadata(table)
+                .map(
+                        field ->
+                                new Metadata(
+                                        field.name(),
+                                        SparkTypes.of(field.column()),
+                                        !RowChange.ROW_ID.contains(field)))
                 .toArray(MetadataColumn[]::new);
     }
 
@@ -68,6 +87,11 @@ record StromTable(TopicTable table)
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
         return new StromScanBuilder(table, options);
+    }
+
+    @Override
+    public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
+        return () -> new RowChange(table, info.command());
     }
 
     @Override
@@ -91,6 +115,6 @@ record StromTable(TopicTable table)
                                 + " to that.");
             }
         }
-        return new StromWrite(new RecordEncoder(table, fields), info.schema());
+        return new StromWrite(new RecordEncoder(table, fields, Statement.INSERT), info.schema());
     }
 }

@@ -30,7 +30,7 @@ record StromWrite(RecordEncoder encoder, StructType type)
                 StreamingWrite,
                 DataWriterFactory,
                 StreamingDataWriterFactory {
-    private record Done() implements WriterCommitMessage {}
+    record Done() implements WriterCommitMessage {}
 
     private record Task(RowProducer producer, StructType type) implements DataWriter<InternalRow> {
         @Override
