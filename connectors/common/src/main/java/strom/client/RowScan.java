@@ -131,6 +131,12 @@ public record RowScan(
                 + Api.escape(filter.text());
     }
 
+    /** The same scan with one more field at the end. */
+    public RowScan and(TableField field) {
+        return new RowScan(
+                table, mode, fieldsAnd(List.of(field)), condition, limit, skipsBadRecords);
+    }
+
     /** The scan's fields, followed by others. */
     List<TableField> fieldsAnd(List<TableField> more) {
         return Stream.concat(fields.stream(), more.stream()).toList();

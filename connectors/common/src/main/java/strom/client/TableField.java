@@ -1,6 +1,7 @@
 package strom.client;
 
 import java.io.Serializable;
+import java.util.Arrays;
 
 /**
  * A column as engines see it. A field of a keyed topic's key is read from the key, since a delete
@@ -31,6 +32,11 @@ public record TableField(String path, Column column) implements Serializable {
 
     private static TableField own(String name, Column.Kind kind, Column... parts) {
         return new TableField(name, Column.of(name, kind, parts));
+    }
+
+    /** Whether a value of {@link #CHANGE} is that of a delete. */
+    public static boolean isDelete(Object change) {
+        return Arrays.equals((byte[]) change, new byte[] {'-', 'D'});
     }
 
     public String name() {

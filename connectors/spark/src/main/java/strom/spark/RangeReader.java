@@ -10,6 +10,9 @@ import strom.client.Column;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
+import strom.client.StromException;
+import strom.client.TableField;
+import strom.client.TopicTable;
 
 import java.util.Collections;
 import java.util.Iterator;
@@ -27,14 +30,27 @@ final class RangeReader implements PartitionReader<InternalRow> {
     }
 
     private final PageReader pages;
+    private final TopicTable table;
     private final Column type;
+
+    /**
+     * A stream without __change would take a delete for a row of nulls. Its rows end with that
+     * field.
+     */
+    private final boolean failsAtDelete;
+
     private Iterator<Object[]> rows = Collections.emptyIterator();
     private boolean isLastPage;
     private InternalRow current;
     private long skippedRows;
 
     private RangeReader(RowScan scan, RowRange range) {
-        pages = new PageReader(scan, range);
+        table = scan.table();
+        failsAtDelete =
+                table.isKeyed()
+                        && scan.mode() == RowScan.Mode.RECORDS
+                        && !scan.fields().contains(TableField.CHANGE);
+        pages = new PageReader(failsAtDelete ? scan.and(TableField.CHANGE) : scan, range);
         type = SparkTypes.row(scan.fields());
     }
 
@@ -52,8 +68,24 @@ final class RangeReader implements PartitionReader<InternalRow> {
             isLastPage = page.rest().isDone();
             skippedRows += page.skippedRows();
         }
-        current = rows.hasNext() ? (InternalRow) SparkTypes.toSpark(type, rows.next()) : null;
+        current =
+                rows.hasNext()
+                        ? (InternalRow) SparkTypes.toSpark(type, checked(rows.next()))
+                        : null;
         return current != null;
+    }
+
+    private Object[] checked(Object[] row) {
+        if (failsAtDelete && TableField.isDelete(row[row.length - 1])) {
+            throw new StromException(
+                    "A row of "
+                            + table
+                            + " was deleted, which a stream can tell only by the column __change."
+                            + " Select it, as in select(\"*\", \"__change\"): a table with a"
+                            + " primary key then deletes the row too. To ignore deletes, add"
+                            + " where(\"__change <> '-D'\").");
+        }
+        return row;
     }
 
     @Override

@@ -23,8 +23,10 @@ import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A topic as a table of Spark. */
@@ -96,7 +98,18 @@ record StromTable(TopicTable table)
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-        List<TableField> fields = table.fields(List.of(info.schema().fieldNames()));
+        List<String> names = List.of(info.schema().fieldNames());
+        int change = table.isKeyed() ? names.indexOf(TableField.CHANGE.name()) : -1;
+        List<TableField> fields =
+                new ArrayList<>(
+                        table.fields(
+                                IntStream.range(0, names.size())
+                                        .filter(index -> index != change)
+                                        .mapToObj(names::get)
+                                        .toList()));
+        if (change >= 0) {
+            fields.add(change, TableField.CHANGE);
+        }
         for (int index = 0; index < fields.size(); index++) {
             // Spark casts the rows of a batch to the table's types, but not those of a stream.
             DataType given = info.schema().fields()[index].dataType();
@@ -115,6 +128,7 @@ record StromTable(TopicTable table)
                                 + " to that.");
             }
         }
-        return new StromWrite(new RecordEncoder(table, fields, Statement.INSERT), info.schema());
+        return new StromWrite(
+                new RecordEncoder(table, fields, Statement.INSERT), info.schema(), change);
     }
 }

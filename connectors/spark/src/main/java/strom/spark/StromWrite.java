@@ -17,12 +17,15 @@ import org.apache.spark.sql.types.StructType;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
+import strom.client.TableField;
 
 /**
  * Writes batches and streams at least once: a task's rows are in the topic when it ends, and stay
  * if the job fails.
+ *
+ * @param change the position of __change in rows for a keyed topic, or -1
  */
-record StromWrite(RecordEncoder encoder, StructType type)
+record StromWrite(RecordEncoder encoder, StructType type, int change)
         implements SupportsStreamingUpdateAsAppend,
                 SupportsTruncate,
                 Write,
@@ -32,10 +35,12 @@ record StromWrite(RecordEncoder encoder, StructType type)
                 StreamingDataWriterFactory {
     record Done() implements WriterCommitMessage {}
 
-    private record Task(RowProducer producer, StructType type) implements DataWriter<InternalRow> {
+    private record Task(RowProducer producer, StructType type, int change)
+            implements DataWriter<InternalRow> {
         @Override
         public void write(InternalRow row) {
-            producer.send((Object[]) SparkTypes.toStrom(type, row), false);
+            Object[] values = (Object[]) SparkTypes.toStrom(type, row);
+            producer.send(values, change >= 0 && TableField.isDelete(values[change]));
         }
 
         @Override
@@ -95,7 +100,7 @@ record StromWrite(RecordEncoder encoder, StructType type)
 
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
-        return new Task(new RowProducer(encoder, null), type);
+        return new Task(new RowProducer(encoder, null), type, change);
     }
 
     @Override
