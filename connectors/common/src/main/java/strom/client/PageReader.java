@@ -11,10 +11,20 @@ public final class PageReader {
 
     private final RowScan scan;
     private final Api api;
+    private final String origin;
     private RowRange range;
     private String leader = "";
 
     public PageReader(RowScan scan, RowRange range) {
+        this(scan, range, "");
+    }
+
+    /**
+     * With the origin that the partition had when a stream began, the broker notices a missed
+     * delete.
+     */
+    public PageReader(RowScan scan, RowRange range, String origin) {
+        this.origin = origin;
         this.scan = scan;
         this.range = range;
         api = scan.table().api();
@@ -67,6 +77,7 @@ public final class PageReader {
                 + (range.logVersion().isEmpty()
                         ? ""
                         : "&logVersion=" + Api.escape(range.logVersion()))
+                + (origin.isEmpty() ? "" : "&origin=" + Api.escape(origin))
                 + (wantsChanges ? "&changes=true" : "")
                 + (range.snapshot() < 0 ? "" : "&snapshotOffset=" + range.snapshot());
     }

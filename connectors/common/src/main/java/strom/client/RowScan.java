@@ -74,15 +74,32 @@ public record RowScan(
      * excludes are done.
      */
     public List<RowRange> plan(long start, boolean isBounded) {
+        return plan(locate(start), start, isBounded);
+    }
+
+    /**
+     * Describes the table as it is now, with the offsets at which a scan from this start begins.
+     */
+    public TopicTable locate(long start) {
+        return table.reload(Math.max(start, bounds().minTime()));
+    }
+
+    /**
+     * The place and the time of a keyed row change with its updates, so only the partition says
+     * something.
+     */
+    private Condition bounds() {
+        return table.isKeyed() ? Condition.ALWAYS : condition;
+    }
+
+    /** Returns the ranges for a description from {@link #locate}. */
+    public List<RowRange> plan(TopicTable located, long start, boolean isBounded) {
         if (mode == Mode.CURRENT && !table.keepsChanges()) {
-            table.requireSnapshots("Reading the current rows of");
+            located.requireSnapshots("Reading the current rows of");
         }
-        // The place and the time of a keyed row change with its updates, so only the partition says
-        // something.
-        Condition bounds = table.isKeyed() ? Condition.ALWAYS : condition;
+        Condition bounds = bounds();
         List<RowRange> ranges = new ArrayList<>();
-        for (TopicTable.Partition each :
-                table.reload(Math.max(start, bounds.minTime())).partitions()) {
+        for (TopicTable.Partition each : located.partitions()) {
             long first = Math.max(start == LATEST ? each.end() : each.start(), each.atTime());
             long from =
                     mode == Mode.HISTORY && start == EARLIEST

@@ -14,9 +14,10 @@ public final class TopicTable implements Serializable {
 
     /**
      * The offsets of a partition's rows; `atTime` is the first that may have the time which was
-     * asked for, or 0.
+     * asked for, or 0. A reader that begins now may keep `origin` in the place of a log version;
+     * brokers before 0.4.0 leave it empty.
      */
-    public record Partition(int index, long start, long end, long atTime) {}
+    public record Partition(int index, long start, long end, long atTime, String origin) {}
 
     private static final String DECODED_KEY = "__key_decoded";
 
@@ -138,7 +139,8 @@ public final class TopicTable implements Serializable {
                                         (int) each.get("partition").number(),
                                         each.get("startOffset").number(),
                                         each.get("endOffset").number(),
-                                        each.get("offsetAtTime").number()))
+                                        each.get("offsetAtTime").number(),
+                                        each.get("origin").text()))
                 .toList();
     }
 

@@ -20,12 +20,13 @@ import java.util.stream.Stream;
 
 /** Reads one range of a partition in a task. */
 final class RangeReader implements PartitionReader<InternalRow> {
-    private record Input(RowRange range) implements InputPartition {}
+    /** The origin is empty in a batch. */
+    record Input(RowRange range, String origin) implements InputPartition {}
 
     record Factory(RowScan scan) implements PartitionReaderFactory {
         @Override
         public PartitionReader<InternalRow> createReader(InputPartition partition) {
-            return new RangeReader(scan, ((Input) partition).range());
+            return new RangeReader(scan, (Input) partition);
         }
     }
 
@@ -44,20 +45,22 @@ final class RangeReader implements PartitionReader<InternalRow> {
     private InternalRow current;
     private long skippedRows;
 
-    private RangeReader(RowScan scan, RowRange range) {
+    private RangeReader(RowScan scan, Input input) {
         table = scan.table();
         failsAtDelete =
                 table.isKeyed()
                         && scan.mode() == RowScan.Mode.RECORDS
                         && !scan.fields().contains(TableField.CHANGE);
-        pages = new PageReader(failsAtDelete ? scan.and(TableField.CHANGE) : scan, range);
+        pages =
+                new PageReader(
+                        failsAtDelete ? scan.and(TableField.CHANGE) : scan,
+                        input.range(),
+                        input.origin());
         type = SparkTypes.row(scan.fields());
     }
 
-    static InputPartition[] partitions(Stream<RowRange> ranges) {
-        return ranges.filter(range -> !range.isDone())
-                .map(Input::new)
-                .toArray(InputPartition[]::new);
+    static InputPartition[] partitions(Stream<Input> inputs) {
+        return inputs.filter(input -> !input.range().isDone()).toArray(InputPartition[]::new);
     }
 
     @Override

@@ -61,7 +61,8 @@ record StromScan(RowScan scan, long start, long maxOffsets)
 
     @Override
     public InputPartition[] planInputPartitions() {
-        return RangeReader.partitions(scan.plan(start, true).stream());
+        return RangeReader.partitions(
+                scan.plan(start, true).stream().map(range -> new RangeReader.Input(range, "")));
     }
 
     @Override

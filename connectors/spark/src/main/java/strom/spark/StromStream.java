@@ -11,7 +11,6 @@ import org.apache.spark.sql.connector.read.streaming.ReadLimit;
 import org.apache.spark.sql.connector.read.streaming.ReadMaxRows;
 import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
 
-import strom.client.Json;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
@@ -22,9 +21,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -32,25 +28,6 @@ import java.util.stream.IntStream;
  * repeats it exactly.
  */
 final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow {
-    /** The next offset of each partition. One that is not listed yet is read from its beginning. */
-    private final class Position extends Offset {
-        private final List<Long> offsets;
-
-        Position(List<Long> offsets) {
-            this.offsets = offsets;
-        }
-
-        long of(int partition) {
-            return partition < offsets.size() ? offsets.get(partition) : 0;
-        }
-
-        @Override
-        public String json() {
-            return new Json(new TreeMap<>(Map.of("topicId", scan.table().id(), "offsets", offsets)))
-                    .toString();
-        }
-    }
-
     private final RowScan scan;
     private final long start;
     private final long maxOffsets;
@@ -78,8 +55,12 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
         try {
             var files = file.getFileSystem(SparkSession.active().sessionState().newHadoopConf());
             if (!files.exists(file)) {
+                TopicTable now = scan.locate(start);
+                Position end = Position.endOf(now);
                 Position first =
-                        new Position(scan.plan(start, true).stream().map(RowRange::from).toList());
+                        end.at(
+                                scan.plan(now, start, true).stream().map(RowRange::from).toList(),
+                                end);
                 try (OutputStream out = files.create(file.suffix(".new"))) {
                     out.write(first.json().getBytes(UTF_8));
                 }
@@ -95,9 +76,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
 
     @Override
     public Offset deserializeOffset(String text) {
-        Json json = Json.parse(text);
-        scan.table().requireId(json.get("topicId").text());
-        return new Position(json.get("offsets").items().stream().map(Json::number).toList());
+        return Position.parse(text, scan.table());
     }
 
     @Override
@@ -109,11 +88,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     @Override
     public Offset latestOffset() {
         if (!areEndsFixed) {
-            ends =
-                    new Position(
-                            scan.table().reload(0).partitions().stream()
-                                    .map(TopicTable.Partition::end)
-                                    .toList());
+            ends = Position.endOf(scan.table().reload(0));
         }
         return ends;
     }
@@ -134,14 +109,17 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
         Position from = (Position) after;
         Position end = (Position) latestOffset();
         long[] lags =
-                IntStream.range(0, Math.max(from.offsets.size(), end.offsets.size()))
+                IntStream.range(0, Math.max(from.partitionCount(), end.partitionCount()))
                         .mapToLong(index -> end.of(index) - from.of(index))
                         .toArray();
         for (int index = 0; index < lags.length; index++) {
             if (lags[index] < 0) {
                 // The broker refuses this if the partition has lost records, and not only changed
                 // its leader.
-                new PageReader(scan, new RowRange(index, from.of(index), from.of(index), -1, ""))
+                new PageReader(
+                                scan,
+                                new RowRange(index, from.of(index), from.of(index), -1, ""),
+                                from.origin(index))
                         .next(0);
                 lags[index] = 0;
             }
@@ -150,7 +128,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
                 limit instanceof ReadMaxRows most
                         ? (double) most.maxRows() / Math.max(1, Arrays.stream(lags).sum())
                         : 1;
-        return new Position(
+        return from.at(
                 IntStream.range(0, lags.length)
                         .mapToObj(
                                 index ->
@@ -158,22 +136,22 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
                                                 + Math.min(
                                                         lags[index],
                                                         Math.max(1, (long) (share * lags[index]))))
-                        .toList());
+                        .toList(),
+                end);
     }
 
     @Override
     public InputPartition[] planInputPartitions(Offset from, Offset to) {
         Position end = (Position) to;
         return RangeReader.partitions(
-                IntStream.range(0, end.offsets.size())
-                        .mapToObj(
-                                index ->
-                                        new RowRange(
-                                                index,
-                                                ((Position) from).of(index),
-                                                end.of(index),
-                                                -1,
-                                                "")));
+                IntStream.range(0, end.partitionCount())
+                        .mapToObj(index -> input(index, (Position) from, end)));
+    }
+
+    private static RangeReader.Input input(int partition, Position from, Position to) {
+        return new RangeReader.Input(
+                new RowRange(partition, from.of(partition), to.of(partition), -1, ""),
+                to.origin(partition));
     }
 
     @Override
