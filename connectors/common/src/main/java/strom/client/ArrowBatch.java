@@ -7,11 +7,13 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -36,11 +38,13 @@ final class ArrowBatch {
     private final int body;
     private final int rowCount;
     private final Map<String, Vector> columns;
+    private final SplitMembers splits;
 
     /** Where the next buffer is described. */
     private int nextBuffer;
 
-    ArrowBatch(byte[] stream) {
+    ArrowBatch(byte[] stream, SplitMembers splits) {
+        this.splits = splits;
         bytes = ByteBuffer.wrap(stream).order(ByteOrder.LITTLE_ENDIAN);
         int message = 16 + bytes.getInt(4);
         int batch = follow(field(follow(message), 2));
@@ -61,7 +65,12 @@ final class ArrowBatch {
         IntFunction<Object[]> reader =
                 struct(
                         fields.stream()
-                                .map(each -> reader(columns.get(each.path()), each.column()))
+                                .map(
+                                        each ->
+                                                reader(
+                                                        columns.get(each.path()),
+                                                        each.column(),
+                                                        each.path()))
                                 .toList());
         return new AbstractList<>() {
             @Override
@@ -148,9 +157,14 @@ final class ArrowBatch {
     }
 
     /** A field of a struct that the answer lacks is in none of its records. */
-    private IntFunction<Object> reader(Vector vector, Column column) {
+    private IntFunction<Object> reader(Vector vector, Column column, String path) {
         if (vector == null) {
             return index -> null;
+        }
+        if (Conversion.areNumbers(vector.kind, column.kind())
+                && (vector.kind != column.kind() || vector.scale != column.scale())) {
+            Column wider = Column.of(column.name(), vector.kind);
+            return converted(nullable(vector, values(vector, wider, path)), wider, column);
         }
         if (vector.kind
                 != (column.kind() == Column.Kind.VARIANT
@@ -165,12 +179,23 @@ final class ArrowBatch {
                             + vector.kind
                             + ". Submit the query again.");
         }
-        IntFunction<?> values = values(vector, column);
+        return nullable(vector, values(vector, column, path));
+    }
+
+    private IntFunction<Object> nullable(Vector vector, IntFunction<?> values) {
         return index ->
                 vector.validity < 0 || bit(vector.validity, index) ? values.apply(index) : null;
     }
 
-    private IntFunction<?> values(Vector vector, Column column) {
+    private static IntFunction<Object> converted(
+            IntFunction<Object> reader, Column from, Column to) {
+        return index -> {
+            Object value = reader.apply(index);
+            return value == null ? null : Conversion.convert(value, from, to);
+        };
+    }
+
+    private IntFunction<?> values(Vector vector, Column column, String path) {
         int at = vector.values;
         return switch (column.kind()) {
             case BOOLEAN -> index -> bit(at, index);
@@ -189,11 +214,17 @@ final class ArrowBatch {
                             vector,
                             List.of(
                                     Column.of("metadata", Column.Kind.BINARY),
-                                    Column.of("value", Column.Kind.BINARY)));
-            case STRUCT -> struct(vector, column.fields());
+                                    Column.of("value", Column.Kind.BINARY)),
+                            path);
+            case STRUCT -> struct(vector, column.fields(), path);
             case LIST ->
-                    list(vector, reader(vector.children.get("element"), column.fields().get(0)));
-            case MAP -> list(vector, struct(vector.children.get("entries"), column.fields()));
+                    list(
+                            vector,
+                            reader(
+                                    vector.children.get("element"),
+                                    column.fields().get(0),
+                                    path + ".element"));
+            case MAP -> list(vector, struct(vector.children.get("entries"), column.fields(), path));
             default -> index -> bytes.getLong(at + 8 * index);
         };
     }
@@ -219,11 +250,27 @@ final class ArrowBatch {
                         .toArray();
     }
 
-    private IntFunction<Object[]> struct(Vector vector, List<Column> fields) {
-        return struct(
-                fields.stream()
-                        .map(field -> reader(vector.children.get(field.name()), field))
-                        .toList());
+    private IntFunction<Object[]> struct(Vector vector, List<Column> fields, String path) {
+        Map<String, List<Column>> others = splits.find(path, fields, vector.children.keySet());
+        Function<Column, IntFunction<Object>> member =
+                each -> reader(vector.children.get(each.name()), each, path + "." + each.name());
+        List<IntFunction<Object>> readers = new ArrayList<>();
+        for (Column field : fields) {
+            IntFunction<Object> reader = member.apply(field);
+            for (Column other : others.getOrDefault(field.name(), List.of())) {
+                reader = either(reader, converted(member.apply(other), other, field));
+            }
+            readers.add(reader);
+        }
+        return struct(readers);
+    }
+
+    private static IntFunction<Object> either(
+            IntFunction<Object> first, IntFunction<Object> second) {
+        return index -> {
+            Object value = first.apply(index);
+            return value == null ? second.apply(index) : value;
+        };
     }
 
     private static IntFunction<Object[]> struct(List<IntFunction<Object>> readers) {

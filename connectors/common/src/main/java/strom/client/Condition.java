@@ -79,7 +79,9 @@ public record Condition(
         if (value instanceof Object[] || column.kind() == Column.Kind.BINARY) {
             return null;
         }
-        Object json = column.json(value);
+        // The column may become a double, in which a float has these digits.
+        Object json =
+                column.json(value instanceof Float small ? (Object) small.doubleValue() : value);
         if (!(json instanceof String text)) {
             return new Json(json).toString();
         }

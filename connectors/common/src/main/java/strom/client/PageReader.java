@@ -11,6 +11,7 @@ public final class PageReader {
 
     private final RowScan scan;
     private final Api api;
+    private final SplitMembers splits;
     private final String origin;
     private RowRange range;
     private String leader = "";
@@ -28,6 +29,7 @@ public final class PageReader {
         this.scan = scan;
         this.range = range;
         api = scan.table().api();
+        splits = new SplitMembers(scan.table());
     }
 
     /**
@@ -53,7 +55,7 @@ public final class PageReader {
                         Long.parseLong(header.apply("Strom-Next-Offset")),
                         header.apply("Strom-Log-Version"));
         return new Page(
-                new ArrowBatch(answer.body()).rows(scan.fields()),
+                new ArrowBatch(answer.body(), splits).rows(scan.fields()),
                 range,
                 Long.parseLong(header.apply("Strom-Skipped-Rows")),
                 answer.body().length);

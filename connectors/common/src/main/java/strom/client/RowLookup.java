@@ -19,6 +19,7 @@ public final class RowLookup implements Serializable {
     public static final int MAX_BATCH = 1000;
 
     private final RowScan scan;
+    private final SplitMembers splits;
     private final ArrayList<TableField> compared;
     private final ArrayList<String> indexNames;
 
@@ -27,6 +28,7 @@ public final class RowLookup implements Serializable {
 
     public RowLookup(RowScan scan, List<TableField> compared) {
         this.scan = scan;
+        splits = new SplitMembers(scan.table());
         this.compared = new ArrayList<>(compared);
         var index =
                 scan.table().indexes().entrySet().stream()
@@ -90,7 +92,7 @@ public final class RowLookup implements Serializable {
         answer.headers().allValues("Strom-Warning").forEach(scan.table()::warn);
         answer.headers().firstValueAsLong("Strom-Skipped-Rows").ifPresent(skipped);
         wanted.forEach(each -> found.add(new ArrayList<>()));
-        for (Object[] row : new ArrowBatch(answer.body()).rows(fields)) {
+        for (Object[] row : new ArrowBatch(answer.body(), splits).rows(fields)) {
             int position = ((Long) row[row.length - 1]).intValue();
             // The index may have only some of the fields, and a delta join does not compare them
             // again.

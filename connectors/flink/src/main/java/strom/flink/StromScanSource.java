@@ -18,6 +18,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 
+import strom.client.Column;
 import strom.client.Condition;
 import strom.client.RowScan;
 import strom.client.TableField;
@@ -25,6 +26,7 @@ import strom.client.TopicTable;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -85,12 +87,25 @@ class StromScanSource
         return kinds.build();
     }
 
+    /** The fields with only those members of structs that the table declares, and the job knows. */
+    private List<TableField> declaredFields() {
+        List<Column> columns = Converter.ofRows(types, fields).declared().fields();
+        return IntStream.range(0, fields.size())
+                .mapToObj(index -> new TableField(fields.get(index).path(), columns.get(index)))
+                .toList();
+    }
+
+    /** The converter for the rows of {@link #scan}. */
+    protected Converter converter() {
+        return Converter.ofRows(types, declaredFields());
+    }
+
     /** The scan of the fields, and of some more behind them. */
     protected RowScan scan(List<TableField> more) {
         return new RowScan(
                 table,
                 mode,
-                Stream.concat(fields.stream(), more.stream()).toList(),
+                Stream.concat(declaredFields().stream(), more.stream()).toList(),
                 condition,
                 limit,
                 options.get(StromOptions.BAD_RECORDS) == StromOptions.BadRecords.SKIP);
@@ -101,7 +116,7 @@ class StromScanSource
         RowEmitter emitter =
                 new RowEmitter(
                         view,
-                        Converter.ofRows(types, fields),
+                        converter(),
                         Set.copyOf(getChangelogMode().getContainedKinds()),
                         mode == RowScan.Mode.CURRENT);
         StromSource source =

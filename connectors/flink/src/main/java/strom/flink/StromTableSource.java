@@ -160,8 +160,6 @@ final class StromTableSource extends StromScanSource
                         compared);
         return AsyncLookupFunctionProvider.of(
                 new StromLookupFunction(
-                        new RowLookup(scan(List.of()), compared),
-                        keys,
-                        Converter.ofRows(types, fields)));
+                        new RowLookup(scan(List.of()), compared), keys, converter()));
     }
 }

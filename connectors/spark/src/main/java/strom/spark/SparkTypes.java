@@ -141,7 +141,7 @@ final class SparkTypes {
         Object[] items = value instanceof Object[] nested ? nested : null;
         return switch (column.kind()) {
             case INT, DATE -> ((Long) value).intValue();
-            case DECIMAL -> Decimal.apply((BigDecimal) value, column.precision(), column.scale());
+            case DECIMAL -> decimal(column, (BigDecimal) value);
             case STRING -> UTF8String.fromBytes((byte[]) value);
             case VARIANT -> new VariantVal((byte[]) items[1], (byte[]) items[0]);
             case STRUCT ->
@@ -153,6 +153,21 @@ final class SparkTypes {
             case MAP -> new ArrayBasedMapData(half(column, items, 0), half(column, items, 1));
             default -> value;
         };
+    }
+
+    /** The column may have grown wider since the query was planned. */
+    private static Decimal decimal(Column column, BigDecimal value) {
+        if (value.precision() > column.precision()) {
+            throw new StromException(
+                    "The column "
+                            + column.name()
+                            + " has the value "
+                            + value
+                            + ", which does not fit "
+                            + of(column).sql()
+                            + ". Submit the query again.");
+        }
+        return Decimal.apply(value, column.precision(), column.scale());
     }
 
     private static ArrayData half(Column map, Object[] pairs, int side) {
