@@ -1,0 +1,80 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import org.junit.rules.ExternalResource;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Stands in for the broker of one keyed topic, whose key and value both have the field id. */
+final class Broker extends ExternalResource {
+    /** The number of keys in each call for places that it has answered. */
+    final List<Integer> calls = new CopyOnWriteArrayList<>();
+
+    volatile int maxKeys = KeyPlaces.MAX_BATCH;
+    private volatile String description;
+    private HttpServer server;
+
+    @Override
+    protected void before() throws IOException {
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/api/v1/topics/t/table", call -> answer(call, 200, description));
+        server.createContext("/api/v1/topics/t/places", this::place);
+        server.start();
+    }
+
+    @Override
+    protected void after() {
+        server.stop(0);
+    }
+
+    /** Describes the topic as version 0.3.0 does, unless it serves snapshots. */
+    TopicTable table(boolean servesSnapshots, String twin) {
+        description =
+                """
+                {"topic": "t", "topicId": "x", "key": ["__key_decoded.id"], "snapshots": %s, "columns": [
+                 {"name": "id", "type": "long", "part": "value"},
+                 {"name": "__key_decoded", "type": "struct", "part": "key",
+                  "fields": [{"name": "id", "type": "long", "twin": %s}]}]}
+                """
+                        .formatted(servesSnapshots, new Json(twin));
+        String url = "127.0.0.1:" + server.getAddress().getPort();
+        return TopicTable.find(new Connection(Map.of("url", url)), "t").orElseThrow();
+    }
+
+    /** The key N is in the partitions N and N + 1. */
+    private void place(HttpExchange call) throws IOException {
+        List<Json> keys =
+                Json.parse(new String(call.getRequestBody().readAllBytes(), UTF_8))
+                        .get("values")
+                        .items();
+        if (keys.size() > maxKeys) {
+            answer(call, 413, "too many keys");
+            return;
+        }
+        calls.add(keys.size());
+        Object places =
+                keys.stream()
+                        .map(key -> key.items().get(0).number())
+                        .map(
+                                id ->
+                                        List.of(
+                                                Map.of("partition", id, "key", "AA=="),
+                                                Map.of("partition", id + 1, "key", "AQ==")))
+                        .toList();
+        answer(call, 200, new Json(Map.of("places", places)).toString());
+    }
+
+    private static void answer(HttpExchange call, int status, String body) throws IOException {
+        call.sendResponseHeaders(status, 0);
+        call.getResponseBody().write(body.getBytes(UTF_8));
+        call.close();
+    }
+}

@@ -1,0 +1,70 @@
+package strom.client;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
+
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.function.ThrowingRunnable;
+
+import java.util.List;
+
+public class TopicTableTest {
+    @Rule public final Broker broker = new Broker();
+
+    private static List<String> fields(TopicTable table) {
+        return table.fields().stream().map(each -> each.name() + "=" + each.path()).toList();
+    }
+
+    private static RowScan scan(TopicTable table) {
+        return new RowScan(
+                table,
+                RowScan.Mode.CURRENT,
+                table.fields(),
+                Condition.ALWAYS,
+                Long.MAX_VALUE,
+                false);
+    }
+
+    private static boolean asksForTwins(TopicTable table, List<TableField> fields) {
+        return scan(table).query(fields, Condition.ALWAYS).contains("twins=true");
+    }
+
+    @Test
+    public void twinsAreOneFieldWhichTheBrokerIsAskedToCheck() {
+        TopicTable table = broker.table(true, "id");
+        assertEquals(List.of("id=__key_decoded.id"), fields(table));
+        assertTrue(asksForTwins(table, table.fields()));
+        assertFalse(asksForTwins(table, List.of(TableField.KEY)));
+    }
+
+    @Test
+    public void otherFieldsOfOneNameStayApart() {
+        TopicTable table = broker.table(true, null);
+        assertEquals(List.of("__key_id=__key_decoded.id", "id=id"), fields(table));
+        assertFalse(asksForTwins(table, table.fields()));
+    }
+
+    @Test
+    public void withAnOlderBrokerFieldsOfOneNameAndTypeAreOne() {
+        TopicTable table = broker.table(false, null);
+        assertEquals(List.of("id=__key_decoded.id"), fields(table));
+        assertFalse(asksForTwins(table, table.fields()));
+    }
+
+    @Test
+    public void anOlderBrokerServesNeitherCurrentRowsNorPlaces() {
+        TopicTable table = broker.table(false, null);
+        for (ThrowingRunnable action :
+                List.<ThrowingRunnable>of(
+                        () -> scan(table).plan(RowScan.EARLIEST, true),
+                        () -> new RecordEncoder(table, table.fields(), Statement.INSERT))) {
+            assertTrue(
+                    assertThrows(StromException.class, action)
+                            .getMessage()
+                            .contains("version 0.4.0"));
+        }
+    }
+}
