@@ -57,6 +57,13 @@ record SinkColumns(Statement statement, List<Column> columns, List<TableField> f
         return Column.metadata("__place_" + key, FlinkTypes.of(field.column()), key, true);
     }
 
+    /**
+     * Whether the planner has added the places to a schema, which loses its primary key by that.
+     */
+    static boolean hasPlaces(ResolvedSchema schema) {
+        return schema.getColumns().contains(metadata(TableField.PARTITION));
+    }
+
     Converter converter() {
         return Converter.ofRows(
                 columns.stream().map(each -> each.getDataType().getLogicalType()).toList(), fields);

@@ -76,9 +76,10 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
                         .orElseThrow(
                                 () -> new ValidationException("There is no topic " + topic + "."));
         ResolvedSchema schema = context.getCatalogTable().getResolvedSchema();
-        if (view == TableView.ROWS) {
+        if (view == TableView.ROWS && !SinkColumns.hasPlaces(schema)) {
             Definitions.checkKey(schema, table);
-        } else if (table.isKeyed() && !table.keepsChanges()) {
+        }
+        if (view != TableView.ROWS && table.isKeyed() && !table.keepsChanges()) {
             throw new ValidationException(
                     name + " needs old rows. Give the topic the setting strom.changes=true.");
         }
