@@ -198,11 +198,27 @@ public final class TopicTable implements Serializable {
                                 each -> each.get("name").text(), each -> each.get("twin").text()));
     }
 
-    /** Whether one of these fields is read from the key in the place of its twin. */
-    boolean standsForTwin(List<TableField> fields) {
-        return twins().keySet().stream()
-                .map(name -> DECODED_KEY + "." + name)
-                .anyMatch(path -> fields.stream().anyMatch(each -> each.path().equals(path)));
+    /**
+     * Whether a call for these fields reads the key in the place of twins. The broker then compares
+     * all the key's fields with the value's columns of their names and types, so all must be twins.
+     */
+    boolean readsTwins(List<TableField> fields) {
+        List<String> paths = fields.stream().map(TableField::path).toList();
+        List<Json> compared =
+                members(DECODED_KEY).stream()
+                        .filter(each -> paths.contains(DECODED_KEY + "." + each.get("name").text()))
+                        .filter(
+                                each ->
+                                        twins().containsKey(each.get("name").text())
+                                                || hasNamesake(Column.of(each)))
+                        .toList();
+        return !compared.isEmpty()
+                && compared.stream().noneMatch(each -> each.get("twin").text().isEmpty());
+    }
+
+    private boolean hasNamesake(Column field) {
+        return columns("value").stream()
+                .anyMatch(each -> each.name().equals(field.name()) && each.kind() == field.kind());
     }
 
     /** The descriptions of the parts of the column at a path; none if there is no such column. */
