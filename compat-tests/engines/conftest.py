@@ -18,3 +18,10 @@ def flink(request):
 def spark():
     with brokers(3) as cluster, Spark(cluster) as shell:
         yield shell
+
+
+@pytest.fixture(scope="module", params=["spark", FLINK_VERSIONS[0], *LATER_VERSIONS])
+def engine(request):
+    """Each engine in turn, for statements that `batch` runs in both."""
+    with brokers(3) as cluster, Spark(cluster) if request.param == "spark" else Flink(cluster, request.param) as shell:
+        yield shell

@@ -22,6 +22,20 @@ JAVA = ["java", "-Xmx3g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser
 FORCE = {"table.optimizer.delta-join.strategy": "FORCE"}
 REGULAR = {"table.optimizer.delta-join.strategy": "NONE"}
 BOUNDED = "/*+ OPTIONS('scan.bounded' = 'true') */"
+# The connectors' warnings go to a file in the shell's folder.
+LOGGING = """
+appender.err.type = Console
+appender.err.name = err
+appender.err.target = SYSTEM_ERR
+appender.file.type = File
+appender.file.name = file
+appender.file.fileName = warnings.log
+rootLogger.level = error
+rootLogger.appenderRef.err.ref = err
+logger.strom.name = strom.client
+logger.strom.level = warn
+logger.strom.appenderRef.file.ref = file
+"""
 
 
 class EngineError(Exception):
@@ -77,7 +91,8 @@ class Shell(contextlib.AbstractContextManager):
     def __init__(self, cluster, engine, jars, properties):
         self.cluster, self.api, self.process = cluster, Api(cluster.nodes[0]), None
         self.home = Path(tempfile.mkdtemp(dir=cluster.nodes[0].home))
-        self.command = [*JAVA, f"-Djava.io.tmpdir={self.home}", *(f"-D{name}={value}" for name, value in properties.items()),
+        (self.home / "log4j2.properties").write_text(LOGGING)
+        self.command = [*JAVA, f"-Djava.io.tmpdir={self.home}", "-Dlog4j.configurationFile=log4j2.properties", *(f"-D{name}={value}" for name, value in properties.items()),
                         "-cp", build.class_path(compiled(engine, self.home) + jars), f"{engine.title()}Shell"]
 
     def ask(self, **request):
@@ -92,6 +107,9 @@ class Shell(contextlib.AbstractContextManager):
         if "error" in answer:
             raise EngineError(answer["error"])
         return answer["result"]
+
+    def warnings(self):
+        return (self.home / "warnings.log").read_text().splitlines()
 
     def kill(self):
         if process := self.process:
@@ -173,6 +191,10 @@ class Spark(Shell):
 
     def sql(self, statement):
         return self.ask(statement=statement)
+
+    def batch(self, *statements):
+        """The rows of the last statement. As in Flink, the names of tables need no catalog."""
+        return [self.sql(each) for each in ("USE strom", *statements)][-1]
 
     def stream(self, table, columns, target, options):
         """Copies what is new into a table or a folder, and returns the number of rows in each micro-batch."""
