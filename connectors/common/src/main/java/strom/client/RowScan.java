@@ -141,7 +141,7 @@ public record RowScan(
                 + table.id()
                 + "&badRecords="
                 + (skipsBadRecords ? "skip" : "fail")
-                + (table.readsTwins(columns) ? "&twins=true" : "")
+                + (new TableKey(table).readsTwins(columns) ? "&twins=true" : "")
                 + "&columns="
                 + Api.escape(names).replace("%2C", ",")
                 + "&filter="

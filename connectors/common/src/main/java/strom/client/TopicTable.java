@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** A topic as a table, as a broker has described it at one moment. */
 public final class TopicTable implements Serializable {
@@ -18,8 +17,6 @@ public final class TopicTable implements Serializable {
      * brokers before 0.4.0 leave it empty.
      */
     public record Partition(int index, long start, long end, long atTime, String origin) {}
-
-    private static final String DECODED_KEY = "__key_decoded";
 
     private final Connection connection;
 
@@ -62,7 +59,7 @@ public final class TopicTable implements Serializable {
     }
 
     /** Whether the brokers find the current rows, the twins and the places of a keyed topic. */
-    private boolean servesSnapshots() {
+    boolean servesSnapshots() {
         return get("snapshots").isTrue();
     }
 
@@ -154,71 +151,7 @@ public final class TopicTable implements Serializable {
 
     /** The primary key; empty unless the topic is keyed. */
     public List<TableField> key() {
-        List<TableField> choices = new ArrayList<>(List.of(TableField.KEY));
-        for (Column whole : columns("key")) {
-            choices.add(new TableField(whole.name(), whole));
-            whole.fields()
-                    .forEach(
-                            field ->
-                                    choices.add(
-                                            new TableField(
-                                                    whole.name() + "." + field.name(),
-                                                    apart(field))));
-        }
-        return choices.stream().filter(each -> get("key").texts().contains(each.path())).toList();
-    }
-
-    /**
-     * Names a field of the key. It takes the name of its twin, the value's column that is the same,
-     * and yields its name to any other column of the value.
-     */
-    private Column apart(Column field) {
-        String twin = twins().get(field.name());
-        if (twin != null) {
-            return field.named(twin);
-        }
-        List<Column> values = columns("value");
-        boolean clashes =
-                servesSnapshots()
-                        ? Column.find(values, field.name()) >= 0
-                        : values.stream()
-                                .anyMatch(
-                                        each ->
-                                                each.name().equals(field.name())
-                                                        && each.kind() != field.kind());
-        return clashes ? field.named("__key_" + field.name()) : field;
-    }
-
-    /** For each field of the decoded key that has a twin, the name of that column. */
-    private Map<String, String> twins() {
-        return members(DECODED_KEY).stream()
-                .filter(each -> !each.get("twin").text().isEmpty())
-                .collect(
-                        Collectors.toMap(
-                                each -> each.get("name").text(), each -> each.get("twin").text()));
-    }
-
-    /**
-     * Whether a call for these fields reads the key in the place of twins. The broker then compares
-     * all the key's fields with the value's columns of their names and types, so all must be twins.
-     */
-    boolean readsTwins(List<TableField> fields) {
-        List<String> paths = fields.stream().map(TableField::path).toList();
-        List<Json> compared =
-                members(DECODED_KEY).stream()
-                        .filter(each -> paths.contains(DECODED_KEY + "." + each.get("name").text()))
-                        .filter(
-                                each ->
-                                        twins().containsKey(each.get("name").text())
-                                                || hasNamesake(Column.of(each)))
-                        .toList();
-        return !compared.isEmpty()
-                && compared.stream().noneMatch(each -> each.get("twin").text().isEmpty());
-    }
-
-    private boolean hasNamesake(Column field) {
-        return columns("value").stream()
-                .anyMatch(each -> each.name().equals(field.name()) && each.kind() == field.kind());
+        return new TableKey(this).fields();
     }
 
     /** The descriptions of the parts of the column at a path; none if there is no such column. */

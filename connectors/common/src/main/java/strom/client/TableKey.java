@@ -1,0 +1,71 @@
+package strom.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Names the fields of a table's primary key.
+ *
+ * <p>The value often repeats a field of the key. If the broker names that column as the field's
+ * twin, engines get one column for both. Otherwise the value's column keeps the name.
+ */
+record TableKey(TopicTable table) {
+    private static final String DECODED = "__key_decoded";
+
+    List<TableField> fields() {
+        List<TableField> choices = new ArrayList<>(List.of(TableField.KEY));
+        table.columns("key").forEach(whole -> choices.add(new TableField(whole.name(), whole)));
+        members().forEach(member -> choices.add(new TableField(path(member), column(member))));
+        List<String> paths = table.get("key").texts();
+        return choices.stream().filter(each -> paths.contains(each.path())).toList();
+    }
+
+    /**
+     * Whether a call for these fields reads the key in the place of twins. The broker then compares
+     * each field of the key with the value's column of its name and type, so all must be twins.
+     */
+    boolean readsTwins(List<TableField> fields) {
+        List<String> paths = fields.stream().map(TableField::path).toList();
+        List<Json> read = members().filter(each -> paths.contains(path(each))).toList();
+        return read.stream().anyMatch(TableKey::hasTwin)
+                && read.stream()
+                        .allMatch(
+                                each ->
+                                        hasTwin(each)
+                                                || !kindsOfNamesakes(each)
+                                                        .contains(Column.of(each).kind()));
+    }
+
+    private Stream<Json> members() {
+        return table.members(DECODED).stream();
+    }
+
+    private static String path(Json member) {
+        return DECODED + "." + member.get("name").text();
+    }
+
+    private static boolean hasTwin(Json member) {
+        return !member.get("twin").text().isEmpty();
+    }
+
+    private List<Column.Kind> kindsOfNamesakes(Json member) {
+        return table.columns("value").stream()
+                .filter(each -> each.name().equals(member.get("name").text()))
+                .map(Column::kind)
+                .toList();
+    }
+
+    /** Brokers before 0.4.0 name no twins, so there the same name and type are enough. */
+    private Column column(Json member) {
+        Column field = Column.of(member);
+        if (hasTwin(member)) {
+            return field.named(member.get("twin").text());
+        }
+        boolean clashes =
+                table.servesSnapshots()
+                        ? Column.find(table.columns("value"), field.name()) >= 0
+                        : kindsOfNamesakes(member).stream().anyMatch(kind -> kind != field.kind());
+        return clashes ? field.named("__key_" + field.name()) : field;
+    }
+}
