@@ -81,7 +81,7 @@ def test_changes_that_a_table_does_not_allow_are_refused(engine):
 
 
 def test_keys_of_bytes_and_of_text_are_written_and_changed(engine):
-    for name, mode, column, first, second in ("raw", "bytes", "__key", "x'61'", "x'62'"), ("words", "string", "__key_decoded", "'a'", "'b'"):
+    for name, mode, column, first, second in ("opaque", "bytes", "__key", "x'61'", "x'62'"), ("words", "string", "__key_decoded", "'a'", "'b'"):
         create(engine.api, name, 3, COMPACT, f"strom.lake.key={mode}", "strom.lake.value=string")
         write(engine.api, name, [{"key": key, "value": "old"} for key in "abcdefgh"])
         engine.batch(f"INSERT INTO {name} SELECT {column}, 'new' FROM {name}")
