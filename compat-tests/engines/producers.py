@@ -7,6 +7,7 @@ from urllib.request import Request, urlopen
 import fastavro
 from api.record_cases import create, register, write
 from api.row_cases import Topic, read, record, tuples
+from lib.commands import strom
 
 IDS = range(12)
 COMPACT = "cleanup.policy=compact"
@@ -93,6 +94,12 @@ def connect_json(api, name):
 def allow_any_schema(topic, part="value"):
     url = f"http://{topic.api.broker.admin}/config/{topic.name}-{part}"
     urlopen(Request(url, b'{"compatibility": "NONE"}', {"Content-Type": "application/json"}, method="PUT"), timeout=120).close()
+
+
+def trim(topic):
+    """Leaves the topic's rows only in its lake table."""
+    strom(topic.api.broker, "lake", "flush", topic.name)
+    topic.api.post(f"/topics/{topic.name}/delete-records", {"before": "end"})
 
 
 def rows(api, name):

@@ -5,7 +5,7 @@ from decimal import Decimal
 import pytest
 from api.row_cases import Topic, logical, read, record, tuples
 
-from .producers import FIELDS, IDS, allow_any_schema, fill, keyed, rows
+from .producers import COMPACT, FIELDS, IDS, allow_any_schema, fill, keyed, rows, trim
 from .shells import failure
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
@@ -52,6 +52,16 @@ def test_a_single_row_and_a_delete_are_written_without_a_checkpoint(flink):
             job.until(lambda: (n, 1) in rows(flink.api, "follower"), "the row")
         source.write({"id": n, "deleted": True} for n in IDS[1:])
         job.until(lambda: rows(flink.api, "follower") == [(0, 1)], "the deletes")
+
+
+def test_rows_that_only_the_lake_has_are_streamed_and_updated(flink):
+    source = Topic(flink.api, "trimmed", FIELDS, COMPACT + ",delete", "strom.lake=iceberg", key=["id"], partitions=3)
+    keyed(flink.api, "trimmed_copy")
+    trim(fill(source))
+    with flink.start("INSERT INTO trimmed_copy SELECT * FROM trimmed") as job:
+        job.until(lambda: rows(flink.api, "trimmed_copy") == [(n, 0) for n in IDS], "the lake's rows")
+        flink.batch("UPDATE trimmed SET n = 1 WHERE id < 6")
+        job.until(lambda: rows(flink.api, "trimmed_copy") == [(n, int(n < 6)) for n in IDS], "the updates")
 
 
 def test_a_producers_own_partitioner_overrides_the_brokers(flink):

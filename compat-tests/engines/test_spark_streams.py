@@ -4,9 +4,8 @@ import json
 
 import pytest
 from api.row_cases import Topic, read, record, tuples
-from lib.commands import strom
 
-from .producers import COMPACT, FIELDS, IDS, allow_any_schema, fill, keyed, rows
+from .producers import COMPACT, FIELDS, IDS, allow_any_schema, fill, keyed, rows, trim
 from .shells import failure
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
@@ -47,12 +46,6 @@ def test_a_checkpoint_without_origins_is_restored(spark):
     source.write([{"id": 1, "n": 1}])
     assert spark.stream("strom.older", ALL, "strom.older_copy", {}) == [1]
     assert rows(spark.api, "older_copy") == rows(spark.api, "older")
-
-
-def trim(topic):
-    """Leaves the topic's rows only in its lake table."""
-    strom(topic.api.broker, "lake", "flush", topic.name)
-    topic.api.post(f"/topics/{topic.name}/delete-records", {"before": "end"})
 
 
 def test_a_stream_begins_in_the_lake_and_fails_if_it_has_missed_a_delete(spark):
