@@ -26,7 +26,7 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
         if (key == null) {
             throw new StromException(
                     "A record without a key is a row of its own, which cannot be updated or"
-                        + " deleted.");
+                            + " deleted.");
         }
         byte[] schemaId = null;
         for (Object each : Objects.requireNonNullElse(headers, new Object[0])) {
