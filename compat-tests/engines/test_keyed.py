@@ -69,6 +69,12 @@ def test_rows_that_cannot_be_written_can_be_deleted(engine, producer):
     assert rows(engine.api, name) == [(5, 0)]
 
 
+def test_events_without_the_id_of_a_schema_are_not_written(engine):
+    name = produced(engine, "debezium", "latest")
+    engine.api.patch(f"/topics/{name}/configs", {"configs": {"strom.lake.value": "latest"}})
+    assert "Cannot insert or update" in failure(engine.batch, f"UPDATE {name} SET n = 1 WHERE id < 0")
+
+
 def test_changes_that_a_table_does_not_allow_are_refused(engine):
     fill(keyed(engine.api, "kept", "strom.deletes=refuse"))
     Topic(engine.api, "unkeyed", producers.FIELDS).write([{"id": 1, "n": 0}])

@@ -88,7 +88,8 @@ def test_a_field_of_key_and_value_is_one_column_only_while_they_agree(api):
     topic.write([{"id": 1, "tenant": "a"}])
     topic.key = topic.encoder("key", record("Key", id="long", tenant="string"))
     assert twins(topic) == {"id": "id", "tenant": None}
-    assert tuples(topic.page(columns="__key_decoded.tenant", twins="true")[0]) == [("a",)]
+    assert tuples(topic.page(columns="__key_decoded.tenant", twins="tenant")[0]) == [("a",)]
     write(api, "accounts", [{"key": topic.key({"id": 7, "tenant": "a"}), "value": topic.value({"id": 1001, "tenant": "a"})}])
-    assert "different values" in topic.page(409, columns="__key_decoded.id", twins="true")
+    assert topic.page(columns="__key_decoded.id,__key_decoded.tenant", twins="tenant")[0]
+    assert "different values" in topic.page(409, columns="__key_decoded.id", twins="tenant,id")
     assert twins(topic) == {"id": None, "tenant": None}

@@ -8,8 +8,8 @@ struct RowQuery {
     let filter: String
     /// `fail`, `skip` or `keep`; nil if the call does not say.
     let badRecords: String?
-    /// Whether the caller takes the fields of the key for the value's columns of their names.
-    let joinsTwins: Bool
+    /// The columns of the value for which the caller takes the key's fields of the same names.
+    let twins: Set<ColumnName>
 
     static let repetition: ApiError = ApiError(400, "a column is named twice")
 
@@ -18,7 +18,7 @@ struct RowQuery {
         guard Set(columns ?? []).count == columns?.count ?? 0 else { throw Self.repetition }
         filter = query.text("filter") ?? ""
         badRecords = try query.choice("badRecords", of: ["fail", "skip", "keep"]) { $0 }
-        joinsTwins = try query.flag("twins")
+        twins = Set(ColumnName.list(query.text("twins") ?? ""))
         do { _ = try FilterReader(filter) } catch { throw ApiError(inFilter: error) }
     }
 }

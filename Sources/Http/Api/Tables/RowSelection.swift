@@ -167,7 +167,7 @@ final class RowSelection {
                     + (masked.isEmpty ? ": \(first.reason)" : ""),
                 advice: "With badRecords=skip, such records are left out and counted.")
         }
-        if table.query.joinsTwins { try joinTwins(in: page) }
+        if !table.query.twins.isEmpty { try joinTwins(in: page) }
         let splits: SplitColumns = SplitColumns(
             of: table.columns, masked: masked, find: path(along:))
         var misfits: [Int: String] = try splits.fill(used[chosenCount...], in: page)
@@ -200,6 +200,7 @@ final class RowSelection {
         let ids: Set<Int> = Set(used.joined().map(\.field.id))
         let pairs = table.namesakes.filter {
             ids.contains($0.key.id) && !masked.contains($0.value.id)
+                && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
         }
         guard let name = table.joinTwins(pairs, in: page) else { return }
         throw ApiError(

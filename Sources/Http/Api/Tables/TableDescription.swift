@@ -92,6 +92,7 @@ struct TableDescription {
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
             ("keyMode", .string(table.modes.key.rawValue)),
             ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),
+            ("envelopeMode", JSON(table.columns.unwraps ? table.modes.value.rawValue : nil)),
             ("definition", JSON(table.overrides[TopicSettings.definitionName])),
             ("estimatedRows", JSON(rowCount)),
             ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),

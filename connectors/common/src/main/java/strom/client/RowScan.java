@@ -137,11 +137,12 @@ public record RowScan(
         // A value that is decoded has no bytes, so the reader must notice when the topic gets
         // columns.
         names += columns.contains(TableField.VALUE) ? ",*" : "";
+        String twins = new TableKey(table).twinsAmong(columns);
         return "?topicId="
                 + table.id()
                 + "&badRecords="
                 + (skipsBadRecords ? "skip" : "fail")
-                + (new TableKey(table).readsTwins(columns) ? "&twins=true" : "")
+                + (twins.isEmpty() ? "" : "&twins=" + Api.escape(twins))
                 + "&columns="
                 + Api.escape(names).replace("%2C", ",")
                 + "&filter="

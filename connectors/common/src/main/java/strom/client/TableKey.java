@@ -2,6 +2,7 @@ package strom.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,20 +22,13 @@ record TableKey(TopicTable table) {
         return choices.stream().filter(each -> paths.contains(each.path())).toList();
     }
 
-    /**
-     * Whether a call for these fields reads the key in the place of twins. The broker then compares
-     * each field of the key with the value's column of its name and type, so all must be twins.
-     */
-    boolean readsTwins(List<TableField> fields) {
+    /** The columns of the value in whose place a call for these fields reads the key. */
+    String twinsAmong(List<TableField> fields) {
         List<String> paths = fields.stream().map(TableField::path).toList();
-        List<Json> read = members().filter(each -> paths.contains(path(each))).toList();
-        return read.stream().anyMatch(TableKey::hasTwin)
-                && read.stream()
-                        .allMatch(
-                                each ->
-                                        hasTwin(each)
-                                                || !kindsOfNamesakes(each)
-                                                        .contains(Column.of(each).kind()));
+        return members()
+                .filter(each -> hasTwin(each) && paths.contains(path(each)))
+                .map(each -> each.get("twin").text())
+                .collect(Collectors.joining(","));
     }
 
     private Stream<Json> members() {

@@ -50,8 +50,10 @@ final class ValueEncoder implements Serializable {
                         .orElse(new Json(null));
         String format = version.get("schemaType").text();
         boolean isAvro = version.value() != null && format.matches("|AVRO");
-        if (!(isAvro && mode.matches("auto|schema|debezium")
-                || format.equals("JSON") && mode.matches("auto|schema"))) {
+        boolean unwraps = mode.equals("debezium");
+        boolean hasFrames =
+                (unwraps ? table.get("envelopeMode").text() : mode).matches("auto|schema");
+        if (!hasFrames || !(isAvro || format.equals("JSON") && !unwraps)) {
             throw new StromException(
                     "Cannot insert or update rows of "
                             + table

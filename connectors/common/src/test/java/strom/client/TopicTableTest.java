@@ -29,7 +29,7 @@ public class TopicTableTest {
     }
 
     private static boolean asksForTwins(TopicTable table, List<TableField> fields) {
-        return scan(table).query(fields, Condition.ALWAYS).contains("twins=true");
+        return scan(table).query(fields, Condition.ALWAYS).contains("twins=id");
     }
 
     @Test
