@@ -341,9 +341,7 @@ extension Produce.Pending {
                         .judge(in: context.loop)
                 }
                 context.loop.noteAppend(of: asked.records.byteCount, to: replica)
-                if admission.isDiskless,
-                    context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount)
-                {
+                if context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount) {
                     let sequenced: SequencedBatch? = .init(asked, of: named, found, in: frame.bytes)
                     context.noteLimits(
                         ofBatch: asked.records.byteCount, in: replica,

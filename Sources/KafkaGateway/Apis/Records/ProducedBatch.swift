@@ -14,11 +14,9 @@ enum ProducedBatch {
         fileprivate let rules: BatchRules
         fileprivate let validation: SchemaValidation?
         fileprivate let partitioner: KeyPartitioner?
-        let isDiskless: Bool
 
         init(_ topic: TopicConfiguration, in context: RequestContext) {
             rules = BatchRules(topic, in: context)
-            isDiskless = topic.isDiskless
             partitioner = topic.keyPartitioning.hash
             validation = topic.validation.isOn ? topic.validation : nil
         }
