@@ -27,8 +27,8 @@ package struct BatchRetention {
         firstDirty: Offset = Offset(rawValue: .max), mappedEnd: Offset,
         purgeLimit: Offset = Offset(rawValue: .max)
     ) {
-        // Without its tombstone, a key's older record in another spelling would be current again.
-        self.purgeLimit = configuration.divergedKeys.respelledCount > 0 ? .zero : purgeLimit
+        // Without its tombstone, a key's older record in another place would be current again.
+        self.purgeLimit = configuration.divergedKeys.isEmpty ? purgeLimit : .zero
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
