@@ -104,6 +104,9 @@ class KeyedTopic(Topic):
 
         def is_compacted():
             self.write_to_places(10)
+            # Compaction waits for the lake table.
+            if "strom.lake" in self.settings:
+                run(self.api.broker, "lake", "flush", self.name)
             return all(each["compactedOffset"] >= end for each, end in zip(self.describe()["partitions"], ends))
 
         until(is_compacted, "compaction", 120, 0.2, ignored=())

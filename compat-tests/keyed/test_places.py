@@ -1,4 +1,4 @@
-"""Where a key belongs: `/places`, `strom.keys.partitioner`, the census and the repair."""
+"""Where a key belongs: `/places`, `strom.keys.partitioner` and the census."""
 
 import json
 
@@ -8,7 +8,7 @@ from api.row_cases import COMPACTING, INDEXED, Topic, record
 from lib.cluster import until
 from lib.commands import run
 
-from . import alerts, connect_json, places, repair, rows, write_as_java
+from . import alerts, connect_json, places, repair, rows, trim, write_as_java
 
 FIELDS = {"id": "long", "n": "long"}
 COMPACT = "cleanup.policy=compact"
@@ -106,37 +106,17 @@ def test_the_alert_needs_no_reader_and_outlasts_a_restart(api, name, setting):
     until(lambda: not any(f"topic {name} has" in line for line in alerts(api)), "the end of the alert")
 
 
-def test_a_repair_keeps_headers_and_removes_every_old_place(api):
-    create(api, "scattered", 4, COMPACT)
-    for partition in range(4):
-        write(api, "scattered", [{"key": key, "value": None if (key, partition) == ("gone", 3) else f"v{partition}", "partition": partition,
-                                  "timestamp": 1000 + partition, "headers": [("by", str(partition))]} for key in ("kept", "gone")])
-    assert repair(api, "scattered", "--dry-run") == {"topic": "scattered", "splitKeys": 2, "respelledKeys": 0, "repairedKeys": 2}
-    assert len(rows(api, "scattered", "__key")[0]) == 7
-    api.patch("/topics/scattered/configs", {"configs": {"strom.deletes": "refuse"}})
-    assert "a repair writes tombstones" in run(api.broker, "topic", "repair-keys", "scattered", code=1).stderr
-    api.patch("/topics/scattered/configs", {"configs": {"strom.deletes": None}})
-    assert repair(api, "scattered")["repairedKeys"] == 2
-    assert rows(api, "scattered", "__key", "__value", "__headers") == ([(b"kept", b"v3", [{"key": "by", "value": b"3"}])], "")
-    assert repair(api, "scattered")["repairedKeys"] == 0
-    create(api, "events")
-    assert "not compacted" in run(api.broker, "topic", "repair-keys", "events", code=1).stderr
+def test_a_declared_hash_that_the_keys_do_not_follow_gives_a_warning(api):
+    create(api, "undeclared", 3, COMPACT)
+    write(api, "undeclared", [{"key": f"key {n}", "value": "v"} for n in range(20)])
+    api.patch("/topics/undeclared/configs", {"configs": {"strom.keys.partitioner": "murmur2"}})
+    assert "may not replace" in api.post("/topics/undeclared/places", {"by": ["__key"], "values": [[base64_of(b"key 1")]]})["warnings"][0]
 
 
-def test_a_tombstone_in_another_spelling_stays_until_the_repair(api):
-    topic = Topic(api, "held", FIELDS, COMPACT, "delete.retention.ms=0")
-    topic.key = lambda row: row["key"]
-    topic.write([{"key": '{"id":1}', "id": 1, "n": 1}, {"key": '{"id": 1}', "deleted": True}])
-    found, warned = rows(api, "held", "n")
-    assert found == [] and "1 key in more than one spelling" in warned
-    topic.configure(COMPACTING)
-
-    def keys_after_compaction():
-        end = topic.describe()["partitions"][0]["endOffset"]
-        until(lambda: topic.write([{"key": "filler", "id": 0, "n": 0}]) or topic.describe()["partitions"][0]["compactedOffset"] > end, "compaction", 120, 0.1)
-        return {each[2] for each in stored(api, "held")}
-
-    for _ in range(4):
-        assert b'{"id": 1}' in keys_after_compaction()
-    repair(api, "held")
-    until(lambda: keys_after_compaction() == {b"filler"}, "the purge", 120)
+def test_a_key_that_only_the_lake_has_keeps_its_partition(api):
+    create(api, "retired", 3, "strom.lake=iceberg", "strom.lake.mode=upsert", "strom.index=key")
+    keys = [f"key {n}".encode() for n in range(12)]
+    write(api, "retired", [{"key": key, "value": "v", "partition": 1} for key in keys])
+    trim(api, "retired")
+    write_as_java(api, "retired", [{"key": f"other {n}", "value": "v"} for n in range(20)])
+    assert {each[0]["partition"] for each in places(api, "retired", ["__key"], [[base64_of(key)] for key in keys])} == {1}

@@ -9,8 +9,8 @@ import ServiceMessages
 extension AskLakeResponse: CodedResponse {}
 
 extension AskLake {
-    /// The rights on a table are those on its `resourceNames`: DESCRIBE for its status, READ to flush and to verify,
-    /// ALTER to settle a loss, and DELETE to drop it.
+    /// The rights on a table are those on its `resourceNames`: DESCRIBE for its status, READ to flush, to verify and to
+    /// list keys, ALTER to settle a loss, and DELETE to drop it.
     ///
     /// Deleting rows needs DELETE and READ, because its counts tell what the rows hold.
     /// What brokers ask each other needs CLUSTER_ACTION.
@@ -47,7 +47,8 @@ extension AskLake {
             case .drop, .delete: .delete(.topic)
             default: .read(.topic)
             }
-        let table = question == .flush || question == .settle ? nil : tables.named(request.table)
+        let namesTopic: Bool = [.flush, .settle, .retiredKeys].contains(question)
+        let table = namesTopic ? nil : tables.named(request.table)
         let names = table?.resourceNames(in: image) ?? [request.table]
         let isAllowed = names.allSatisfy { access.allows(right, $0) }
         return Refusal(isAllowed ? nil : .topicAuthorizationFailed)

@@ -30,11 +30,13 @@ package enum LakeOperation: Int8, Sendable {
     case settle
     /// Erases the rows that meet a condition; the client repeats it until the response has the result.
     case delete
+    /// Lists the keys of an upsert table's rows in a range of offsets, each as a ``RetiredKey``.
+    case retiredKeys
 
     /// Whether only brokers may request it.
     package var isOfBrokers: Bool {
         switch self {
-        case .status, .flush, .verify, .drop, .settle, .delete: false
+        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys: false
         case .listOffsets, .write, .offsets, .precheck, .upsert, .values, .keys: true
         }
     }

@@ -44,10 +44,11 @@ struct CensusJob {
                 .key, of: topic.name, configuration.validation.keyStrategy, try registry().catalog)
         }
         let census: KeyCensus = try KeyCensus(
-            of: leaders, configuration.keyPartitioning, schemas,
+            of: leaders, configuration, schemas,
             maxBytes: workspace.comparisonBytes, memory,
             newSpool: workspace.newSpool)
-        if let last, last.ranges == census.ranges,
+        // A table can lose a replaced row while the log stays as it is.
+        if let last, last.ranges == census.ranges, last.diverged.isEmpty || !census.readsTable,
             last.partitioning == configuration.keyPartitioning
         {
             report(last.diverged)

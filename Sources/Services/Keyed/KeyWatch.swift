@@ -56,25 +56,20 @@ package final class KeyWatch: Sendable {
 
     func add(_ topic: Uuid) { update(topic) { _ in } }
 
-    /// Takes the forms of keys that were read in the log, or else in the lake table below the log's start.
-    package func take(_ notes: KeyNotes, of topic: Uuid, areRetired: Bool = false) {
-        guard !notes.forms.isEmpty else { return }
-        update(topic) { known in
-            guard areRetired else { return known.add(notes) }
-            known.follow(partitionCount: notes.partitionCount)
-            known.retired[notes.partition] = notes.forms
-        }
+    /// Takes the forms of keys that were read.
+    package func take(_ notes: KeyNotes, of topic: Uuid) {
+        if !notes.forms.isEmpty { update(topic) { $0.add(notes) } }
     }
 
     // MARK: For readers and writers
 
-    /// Returns the forms of a topic's keys, and whether all keys are known to have one form and one hash.
+    /// Returns the forms of a topic's keys, and whether a census has seen them all.
     ///
     /// It calls `sample` unless that was done just now. With `isNeeded`, a census begins if there has been none.
     package func forms(
         of topic: TopicImage, on broker: BrokerCore, for reader: Reader, isNeeded: Bool,
         sample: () throws -> Void
-    ) rethrows -> (forms: KeyForms, isCertain: Bool) {
+    ) rethrows -> (forms: KeyForms, isComplete: Bool) {
         let now: Instant = .now()
         let known: WatchedTopic = update(topic.id) { known in
             known.follow(partitionCount: topic.partitions.count)
@@ -89,8 +84,7 @@ package final class KeyWatch: Sendable {
         let found: WatchedTopic = settled(topic, on: broker, for: reader) { known, _ in
             isNeeded && known.census == nil
         }
-        let forms: KeyForms = found.allForms
-        return (forms, found.census != nil && forms.isUniform())
+        return (found.forms, found.census != nil)
     }
 
     /// Returns what a reader must know about the keys that this broker has seen; it may wait two seconds for a census.
@@ -107,21 +101,16 @@ package final class KeyWatch: Sendable {
             return known.isInDoubt(configuration)
         }
         let configuration: TopicConfiguration = broker.configuration(of: topic)
-        let isCustom: Bool = configuration.keyPartitioning == .custom
         let diverged: DivergedKeys = known.diverged(configuration)
-        let doubt: String =
-            "the keys of topic \(topic.name) are spelled or partitioned in several ways, so a key may have several rows"
-        if !diverged.isEmpty {
+        let command: String = "strom topic repair-keys \(topic.name)"
+        guard diverged.isEmpty else {
             return
-                "\(diverged.problem(of: topic.name)), so old rows may show; `strom topic repair-keys \(topic.name)` removes them"
-        } else if known.isInDoubt(configuration) {
-            return "\(doubt); `strom topic repair-keys \(topic.name) --dry-run` counts them"
-        } else if !known.retired.isEmpty, !isCustom, topic.partitions.count > 1,
-            !known.allForms.isUniform()
-        {
-            return "\(doubt); `strom lake verify \(topic.name)` counts them"
+                "\(diverged.problem(of: topic.name)), so old rows may show; `\(command)` removes them"
         }
-        return nil
+        guard known.isInDoubt(configuration) else { return nil }
+        return
+            "the keys of topic \(topic.name) are spelled or partitioned in several ways, so a key may have several rows; "
+            + "`\(command) --dry-run` counts them"
     }
 
     /// Runs a census while one is wanted, for a short time, and returns what is known then.

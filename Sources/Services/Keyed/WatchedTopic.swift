@@ -21,8 +21,6 @@ struct WatchedTopic: Sendable {
     /// The keys that no census has read, and those that the one under way is reading.
     private var news: KeyForms = KeyForms()
     private var examined: KeyForms = KeyForms()
-    /// For each partition, keys that only the topic's lake table still has.
-    var retired: [Int32: KeyForms] = [:]
     var sampledAt: Instant?
     /// The subject of the alert that this broker has raised.
     var alertSubject: String?
@@ -36,17 +34,13 @@ struct WatchedTopic: Sendable {
     private static let pauseFactor: Int64 = 60
     private static let minPauseMs: Int64 = 5000
 
-    /// The forms of the keys in the log.
     var forms: KeyForms { (census?.forms ?? KeyForms()).adding(examined).adding(news) }
-
-    /// The same with those in the table.
-    var allForms: KeyForms { retired.values.reduce(forms) { $0.adding($1) } }
 
     /// Forgets everything if the topic has got more partitions, because the hashes then give others.
     mutating func follow(partitionCount count: Int) {
         guard count > partitionCount else { return }
         partitionCount = count
-        (census, news, examined, retired, sampledAt) = (nil, KeyForms(), KeyForms(), [:], nil)
+        (census, news, examined, sampledAt) = (nil, KeyForms(), KeyForms(), nil)
     }
 
     mutating func add(_ notes: KeyNotes) {

@@ -29,7 +29,8 @@ enum LakeConnection {
             self =
                 isLong
                 ? .longWrites(shard: shard) : request.order.isUrgent ? .urgentWrites : .background
-        case .status, .flush, .verify, .drop, .settle, .delete, nil: self = .commands(shard: shard)
+        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, nil:
+            self = .commands(shard: shard)
         }
     }
 

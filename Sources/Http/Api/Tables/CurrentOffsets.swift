@@ -5,10 +5,10 @@ import KafkaClient
 import KafkaProtocol
 import KeyedService
 import LakeService
-import LogEngine
 import RecordScanning
 import RecordText
 import SchemaFormats
+import ServiceMessages
 import Spooling
 import Syscalls
 
@@ -147,7 +147,7 @@ final class CurrentOffsets: CachedScan {
         let wanted: Range<Int64> = next.rawValue..<min(logStart, range.upperBound).rawValue
         return Offset(
             rawValue: try table.readKeys(of: snapshot, wanted, in: partition, by: keys) {
-                try note($1, at: $0, isTombstone: false)
+                try note($1, at: $0.offset, isTombstone: false)
             })
     }
 

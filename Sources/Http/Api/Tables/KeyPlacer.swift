@@ -10,6 +10,7 @@ import KeyedService
 import KeyedTables
 import LakeColumns
 import RecordText
+import RowPages
 import ServiceMessages
 
 /// Tells a writer the bytes and the partition of each key, so that its record replaces the one of any other producer.
@@ -46,7 +47,8 @@ struct KeyPlacer {
         // The index would reveal whether a masked key exists.
         let mayLookUp: Bool =
             try table.hasIndex && !MaskedColumns(of: table).ids.contains(RecordColumn.key.id)
-        let (forms, isCertain) = try table.keyForms(needsCensus: mayLookUp)
+        // A sample of the log says nothing about the rows that only the lake still has.
+        let (forms, isComplete) = try table.keyForms(needsCensus: mayLookUp || table.mayRetireRows)
         let names: [String] = try question.names(in: table, mayBeMasked: true)
         guard table.isWholeKey(names) else {
             throw ApiError(
@@ -73,25 +75,40 @@ struct KeyPlacer {
                         of: key.bytes, count: table.topic.partitions.count), key: key)
             ]
         }
-        if mayLookUp, !isCertain {
-            let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
-            try KeyFinder(in: table).find(Array(keys.enumerated()), by: ["__key"]) {
-                places[$0] = self.places(of: $1, orElse: places[$0][0])
-            }
-        }
+        var afterWriting: KeyForms = forms
+        afterWriting.note(nil, KeyTraits(placedBy: partitioner))
+        let isUniform: Bool = afterWriting.isUniform()
+        if mayLookUp, !isComplete || !isUniform { try lookUp(&places, by: names) }
         let guess: String =
             "the keys of topic \(table.topic.name) are spelled or partitioned in several ways, so a write may not replace "
             + "the row of its key; `strom topic repair-keys \(table.topic.name)` gives them one"
-        let isGuess: Bool = !mayLookUp && !forms.isUniform()
+        let isGuess: Bool = !mayLookUp && !isUniform
         return .object([
             ("places", .array(places.map { .array($0.map(\.json)) })),
             ("warnings", .array(isGuess ? [.string(guess)] : [])),
         ])
     }
 
-    /// The places that have a live record of a key, first the one to which its next record should go.
-    private func places(of found: FoundKey, orElse usual: Place) -> [Place] {
-        let known: [Place] = found.hits.compactMap { hit in
+    /// Replaces the usual place of each key that has a row by the places of its rows.
+    private func lookUp(_ places: inout [[Place]], by names: [String]) throws {
+        let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
+        var missed: [RetiredRows.Wanted] = []
+        try KeyFinder(in: table).find(Array(keys.enumerated()), by: ["__key"]) { index, found in
+            if found.hits.allSatisfy(\.body.isEmpty) { missed.append((index, found.hits)) }
+            let usual: Place = places[index][0]
+            places[index] = ordered(live(in: found, like: usual), orElse: usual)
+        }
+        guard !missed.isEmpty, let retired = try RetiredRows(of: table) else { return }
+        for (index, positions) in try retired.find(missed, among: question.values, by: names) {
+            let usual: Place = places[index][0]
+            places[index] = ordered(
+                positions.map { Place(partition: Int32($0.partition), key: usual.key) },
+                orElse: usual)
+        }
+    }
+
+    private func live(in found: FoundKey, like usual: Place) -> [Place] {
+        found.hits.compactMap { hit in
             let bytes: [UInt8] = hit.key ?? usual.key.bytes
             // Of a long key in another spelling, the index has only a part.
             guard !hit.body.isEmpty, hit.key == nil || bytes.count <= WantedKey.maxWholeBytes else {
@@ -102,6 +119,10 @@ struct KeyPlacer {
                 partition: hit.partition,
                 key: SpelledKey(bytes, header: hasFrame ? nil : usual.key.header))
         }
+    }
+
+    /// Puts first the place to which the key's next record should go.
+    private func ordered(_ known: [Place], orElse usual: Place) -> [Place] {
         guard let first = known.first,
             declared?.partition(of: first.key.bytes, count: table.topic.partitions.count)
                 ?? first.partition == first.partition
@@ -111,8 +132,8 @@ struct KeyPlacer {
 }
 
 extension OpenTable {
-    /// The forms of the topic's keys, and whether all keys are known to have one form and one hash.
-    func keyForms(needsCensus: Bool) throws -> (forms: KeyForms, isCertain: Bool) {
+    /// The forms of the topic's keys, and whether a census has seen them all.
+    func keyForms(needsCensus: Bool) throws -> (forms: KeyForms, isComplete: Bool) {
         try keyed.watch.forms(of: topic, on: call.broker, for: reader, isNeeded: needsCensus) {
             _ = try TableSample(
                 of: self, TopicLeaders(of: topic.name, by: call.client).stableRanges())

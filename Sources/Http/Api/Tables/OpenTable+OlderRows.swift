@@ -1,5 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
+import Configuration
 import Fields
 import KafkaProtocol
 import KeyedService
@@ -9,6 +10,7 @@ import Parquet
 import RecordText
 import RowPages
 import SchemaFormats
+import ServiceMessages
 
 /// The rows that retention has deleted from the log, and that the topic's lake table still has.
 ///
@@ -20,6 +22,12 @@ extension OpenTable {
         case readable(from: Offset)
         /// Why a reader who begins at the start does not get them.
         case leftOut(String)
+    }
+
+    /// Whether retention can leave a row only in the topic's upsert table.
+    var mayRetireRows: Bool {
+        isKeyed && lakeTable != nil
+            && call.broker.configuration(of: topic).cleanupPolicy.contains(.delete)
     }
 
     func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {
@@ -91,16 +99,15 @@ extension OpenTable {
     /// Shows the keys of the first rows in a range of an upsert table, and returns where the next ones begin.
     func readKeys(
         of snapshot: TableSnapshot, _ range: Range<Int64>, in partition: Int32, by keys: TopicKeys,
-        _ take: (_ offset: Int64, _ rowKey: [UInt8]?) throws -> Void
+        _ take: (RetiredKey, _ rowKey: [UInt8]?) throws -> Void
     ) throws -> Int64 {
         var notes: KeyNotes = newNotes(partition)
-        defer { keyed.watch.take(notes, of: topic.id, areRetired: true) }
+        defer { keyed.watch.take(notes, of: topic.id) }
         try memory.need(RowGroup.fullByteCount, for: .fetched)
         return try snapshot.readKeys(range, of: partition, maxBytes: RowPage.usualBytes) {
-            offset, key, header in
-            guard let key else { return try take(offset, nil) }
-            try take(offset, keys.rowKey(of: key, header: header))
-            unsafe notes.add(key.span.bytes, keys.form, at: offset)
+            guard let key = $0.key else { return try take($0, nil) }
+            try take($0, keys.rowKey(of: key, header: $0.header))
+            unsafe notes.add(key.span.bytes, keys.form, at: $0.offset)
         }
     }
 

@@ -5,6 +5,7 @@ import Configuration
 import Encoding
 import Fields
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import KeyedService
 import KeyedTables
@@ -13,6 +14,7 @@ import Parquet
 import RecordText
 import RowPages
 import SchemaFormats
+import ServiceMessages
 import Spooling
 import Syscalls
 
@@ -23,7 +25,10 @@ import Syscalls
 struct RetiredRows {
     typealias Found = (lookup: Int, positions: [RowPage.Position])
 
-    /// For each key its hash and its position, in the pile that the hash gives.
+    /// A key without a row in the log, with its tombstones there.
+    typealias Wanted = (lookup: Int, tombstones: [LookUpKeysResponse.Hits])
+
+    /// For each key its hash, its position and its time, in the pile that the hash gives.
     private final class Positions: CachedScan {
         var piles: NumberPiles
         var ends: [Int32: Int64] = [:]
@@ -46,9 +51,7 @@ struct RetiredRows {
 
     /// Nil if there are no such rows, or a gap behind the table makes them unreliable.
     init?(of table: OpenTable) throws {
-        guard table.isKeyed, table.lakeTable != nil,
-            table.call.broker.configuration(of: table.topic).cleanupPolicy.contains(.delete)
-        else { return nil }
+        guard table.mayRetireRows else { return nil }
         let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
             .stableRanges()
         for (partition, log) in zip(Int32(0)..., logs) {
@@ -63,8 +66,9 @@ struct RetiredRows {
         self.snapshot = snapshot
     }
 
-    /// Returns where the keys may be.
-    func find(_ wanted: [(lookup: Int, values: [JSON])], by names: [String]) throws -> [Found] {
+    /// Returns where the keys may be; a tombstone hides the row of its partition, and the older ones of others.
+    func find(_ wanted: [Wanted], among values: [[JSON]], by names: [String]) throws -> [Found] {
+        guard !wanted.isEmpty else { return [] }
         let id: Uuid = table.lakeTable?.id ?? table.topic.id
         let found: [Found]? = try table.keyed.scans.use(ScanCache.Name(id, [])) {
             (known: inout Positions?) in
@@ -76,12 +80,17 @@ struct RetiredRows {
             guard try complete(all, by: keys) else { return nil }
             let speller: TypedKeySpeller = try TypedKeySpeller(
                 of: names, in: table, table.keyForms(needsCensus: false).forms)
-            return try wanted.compactMap { lookup, values in
-                guard let key = try speller.spelling(of: values) else { return nil }
+            return try wanted.compactMap { lookup, tombstones in
+                guard let key = try speller.spelling(of: values[lookup]) else { return nil }
                 let hash: KeyHash = KeyHash(of: try keys.rowKey(of: key.bytes, header: key.header))
                 let pile: [Int64] = try all.piles.numbers(in: Positions.pile(of: hash))
-                let positions: [RowPage.Position] = stride(from: 0, to: pile.count, by: 4)
+                let positions: [RowPage.Position] = stride(from: 0, to: pile.count, by: 5)
                     .filter { KeyHash(high: pile[$0], low: pile[$0 + 1]) == hash }
+                    .filter { at in
+                        tombstones.allSatisfy {
+                            Int64($0.partition) != pile[at + 2] && $0.timestamp < pile[at + 4]
+                        }
+                    }
                     .map { RowPage.Position(partition: pile[$0 + 2], offset: pile[$0 + 3]) }
                 return positions.isEmpty ? nil : (lookup, positions)
             }
@@ -103,10 +112,10 @@ struct RetiredRows {
                 guard Instant.now() < deadline else { return false }
                 all.ends[partition] = try table.readKeys(
                     of: snapshot, (all.ends[partition] ?? 0)..<start, in: partition, by: keys
-                ) { offset, key in
+                ) { row, key in
                     guard let hash = key.map(KeyHash.init(of:)) else { return }
                     try all.piles.append(
-                        [hash.high, hash.low, Int64(partition), offset],
+                        [hash.high, hash.low, Int64(partition), row.offset, row.timeMs],
                         to: Positions.pile(of: hash))
                 }
             }

@@ -26,8 +26,7 @@ final class RowLookup {
     private let question: KeyQuestion
     private var found: [(index: Int, key: [UInt8], hit: LookUpKeysResponse.Hits)] = []
     private var foundBytes: Int = 0
-    /// The positions of the keys that the log has no record of.
-    private var missed: [Int] = []
+    private var missed: [RetiredRows.Wanted] = []
 
     init(_ table: OpenTable) throws {
         question = try KeyQuestion(of: table.call)
@@ -68,8 +67,14 @@ final class RowLookup {
                 409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
-        let retired: RetiredRows? = missed.isEmpty ? nil : try RetiredRows(of: table)
-        let stored = try retired?.find(missed.map { ($0, question.values[$0]) }, by: names) ?? []
+        let diverged: DivergedKeys = table.call.broker.configuration(of: table.topic).divergedKeys
+        let retired: RetiredRows? =
+            missed.isEmpty && diverged.isEmpty ? nil : try RetiredRows(of: table)
+        if retired != nil, !diverged.isEmpty {
+            table.warning =
+                "\(diverged.problem(of: table.topic.name)), so its lake table may have a newer row than a look-up finds"
+        }
+        let stored = try retired?.find(missed, among: question.values, by: names) ?? []
         // The records that were found may have schemas that are newer than the first load.
         try table.loadColumns(likeSnapshot: !stored.isEmpty)
         return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
@@ -86,7 +91,7 @@ final class RowLookup {
     }
 
     private func keep(_ index: Int, _ result: FoundKey) throws {
-        if result.hits.isEmpty { missed.append(index) }
+        if result.hits.allSatisfy(\.body.isEmpty) { missed.append((index, result.hits)) }
         guard let hit = result.current else { return }
         if hit.isAmbiguous {
             table.warning =

@@ -152,8 +152,10 @@ struct Get: ParsableCommand {
                 try output.add(options.json ? json(shown, found, reader) : printer.bytes(of: shown))
                 printed += 1
             }
-            guard found.hits.count > 1, !options.json else { return }
-            let partitions = found.hits.map { "\($0.partition)" }.joined(separator: ", ")
+            // The tombstones of a repair have no time.
+            let hits = found.hits.filter { !$0.body.isEmpty || $0.timestamp != 0 }
+            guard hits.count > 1, !options.json else { return }
+            let partitions = hits.map { "\($0.partition)" }.joined(separator: ", ")
             Notice.print(
                 "a key is in the partitions \(partitions); the first of them has the newest timestamp"
             )

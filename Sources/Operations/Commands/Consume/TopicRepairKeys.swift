@@ -54,27 +54,46 @@ struct TopicRepairKeys: ParsableCommand {
         func newSpool() -> Spool {
             Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
         }
+        if !dryRun { try KeyRepair.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
         var first: (keys: DivergedKeys, count: Int)?
         for _ in 0..<Self.maxRounds {
             let census: KeyCensus = try KeyCensus(
-                of: TopicLeaders(of: topic, by: client), configuration.keyPartitioning, schemas,
+                of: TopicLeaders(of: topic, by: client), configuration, schemas,
                 maxBytes: Self.censusBytes, ReservedMemory { _ in }, newSpool: newSpool)
             let repair: KeyRepair = try KeyRepair(
-                after: census, configuration.keyPartitioning.rawValue, schemas, newSpool())
+                after: census, configuration, schemas, newSpool())
             try repair.run(isDry: dryRun)
             let found = first ?? (census.diverged, repair.keyCount)
             first = found
-            guard dryRun || census.diverged.isEmpty else { continue }
+            guard dryRun || census.diverged.isEmpty || repair.keyCount == 0 else { continue }
             if repair.lacksPartitioner {
                 Notice.print(
                     "no hash explains the partitions of all keys, so each key stays in that of its newest record; "
                         + "with \(TopicSettings.partitionerName), the repair moves keys to where producers send them"
                 )
             }
-            return try report(found.keys, repaired: found.count)
+            try report(found.keys, repaired: found.count)
+            return try checkNothingIsLeft(by: repair, after: census)
         }
         throw Failure(
             "topic \(topic) still has keys in several places", advice: "Repeat the command.")
+    }
+
+    private func checkNothingIsLeft(by repair: KeyRepair, after census: KeyCensus) throws {
+        guard repair.skippedCount == 0 else {
+            throw Failure(
+                "\(Count.of(repair.skippedCount, "key")) cannot be repaired, because Debezium has left a large value out of the newest record",
+                advice:
+                    "Have Debezium send these rows whole, as an incremental snapshot does, and repeat the command."
+            )
+        }
+        guard dryRun || census.diverged.isEmpty else {
+            throw Failure(
+                census.diverged.problem(of: topic),
+                advice:
+                    "Only its table has their rows. Write these keys again, and repeat the command."
+            )
+        }
     }
 
     private func checkedSettings(_ client: KafkaClient) throws -> [String: String] {

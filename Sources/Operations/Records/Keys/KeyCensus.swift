@@ -1,23 +1,30 @@
 package import Configuration
 package import Fields
 package import KafkaClient
+import KafkaMessages
 package import KafkaProtocol
 import RecordScanning
 package import RecordText
 import SchemaFormats
+import ServiceMessages
 package import Spooling
 import Syscalls
 
 /// Reads all keys of a topic, and counts those that have a live record in more than one place.
 ///
 /// It first finds the last record of each place in a partition, and then brings the places of each identity together.
-/// Both steps are a `KeyComparison`, so its memory is bounded.
+/// Both steps are a `KeyComparison`, so its memory is bounded. Below the log's start, the rows of the topic's upsert table
+/// stand for the records.
 package final class KeyCensus {
     package private(set) var diverged: DivergedKeys = DivergedKeys()
     /// The forms of the live records, so a repaired topic has one even before it is compacted.
-    package private(set) var forms: KeyForms = KeyForms()
+    package var forms: KeyForms { families.values.reduce(KeyForms()) { $0.adding($1) } }
+    /// The same by their families; nil stands for keys beyond the limit of forms.
+    private(set) var families: [KeyFamily?: KeyForms] = [:]
     /// The offsets that it reads of each partition.
     package let ranges: [Range<Offset>]
+    /// Whether the topic's table may have rows that its log lacks.
+    package let readsTable: Bool
     let leaders: TopicLeaders
     let keys: TopicKeys
     let memory: ReservedMemory
@@ -28,7 +35,7 @@ package final class KeyCensus {
     private let keepsPartitionsApart: Bool
     private let maxBytes: Int
     private let newSpool: () -> Spool
-    private var numberedForms: [KeyForm] = []
+    private var numberedForms: [(form: KeyForm, family: KeyFamily)] = []
     private var totals: (records: Int, bytes: Int) = (0, 0)
 
     private static let fetchBytes: Int32 = 512 << 10
@@ -37,13 +44,14 @@ package final class KeyCensus {
 
     /// Fixes the offsets; the comparisons take `maxBytes` of memory together.
     package init(
-        of leaders: TopicLeaders, _ partitioning: TopicConfiguration.KeyPartitioning,
+        of leaders: TopicLeaders, _ configuration: TopicConfiguration,
         _ schemas: KeySchemas, maxBytes: Int, _ memory: ReservedMemory,
         newSpool: @escaping () -> Spool
     ) throws {
         ranges = try leaders.stableRanges()
         keys = TopicKeys(schemas)
-        keepsPartitionsApart = partitioning == .custom
+        keepsPartitionsApart = configuration.keyPartitioning == .custom
+        readsTable = configuration.table != nil && ranges.contains { $0.lowerBound > .zero }
         self.leaders = leaders
         self.maxBytes = maxBytes
         self.memory = memory
@@ -58,11 +66,17 @@ package final class KeyCensus {
         let identities: KeyComparison<IdentityPlaces> = comparison()
         for partition in leaders.partitions {
             let places: KeyComparison<IdentifiedPlace> = comparison()
-            var next: Offset = ranges[Int(partition)].lowerBound
-            while next < ranges[Int(partition)].upperBound {
-                next = try read(partition, from: next) {
-                    try note($1, at: $0, of: partition, in: places)
-                }
+            let log: Range<Offset> = ranges[Int(partition)]
+            var next: Offset = readsTable ? .zero : log.lowerBound
+            while next < log.upperBound {
+                next =
+                    next < log.lowerBound
+                    ? try readTable(partition, from: next) {
+                        try note($0, of: partition, in: places)
+                    }
+                    : try read(partition, from: next) {
+                        try note($1, at: $0, of: partition, in: places)
+                    }
                 try memory.need(places.byteCount + identities.byteCount, for: .key)
             }
             while !places.isDone {
@@ -70,7 +84,8 @@ package final class KeyCensus {
                 for each in try places.nextKeys().values {
                     let place: KeyPlace = each.place
                     if place.isLive {
-                        forms.note(form(of: place), place.traits, timeMs: place.timeMs)
+                        families[family(of: place), default: KeyForms()].note(
+                            form(of: place), place.traits, timeMs: place.timeMs)
                     }
                     try identities.note(IdentityPlaces(place), of: each.identity)
                 }
@@ -87,7 +102,14 @@ package final class KeyCensus {
     }
 
     /// Nil if the topic has too many forms to tell.
-    func form(of place: KeyPlace) -> KeyForm? { numberedForms.dropFirst(Int(place.form)).first }
+    func form(of place: KeyPlace) -> KeyForm? {
+        numberedForms.dropFirst(Int(place.form)).first?.form
+    }
+
+    /// Nil in the same case.
+    func family(of place: KeyPlace) -> KeyFamily? {
+        numberedForms.dropFirst(Int(place.form)).first?.family
+    }
 
     /// Shows the records of one fetch, and returns where the next begins.
     func read(
@@ -111,6 +133,32 @@ package final class KeyCensus {
             "partition \(partition) of \(leaders.name) gives no record at offset \(start)")
     }
 
+    /// Whether only the topic's table has the row of a place.
+    func isRetired(_ place: KeyPlace) -> Bool {
+        place.offset < ranges[Int(place.partition)].lowerBound.rawValue
+    }
+
+    /// Shows one page of the keys below the log's start, and returns where the next begins.
+    func readTable(_ partition: Int32, from start: Offset, _ take: (RetiredKey) throws -> Void)
+        throws -> Offset
+    {
+        try proceed()
+        var asked: AskLakeRequest.Partitions = AskLakeRequest.Partitions()
+        (asked.index, asked.nextOffset) = (partition, start.rawValue)
+        asked.endOffset = ranges[Int(partition)].lowerBound.rawValue
+        var request: AskLakeRequest = AskLakeRequest(
+            .retiredKeys, table: leaders.name, timeoutMs: Int32(Self.maxStallMs))
+        request.partitions = [asked]
+        let response: AskLakeResponse = try leaders.client.ask(request)
+        try leaders.client.check(
+            response.errorCode, "the table of \(leaders.name)", response.errorMessage)
+        guard let next = response.partitions.first?.nextOffset, next > start.rawValue else {
+            throw Failure("the table of \(leaders.name) gives no row at offset \(start)")
+        }
+        try response.retiredKeys.forEach(take)
+        return Offset(rawValue: next)
+    }
+
     private func proceed() throws {
         if leaders.client.isAbandoned() { throw Failure("the census was ended") }
     }
@@ -124,15 +172,41 @@ package final class KeyCensus {
         in places: KeyComparison<IdentifiedPlace>
     ) throws {
         guard let key = record.key else { return }
-        totals = (totals.records + 1, totals.bytes + key.byteCount + (record.value?.byteCount ?? 0))
-        var identity: [UInt8] = try keys.rowKey(of: key, in: record)
+        totals.bytes += record.value?.byteCount ?? 0
+        try note(
+            key, as: keys.rowKey(of: key, in: record), of: partition,
+            at: (found.offset.rawValue, found.timestamp), isLive: record.value != nil, in: places)
+    }
+
+    private func note(
+        _ row: RetiredKey, of partition: Int32, in places: KeyComparison<IdentifiedPlace>
+    )
+        throws
+    {
+        guard let key = row.key else { return }
+        let rowKey: [UInt8] = try keys.rowKey(of: key, header: row.header)
+        try unsafe note(
+            key.span.bytes, as: rowKey, of: partition, at: (row.offset, row.timeMs), isLive: true,
+            in: places)
+    }
+
+    /// Notes the key that ``keys`` has just examined.
+    private func note(
+        _ key: RawSpan, as rowKey: [UInt8], of partition: Int32,
+        at found: (offset: Int64, timeMs: Int64), isLive: Bool,
+        in places: KeyComparison<IdentifiedPlace>
+    ) throws {
+        totals = (totals.records + 1, totals.bytes + key.byteCount)
+        var identity: [UInt8] = rowKey
         if keepsPartitionsApart { identity += [UInt8](numbers: [Int64(partition)]) }
         let form: KeyForm = keys.form
-        let number: Int = numberedForms.firstIndex(of: form) ?? numberedForms.count
-        if number == numberedForms.count, number < 64 { numberedForms.append(form) }
+        let number: Int = numberedForms.firstIndex { $0.form == form } ?? numberedForms.count
+        if number == numberedForms.count, number < 64 {
+            numberedForms.append((form, KeyFamily(of: form)))
+        }
         let place: KeyPlace = KeyPlace(
-            partition: partition, offset: found.offset.rawValue, timeMs: found.timestamp,
-            isLive: record.value != nil, form: UInt8(number),
+            partition: partition, offset: found.offset, timeMs: found.timeMs,
+            isLive: isLive, form: UInt8(number),
             traits: KeyTraits(of: key, form, in: partition, of: ranges.count))
         try places.note(
             IdentifiedPlace(identity: KeyHash(of: identity), place: place),

@@ -1,11 +1,12 @@
 import Bytes
-import Configuration
+package import Configuration
 import Encoding
 import Fields
-import KafkaClient
+package import KafkaClient
 import KafkaProtocol
-import SchemaCore
+import LakeColumns
 import SchemaFormats
+import ServiceMessages
 package import Spooling
 import Syscalls
 
@@ -13,19 +14,28 @@ import Syscalls
 ///
 /// A key gets tombstones for its other places, and then a copy of its newest record. The tombstones alone would delete
 /// the row, so both are in one transaction. A key with more than two places needs more than one repair.
+///
+/// Between partitions, the timestamp decides which record counts. So the tombstones get the oldest that the topic allows,
+/// and cannot hide a later record of a producer that sends the times of past events.
 package final class KeyRepair {
     /// The keys that were written, or would be.
     package private(set) var keyCount: Int = 0
+    /// The keys that it leaves as they are, because a copy of their record would lose a value of the topic's table.
+    package private(set) var skippedCount: Int = 0
     private let census: KeyCensus
+    private let configuration: TopicConfiguration
     private let schemas: KeySchemas
     private let declared: KeyPartitioner?
-    private let mayMove: Bool
     private var due: NumberPiles
-    /// The form of the newest key, with the hash that is known to place it.
-    private lazy var home: (use: KeyForms.Use, partitioner: KeyPartitioner)? = {
-        guard mayMove, let use = census.forms.newest else { return nil }
-        return (declared ?? census.forms.certainPartitioner(of: use)).map { (use, $0) }
-    }()
+    private let startMs: Int64 = Timestamp.now().rawValue
+    /// It is known once the census has seen all forms.
+    private var homes: [KeyFamily?: KeyHome]?
+
+    /// The oldest timestamp that the topic will still take when a transaction is written.
+    private var earliestMs: Int64 {
+        let limit: Int64 = configuration.messageTimestampBeforeMaxMs
+        return max(0, startMs - (limit - min(limit / 2, 3_600_000)))
+    }
 
     /// A record to write.
     private struct Move {
@@ -46,18 +56,28 @@ package final class KeyRepair {
     private static let maxBytes: Int = 64 << 20
     private static let batchBytes: Int = 16 << 10
 
+    /// Those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
+    private static let placeholders: [[UInt8]] = {
+        let plain: [[UInt8]] = DebeziumPlaceholders.all.map { Array($0.dropFirst(4)) }
+        let texts: [String] =
+            [Base64.text(plain[0])]
+            + [",", ".0,"].map { plain[0].map { "\($0)" }.joined(separator: $0) }
+        return plain + texts.map { Array($0.utf8) } + [plain[0].flatMap { [$0 << 1 | 0x80, 1] }]
+    }()
+
     /// Runs a census, and notes the keys that may need a repair.
     package init(
-        after census: KeyCensus, _ partitioning: String, _ schemas: KeySchemas, _ spool: Spool
+        after census: KeyCensus, _ configuration: TopicConfiguration, _ schemas: KeySchemas,
+        _ spool: Spool
     ) throws {
         self.census = census
         self.schemas = schemas
-        declared = KeyPartitioner(rawValue: partitioning)
-        mayMove = partitioning != TopicConfiguration.KeyPartitioning.custom.rawValue
+        self.configuration = configuration
+        declared = KeyPartitioner(rawValue: configuration.keyPartitioning.rawValue)
         due = NumberPiles(spool)
         var count: Int = 0
         try census.run { places in
-            guard places.stale != nil || isAwayFromHome(places.newest) else { return }
+            guard try places.stale != nil || isAwayFromHome(places.newest) else { return }
             let size: Int = min(Self.maxKeys, 1 + Self.maxBytes / max(1, census.recordBytes))
             try due.append(places.numbers, to: count / size)
             count += 1
@@ -65,22 +85,45 @@ package final class KeyRepair {
     }
 
     /// Whether the partitions of the keys were left as they are, because no hash is known to be that of the producers.
-    package var lacksPartitioner: Bool { mayMove && home == nil && !census.forms.isEmpty }
+    package var lacksPartitioner: Bool {
+        mayMove && homes.map { $0.count < census.families.count } ?? false
+    }
 
-    private func isAwayFromHome(_ place: KeyPlace) -> Bool {
-        guard let home, place.isLive else { return false }
-        return census.form(of: place) != home.use.form
+    private var mayMove: Bool { configuration.keyPartitioning != .custom }
+
+    private func home(of place: KeyPlace) throws -> KeyHome? {
+        guard mayMove, place.isLive, !census.isRetired(place) else { return nil }
+        if homes == nil {
+            homes = try census.families.compactMapValues {
+                try KeyHome(of: $0, declared: declared, schemas)
+            }
+        }
+        return homes?[census.family(of: place)]
+    }
+
+    private func isAwayFromHome(_ place: KeyPlace) throws -> Bool {
+        guard let home = try home(of: place) else { return false }
+        return census.form(of: place) != home.form
             || !place.traits.contains(KeyTraits(placedBy: home.partitioner))
+    }
+
+    /// Aborts the transaction of an earlier repair that was interrupted, which hides the end of the log.
+    package static func abortEarlier(of leaders: TopicLeaders) throws {
+        for each in try leaders.client.transactions()
+        where each.state == TransactionState.ongoing.name
+            && each.id.hasPrefix(prefix(for: leaders))
+        {
+            try leaders.client.fence(transactionalID: each.id)
+        }
+    }
+
+    private static func prefix(for leaders: TopicLeaders) -> String {
+        "strom-repair-\(leaders.id)-"
     }
 
     /// Writes the records, or with `isDry` only counts the keys; it fails if somebody else writes to the topic.
     package func run(isDry: Bool) throws {
         var ends: [Offset] = census.ranges.map(\.upperBound)
-        let writer: KeyWriter? = try home.flatMap { home in
-            try home.use.form.flatMap {
-                try schemas.writer(of: $0, escapesText: home.use.escapesText)
-            }
-        }
         for pile in 0..<due.count {
             let numbers: [Int64] = try due.numbers(in: pile)
             let keys: [IdentityPlaces] = stride(
@@ -89,7 +132,7 @@ package final class KeyRepair {
                 IdentityPlaces(numbers[$0..<$0 + IdentityPlaces.width])
             }
             let records: [RecordID: Move] = try read(keys)
-            let moves: [[Move]] = try keys.map { try self.moves(of: $0, records, writer) }
+            let moves: [[Move]] = try keys.map { try self.moves(of: $0, records) }
             keyCount += moves.count { !$0.isEmpty }
             let all: [Move] = Array(moves.joined())
             if !isDry, !all.isEmpty { try write(all, behind: &ends) }
@@ -102,6 +145,16 @@ package final class KeyRepair {
         var records: [RecordID: Move] = [:]
         for id in wanted.sorted(by: { ($0.partition, $0.offset) < ($1.partition, $1.offset) })
         where records[id] == nil {
+            guard id.offset >= census.ranges[Int(id.partition)].lowerBound.rawValue else {
+                _ = try census.readTable(id.partition, from: Offset(rawValue: id.offset)) { row in
+                    let found: RecordID = RecordID(partition: id.partition, offset: row.offset)
+                    guard wanted.contains(found), let key = row.key else { return }
+                    records[found] = Move(
+                        partition: id.partition, key: SpelledKey(key, header: row.header),
+                        timeMs: row.timeMs)
+                }
+                continue
+            }
             _ = try census.read(id.partition, from: Offset(rawValue: id.offset)) { place, record in
                 let found: RecordID = RecordID(
                     partition: id.partition, offset: place.offset.rawValue)
@@ -127,15 +180,22 @@ package final class KeyRepair {
     }
 
     /// The tombstones of a key, and then its record; empty if it is where it belongs.
-    private func moves(of places: IdentityPlaces, _ records: [RecordID: Move], _ writer: KeyWriter?)
+    private func moves(of places: IdentityPlaces, _ records: [RecordID: Move])
         throws
         -> [Move]
     {
         guard let newest = records[Self.id(of: places.newest)] else { throw changed }
+        // A row that only the table has cannot be copied, so no tombstone may go to its partition.
+        guard !census.isRetired(places.newest) else {
+            guard let stale = places.stale, stale.partition != newest.partition else { return [] }
+            guard let record = records[Self.id(of: stale)] else { throw changed }
+            return [tombstone(for: record)]
+        }
         var copy: Move = newest
-        if let home, newest.value != nil {
-            let isAtHome: Bool = census.form(of: places.newest) == home.use.form
-            let respelled: SpelledKey? = isAtHome ? newest.key : try respell(newest.key, by: writer)
+        if let home = try home(of: places.newest) {
+            let respelled: SpelledKey? =
+                census.form(of: places.newest) == home.form
+                ? newest.key : try home.spelling(of: newest.key, by: census.keys)
             copy.key = respelled ?? newest.key
             // Keys of another type may have a producer with another hash.
             if respelled != nil || declared != nil {
@@ -152,27 +212,25 @@ package final class KeyRepair {
             return isKept && copy.value != nil ? nil : record
         }
         guard !old.isEmpty else { return [] }
-        // Between partitions, the timestamp decides which record a look-up finds.
-        let now: Int64 = max(Timestamp.now().rawValue, newest.timeMs)
-        copy.timeMs = now + 1
-        let tombstones: [Move] = old.map { Move(partition: $0.partition, key: $0.key, timeMs: now) }
-        return copy.value == nil ? tombstones : tombstones + [copy]
+        if configuration.table?.unwraps == true, Self.hasPlaceholder(newest.value ?? []) {
+            skippedCount += 1
+            return []
+        }
+        // In another partition, it could lose against a tombstone of the same time.
+        let isMoved: Bool = copy.partition != newest.partition
+        copy.timeMs = max(newest.timeMs + (isMoved ? 1 : 0), earliestMs + 1)
+        return old.map(tombstone) + (copy.value == nil ? [] : [copy])
     }
 
-    /// Nil if the home's form cannot have this key.
-    private func respell(_ key: SpelledKey, by writer: KeyWriter?) throws -> SpelledKey? {
-        let keys: TopicKeys = census.keys
-        let identity: [UInt8] = try keys.identity(of: key.bytes, header: key.header) ?? key.bytes
-        let text: [UInt8] = Array(identity[(identity.firstIndex(of: 0).map { $0 + 1 } ?? 0)...])
-        let plain: JSON = .string(String(decoding: identity, as: UTF8.self))
-        let row: [UInt8] = try keys.rowKey(of: key.bytes, header: key.header)
-        for case let value? in [try? JSON.read(text, numbers: .exact), plain] {
-            guard let new = writer == nil ? SpelledKey(identity) : try? writer?.spell(value) else {
-                continue
-            }
-            if try keys.rowKey(of: new.bytes, header: new.header) == row { return new }
+    private func tombstone(for record: Move) -> Move {
+        Move(partition: record.partition, key: record.key, timeMs: earliestMs)
+    }
+
+    /// Whether a value may have one of Debezium's placeholders, in Avro or JSON.
+    private static func hasPlaceholder(_ value: [UInt8]) -> Bool {
+        placeholders.contains { pattern in
+            value.indices.contains { value[$0] == pattern[0] && value[$0...].starts(with: pattern) }
         }
-        return nil
     }
 
     private var changed: Failure {
@@ -185,7 +243,7 @@ package final class KeyRepair {
     private func write(_ moves: [Move], behind ends: inout [Offset]) throws {
         let leaders: TopicLeaders = census.leaders
         var transaction: ProducerTransaction = try ProducerTransaction(
-            prefix: "strom-repair-", by: leaders.client)
+            prefix: Self.prefix(for: leaders), by: leaders.client)
         let partitions: Set<Int32> = Set(moves.map(\.partition))
         do {
             try transaction.add(partitions, of: leaders.name, by: leaders.client)

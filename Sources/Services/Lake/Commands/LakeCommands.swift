@@ -2,6 +2,7 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import Configuration
+import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import ServiceMessages
@@ -38,6 +39,11 @@ struct LakeCommands: Sendable {
             respond(done) {
                 try await Inspection(of: table, in: lake, until: time.upperBound).run()
             }
+        case (.retiredKeys, _):
+            respond(done) {
+                try await runner.yield()
+                return try await lake.jobs.withPermit { try retiredKeys(request) }
+            }
         case (.drop, let table?): respond(done) { try await drop(table, during: time) }
         case (.delete, let table?): respond(done) { try await delete(from: table, request) }
         case (.status, _) where table != nil || topic.flatMap(image.tableSettings) != nil:
@@ -56,6 +62,25 @@ struct LakeCommands: Sendable {
             } catch let error as LakeError {
                 done(AskLakeResponse(error))
             }
+        }
+    }
+
+    /// A topic without an upsert table has none.
+    private func retiredKeys(_ request: AskLakeRequest) throws -> AskLakeResponse {
+        let image: MetadataImage = lake.broker.image
+        guard let asked = request.partitions.first, let topic = image.topics[request.table],
+            asked.nextOffset < asked.endOffset, let table = image.lakeTables[topic: topic.id],
+            table.state != .dropped, table.pointer.version > 0, table.pointer.shape.isUpsert
+        else { return AskLakeResponse([], nextOffset: request.partitions.first?.endOffset ?? 0) }
+        var keys: [RetiredKey] = []
+        do {
+            let next: Int64 = try TableSnapshot(of: table, in: lake).readKeys(
+                asked.nextOffset..<asked.endOffset, of: asked.index,
+                maxBytes: min(lake.rowBytes, 8 << 20)
+            ) { keys.append($0) }
+            return AskLakeResponse(keys, nextOffset: next)
+        } catch let error as TableError {
+            throw LakeError(error)
         }
     }
 

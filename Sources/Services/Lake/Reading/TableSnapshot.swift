@@ -6,6 +6,7 @@ import KafkaProtocol
 package import LakeColumns
 package import Parquet
 package import SchemaFormats
+package import ServiceMessages
 import Syscalls
 
 /// One version of a table, from which readers of rows get its columns, and the records that its log no longer has.
@@ -89,19 +90,24 @@ package final class TableSnapshot {
         return earlier.position
     }
 
-    /// Shows the offsets and the keys of the first rows of a range, in no order, and returns where the next ones begin.
+    /// Shows the keys of the first rows of a range, in no order, and returns where the next ones begin.
     package func readKeys(
         _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
-        _ take: (_ offset: Int64, _ key: [UInt8]?, _ header: [UInt8]?) throws -> Void
+        _ take: (RetiredKey) throws -> Void
     ) throws -> Int64 {
-        let ids: [Int] = [RecordColumn.offset, .key, .headers].map(\.id)
+        let ids: [Int] = [RecordColumn.offset, .timestamp, .key, .headers].map(\.id)
         var rows: RowGroup = RowGroup(fields: TableColumns().fields.filter { ids.contains($0.id) })
         let next: Int64 = try read(range, of: partition, maxBytes: maxBytes, into: &rows).next
         let headers: [Int: [UInt8]] = rows.keyHeaders(ids: RecordColumn.headerIDs)
         var keys: [[UInt8]?] = [[UInt8]?](repeating: nil, count: rows.rowCount)
-        rows.forEachValue(of: 1) { keys[$0] = $1.array }
+        rows.forEachValue(of: 2) { keys[$0] = $1.array }
+        var timesMs: [Int64] = [Int64](repeating: -1, count: rows.rowCount)
+        var micros: ArraySlice<Int64> = rows.integers(of: 1)[...]
+        rows.forEachValue(of: 1) { row, _ in timesMs[row] = micros.removeFirst() / 1000 }
         for (row, offset) in rows.integers(of: 0).enumerated() {
-            try take(offset, keys[row], headers[row])
+            try take(
+                RetiredKey(
+                    offset: offset, timeMs: timesMs[row], key: keys[row], header: headers[row]))
         }
         return next
     }
