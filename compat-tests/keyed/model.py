@@ -135,7 +135,7 @@ class KeyedTopic(Topic):
     def check(self):
         """Asks every reader that the settings allow."""
         found, warned = rows(self.api, self.name, "k", "n")
-        assert found == self.rows, "the snapshot"
+        assert found == self.rows, ("the snapshot", set(found) - set(self.rows), set(self.rows) - set(found))
         if self.is_split:
             assert "more than one partition" in warned
             until(lambda: any(f"topic {self.name} " in line for line in alerts(self.api)), "the alert")

@@ -38,6 +38,6 @@ def test_they_also_do_under_all_settings_on_three_brokers_that_are_killed(cluste
         node = dice.choice(cluster.nodes)
         node.end()
         node.start()
-        until(lambda: all(len(each["isr"]) == 3 for each in api.get(f"/topics/{name}")["partitions"]), "all replicas", 120)
+        until(lambda: all(len(each["inSync"]) == 3 for each in api.get(f"/topics/{name}")["partitions"]), "all replicas", 120)
 
     KeyedTopic(api, name, settings, keys, partitions, dice).live(restart)

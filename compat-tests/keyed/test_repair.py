@@ -120,3 +120,13 @@ def test_the_rows_that_only_the_lake_has_are_counted_and_repaired(api):
     expected = [(b"newer", b"lake"), (b"older", b"log")]
     assert rows(api, "retired", "__key", "__value") == (expected, "")
     assert looked_up(api, "retired", b"newer", b"older", b"deleted") == expected
+
+
+def test_only_the_last_record_of_a_partition_competes_with_other_partitions(api):
+    create(api, "unordered", 2, COMPACT)
+    for n in range(20):
+        first, second = f'{{"id":{n}}}', f'{{"id": {n}}}'
+        write(api, "unordered", [{"key": first, "value": "v", "partition": 0, "timestamp": 2000},
+                                 {"key": first, "partition": 1, "timestamp": 3000}, {"key": second, "partition": 1, "timestamp": 1000}])
+    repair(api, "unordered")
+    assert rows(api, "unordered", "__value") == ([(b"v",)] * 20, "")

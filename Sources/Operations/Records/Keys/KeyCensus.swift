@@ -13,7 +13,7 @@ import Syscalls
 /// Reads all keys of a topic, and counts those that have a live record in more than one place.
 ///
 /// It first finds the last record of each place in a partition, and then brings the places of each identity together.
-/// Both steps are a `KeyComparison`, so its memory is bounded. Below the log's start, the rows of the topic's upsert table
+/// Each step is a `KeyComparison`, so its memory is bounded. Below the log's start, the rows of the topic's upsert table
 /// stand for the records.
 package final class KeyCensus {
     package private(set) var diverged: DivergedKeys = DivergedKeys()
@@ -79,6 +79,8 @@ package final class KeyCensus {
                     }
                 try memory.need(places.byteCount + identities.byteCount, for: .key)
             }
+            // A partition's last record competes with other partitions, whatever the times of its earlier ones are.
+            let own: KeyComparison<IdentityPlaces> = comparison()
             while !places.isDone {
                 try proceed()
                 for each in try places.nextKeys().values {
@@ -87,7 +89,13 @@ package final class KeyCensus {
                         families[family(of: place), default: KeyForms()].note(
                             form(of: place), place.traits, timeMs: place.timeMs)
                     }
-                    try identities.note(IdentityPlaces(place), of: each.identity)
+                    try own.note(IdentityPlaces(place), of: each.identity)
+                }
+            }
+            while !own.isDone {
+                try proceed()
+                for (identity, found) in try own.nextKeys() {
+                    try identities.note(found, of: identity)
                 }
             }
         }
@@ -164,7 +172,7 @@ package final class KeyCensus {
     }
 
     private func comparison<Facts>() -> KeyComparison<Facts> {
-        KeyComparison(maxKeys: maxBytes / 2 / KeyComparison<Facts>.keyBytes, newSpool())
+        KeyComparison(maxKeys: maxBytes / 3 / KeyComparison<Facts>.keyBytes, newSpool())
     }
 
     private func note(

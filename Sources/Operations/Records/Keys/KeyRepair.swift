@@ -219,7 +219,13 @@ package final class KeyRepair {
         // In another partition, it could lose against a tombstone of the same time.
         let isMoved: Bool = copy.partition != newest.partition
         copy.timeMs = max(newest.timeMs + (isMoved ? 1 : 0), earliestMs + 1)
-        return old.map(tombstone) + (copy.value == nil ? [] : [copy])
+        guard copy.value == nil else { return old.map(tombstone) + [copy] }
+        // The last record of the delete's partition must go on winning against other partitions.
+        return old.map { record in
+            var move: Move = tombstone(for: record)
+            if record.partition == newest.partition { move.timeMs = copy.timeMs }
+            return move
+        }
     }
 
     private func tombstone(for record: Move) -> Move {
