@@ -3,12 +3,12 @@
 import json
 
 import pytest
-from api.record_cases import base64_of, create, register, stored, write
-from api.row_cases import COMPACTING, INDEXED, Topic, record
+from api.record_cases import base64_of, create, register, write
+from api.row_cases import INDEXED, Topic, record
 from lib.cluster import until
 from lib.commands import run
 
-from . import alerts, connect_json, places, repair, rows, trim, write_as_java
+from . import alerts, connect_json, places, rows, trim, write_as_java
 
 FIELDS = {"id": "long", "n": "long"}
 COMPACT = "cleanup.policy=compact"

@@ -35,7 +35,7 @@ import Testing
         let page = RowPage(table, modes: modes, { _ in NoSchemas() }, reserve: reserve)
         var builder = RecordBatchBuilder()
         for value in values {
-            builder.append(timestamp: 0, key: nil, value: value.map { Array($0.utf8) })
+            builder.append(timestamp: 0, key: [1], value: value.map { Array($0.utf8) })
         }
         let buffer = builder.finish()
         func place(_ offset: Int64) -> RowPlace {

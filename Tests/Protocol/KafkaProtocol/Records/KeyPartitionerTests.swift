@@ -17,7 +17,7 @@ struct KeyPartitionerTests {
         #expect(Int32(bitPattern: found) == hash)
     }
 
-    /// The CRC-32 of `foobar` is 0x9ef61f95. Its FNV-1a is 0xbf9cf968, which Sarama takes as a negative number.
+    /// The CRC-32 of `foobar` is 0x9ef61f95, and its FNV-1a is 0xbf9cf968, which Sarama takes as a negative number.
     @Test(arguments: [(KeyPartitioner.murmur2, 166), (.crc32, 69), (.fnv1a, 576)])
     func `each client's hash gives its partition`(partitioner: KeyPartitioner, partition: Int) {
         #expect(Int(partitioner.partition(of: Array("foobar".utf8), count: 1000)) == partition)
