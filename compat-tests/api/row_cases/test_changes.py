@@ -142,12 +142,14 @@ def test_compaction_keeps_a_tombstone_that_hides_another_spelling(api):
 
     topic = Topic(api, "hidden", FIELDS, *CHANGES, "remote.storage.enable=false")
     topic.key = lambda row: row["key"]
-    topic.write([{"key": "gone", "deleted": True}])
     topic.write([{"id": 1, "n": 1, "key": '{"id":1}'}, {"key": '{"id": 1}', "deleted": True}])
     topic.pages(changes="true")
     topic.configure(COMPACTING | {"delete.retention.ms": "1"})
-    until(lambda: "gone" not in keys(), "a purge", 120, 0.2)
-    assert all('{"id": 1}' in keys() for _ in range(10))
+    # A purge needs two passes.
+    for _ in range(4):
+        end = topic.describe()["partitions"][0]["endOffset"]
+        until(lambda end=end: keys() and topic.describe()["partitions"][0]["compactedOffset"] > end, "compaction", 120, 0.1)
+    assert '{"id": 1}' in keys()
     topic.configure(dict.fromkeys(COMPACTING))
     lose_index(api)
     assert topic.pages(snapshotOffset=topic.describe()["partitions"][0]["endOffset"], columns="id") == [(0,)]
