@@ -18,9 +18,9 @@ struct TopicRepairKeys: ParsableCommand {
         commandName: "repair-keys",
         abstract: "Give each key of a compacted topic one spelling and one partition.",
         discussion: """
-            Stop the topic's producers first. A key gets tombstones for its old places, and a
-            copy of its newest record in the spelling and the partition that producers use now.
-            Consumers get these records too.
+            Stop the topic's producers first. A key gets tombstones for its old places,
+            and a copy of its newest record in the spelling and the partition that
+            producers use now. Consumers get these records too.
 
             EXAMPLES
               strom topic repair-keys customers --dry-run
