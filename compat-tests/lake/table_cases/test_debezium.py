@@ -143,7 +143,8 @@ def test_upserts_unwrap_debeziums_events(broker) -> None:
 
 def test_the_mapping_decides_about_keys_subjects_and_connects_json(broker) -> None:
     for kind in ("AVRO", "CONNECT"):
-        for mapping, expected in [("1", [(None, None)] * 2), ("auto", [("d", "Envelope")])]:
+        # Mapping 1 compares keys with a schema id by their bytes, and those in JSON by their payloads.
+        for mapping, expected in [("1", [(None, None)] * (2 if kind == "AVRO" else 1)), ("auto", [("d", "Envelope")])]:
             settings = ["cleanup.policy=compact", f"strom.lake.mapping={mapping}", "confluent.value.subject.name.strategy=TopicRecordNameStrategy"]
             source = Source(broker, kind + mapping, kind, *settings, partitions=2)
             source.subjects["Envelope"] = f"{source.topic}-Envelope"

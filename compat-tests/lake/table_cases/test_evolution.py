@@ -41,7 +41,11 @@ def test_evolution_widens_columns_in_place(shop) -> None:
     broker = shop.broker
     for topic, settings in tables.items():
         create(broker, topic, *NEVER[topic == "shared":], *settings, partitions=1)
-        shop.commit(topic, *((b"%d" % (n % 4), payment(topic, digits, Decimal(amount), weight)) for n, (digits, amount, weight) in enumerate(written)))
+        records = ((b"%d" % (n % 4), payment(topic, digits, Decimal(amount), weight)) for n, (digits, amount, weight) in enumerate(written))
+        # A table that begins after the wider versions were registered gets their types, as the readers of rows do.
+        if topic == "shared":
+            shop.commit(topic, next(records))
+        shop.commit(topic, *records)
     # The last record has deleted half of the first file, whose other row a merge then copies.
     until(lambda: catalog(broker).load_table("strom.keyed").current_snapshot().summary["total-delete-files"] == "0", "a merge", 60)
     for table in ("plain", "parted", "hashed", "keyed"):
