@@ -8,7 +8,9 @@ package protocol CachedScan: AnyObject {
     var byteCount: Int { get }
 }
 
-/// Keeps scans between the calls of their readers, who do their work. Any broker can repeat a scan, so any may be dropped.
+/// Keeps scans between the calls of their readers, who do their work.
+///
+/// Any broker can repeat a scan, so any may be dropped.
 package final class ScanCache: Sendable {
     /// A topic, and the numbers that tell its scans apart.
     package struct Name: Hashable, Sendable {

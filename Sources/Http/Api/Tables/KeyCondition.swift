@@ -20,7 +20,7 @@ struct KeyCondition {
     private let table: OpenTable
     private let names: [String]
     private let keys: [[JSON]]
-    /// The versions of the key's subject. Each is asked by itself, because keys of different types can have equal columns.
+    /// The versions of the key's subject; each is asked by itself, because keys of different types can have equal columns.
     private var schemaIDs: [Int32] = []
 
     private static let maxVersions: Int = 16

@@ -3,7 +3,9 @@ import Fields
 import KafkaProtocol
 import SchemaCore
 
-/// A way to serialize keys. Consumers can read all forms of one family, so a repair never takes a key out of its own.
+/// A way to serialize keys.
+///
+/// Consumers can read all forms of one family, so a repair never takes a key out of its own.
 enum KeyFamily {
     case bytes, json, connect, framed, framedByHeader
 

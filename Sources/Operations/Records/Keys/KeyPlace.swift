@@ -12,7 +12,7 @@ struct KeyPlace {
     let form: UInt8
     let traits: KeyTraits
 
-    /// Within a partition the offset decides. Between partitions the timestamp does, as for a look-up.
+    /// Within a partition the offset decides, and between partitions the timestamp does, as for a look-up.
     func isNewer(than other: KeyPlace) -> Bool {
         partition == other.partition
             ? offset > other.offset : (timeMs, partition) > (other.timeMs, other.partition)
