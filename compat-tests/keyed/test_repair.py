@@ -130,3 +130,13 @@ def test_only_the_last_record_of_a_partition_competes_with_other_partitions(api)
                                  {"key": first, "partition": 1, "timestamp": 3000}, {"key": second, "partition": 1, "timestamp": 1000}])
     repair(api, "unordered")
     assert rows(api, "unordered", "__value") == ([(b"v",)] * 20, "")
+
+
+def test_no_tombstone_with_the_brokers_time_outranks_a_row_that_only_the_lake_has(api):
+    create(api, "stamped", 2, *RETAINED, "message.timestamp.type=LogAppendTime")
+    for partition in range(2):
+        write(api, "stamped", [{"key": "a", "value": f"v{partition}", "partition": partition}])
+    trim(api, "stamped")
+    done = run(api.broker, "topic", "repair-keys", "stamped")
+    assert (b"v1",) in rows(api, "stamped", "__value")[0]
+    assert done.returncode == 1 and "Write these keys again" in done.stderr

@@ -188,6 +188,9 @@ package final class KeyRepair {
         // A row that only the table has cannot be copied, so no tombstone may go to its partition.
         guard !census.isRetired(places.newest) else {
             guard let stale = places.stale, stale.partition != newest.partition else { return [] }
+            // A tombstone with a later time would win against that row, and the next round would delete it.
+            guard configuration.messageTimestampType != .logAppendTime, earliestMs < newest.timeMs
+            else { return [] }
             guard let record = records[Self.id(of: stale)] else { throw changed }
             return [tombstone(for: record)]
         }
