@@ -23,6 +23,10 @@ package final class FieldReader {
         case empty, json, framed, connect
     }
 
+    /// Why a short key stays undecoded although it fits the schema that it seems to name.
+    package static let doubt: StaticString =
+        "it may be a number or a UUID, and its schema is of another topic"
+
     package let router: SchemaRouter
     private let paths: PathList
     /// The position from which each path reads the payload of Connect's JSON; nil if it reads the envelope.
@@ -184,8 +188,7 @@ package final class FieldReader {
         case .counts: break
         case .plain: return .plain
         case .unproven where fits:
-            return .unproven(
-                .bad("it may be a number or a UUID, and its schema is of another topic"))
+            return .unproven(.bad(Self.doubt))
         case .unproven: return .unproven(problem ?? .bad("it has fields that the schema lacks"))
         }
         if let problem { return .bad(problem) }

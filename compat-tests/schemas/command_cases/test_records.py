@@ -120,7 +120,9 @@ def test_long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
     numbers = [n << 24 | 0x828304 for n in range(1, 501)]
     user.sees("produce", "longs", "--key-format", "long", "-K", ":", input="".join(f"{n}:v\n" for n in numbers))
     assert [key for key, _, _ in user.finds("longs")] == [n.to_bytes(8, "big") for n in numbers]
-    assert user.reads("consume", "longs", "--decode", "--json") == user.reads("consume", "longs", "--json")
+    output, remarks = user.run("consume", "longs", "--decode", "--json", code=0)
+    assert output == user.sees("consume", "longs", "--json")
+    assert remarks.count("\n") == 1 and "may be numbers or UUIDs" in remarks, "the first key fits the other topic's schema"
     assert len(user.registry.requests) < 10, user.registry.requests
     user.sees("produce", "longs-copy", "--json", input=user.sees("consume", "longs", "--key-format", "long", "--json"))
     assert user.finds("longs-copy") == user.finds("longs")

@@ -87,8 +87,9 @@ package final class PartSchemas {
     package func schema(guessing identifier: SchemaIdentifier) throws(RegistryError)
         -> CompiledSchema?
     {
+        if case .id(let id) = identifier, try id > highest() { return nil }
         // Without a highest id, each plain number would cost a request.
-        if missed.count == Self.maxMisses, try highest() == .max { return nil }
+        if !missed.isEmpty, try highest() == .max { return nil }
         return try readable(identifier)
     }
 

@@ -1,6 +1,7 @@
 import ClusterMetadata
 import Configuration
 import Encoding
+import Fields
 import Filtering
 import KafkaClient
 import KafkaProtocol
@@ -24,6 +25,8 @@ final class RecordDecoder {
     private var watched: [RecordPart]
     /// How many records were left as they are although they name a schema.
     private var undecoded = 0
+    /// The topics of which it has said that their keys may have a schema.
+    private var doubted: Set<String> = []
     /// Why no more records can be decoded.
     private(set) var failure: RegistryError?
 
@@ -146,6 +149,14 @@ final class RecordDecoder {
         var isFlawed = false
         for part in parts {
             guard let reason = lens.flaw(of: part) else { continue }
+            // Such a key is most likely a number. It spoils the answer only if one of its fields is asked for.
+            if reason == FieldReader.doubt.description, !options.readsMembers(of: part) {
+                guard doubted.insert(topic).inserted else { continue }
+                Notice.print(
+                    "topic \(topic) has keys that are printed as they are, because they may be numbers or UUIDs, although they fit a schema of another topic; "
+                        + "--key-format or --decode-only key says what they are")
+                continue
+            }
             Notice.print(
                 "topic \(topic), partition \(partition), offset \(place.offset): "
                     + "the \(part.rawValue) is not decoded: \(reason)")
