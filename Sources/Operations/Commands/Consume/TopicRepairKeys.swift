@@ -54,7 +54,7 @@ struct TopicRepairKeys: ParsableCommand {
         func newSpool() -> Spool {
             Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
         }
-        if !dryRun { try KeyRepair.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
+        if !dryRun { try RepairWriter.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
         var first: (keys: DivergedKeys, count: Int)?
         for _ in 0..<Self.maxRounds {
             let census: KeyCensus = try KeyCensus(

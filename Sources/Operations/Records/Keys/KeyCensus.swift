@@ -91,6 +91,7 @@ package final class KeyCensus {
                     }
                     try own.note(IdentityPlaces(place), of: each.identity)
                 }
+                try memory.need(places.byteCount + own.byteCount + identities.byteCount, for: .key)
             }
             while !own.isDone {
                 try proceed()

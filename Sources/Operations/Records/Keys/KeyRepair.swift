@@ -2,7 +2,7 @@ import Bytes
 package import Configuration
 import Encoding
 import Fields
-package import KafkaClient
+import KafkaClient
 import KafkaProtocol
 import LakeColumns
 import SchemaFormats
@@ -37,14 +37,7 @@ package final class KeyRepair {
         return max(0, startMs - (limit - min(limit / 2, 3_600_000)))
     }
 
-    /// A record to write.
-    private struct Move {
-        var partition: Int32
-        var key: SpelledKey
-        var value: [UInt8]?
-        var headers: [(name: String, value: [UInt8]?)] = []
-        var timeMs: Int64
-    }
+    private typealias Move = RepairWriter.Move
 
     private struct RecordID: Hashable {
         let partition: Int32
@@ -54,7 +47,6 @@ package final class KeyRepair {
     /// The limits of one transaction, whose records are in memory together.
     private static let maxKeys: Int = 50_000
     private static let maxBytes: Int = 64 << 20
-    private static let batchBytes: Int = 16 << 10
 
     /// Those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
     private static let placeholders: [[UInt8]] = {
@@ -107,23 +99,10 @@ package final class KeyRepair {
             || !place.traits.contains(KeyTraits(placedBy: home.partitioner))
     }
 
-    /// Aborts the transaction of an earlier repair that was interrupted, which hides the end of the log.
-    package static func abortEarlier(of leaders: TopicLeaders) throws {
-        for each in try leaders.client.transactions()
-        where each.state == TransactionState.ongoing.name
-            && each.id.hasPrefix(prefix(for: leaders))
-        {
-            try leaders.client.fence(transactionalID: each.id)
-        }
-    }
-
-    private static func prefix(for leaders: TopicLeaders) -> String {
-        "strom-repair-\(leaders.id)-"
-    }
-
     /// Writes the records, or with `isDry` only counts the keys; it fails if somebody else writes to the topic.
     package func run(isDry: Bool) throws {
-        var ends: [Offset] = census.ranges.map(\.upperBound)
+        var writer: RepairWriter = RepairWriter(
+            census.leaders, ends: census.ranges.map(\.upperBound))
         for pile in 0..<due.count {
             let numbers: [Int64] = try due.numbers(in: pile)
             let keys: [IdentityPlaces] = stride(
@@ -135,7 +114,7 @@ package final class KeyRepair {
             let moves: [[Move]] = try keys.map { try self.moves(of: $0, records) }
             keyCount += moves.count { !$0.isEmpty }
             let all: [Move] = Array(moves.joined())
-            if !isDry, !all.isEmpty { try write(all, behind: &ends) }
+            if !isDry, !all.isEmpty { try writer.write(all) }
         }
     }
 
@@ -184,14 +163,18 @@ package final class KeyRepair {
         throws
         -> [Move]
     {
-        guard let newest = records[Self.id(of: places.newest)] else { throw changed }
+        guard let newest = records[Self.id(of: places.newest)] else {
+            throw RepairWriter.changed(census.leaders.name)
+        }
         // A row that only the table has cannot be copied, so no tombstone may go to its partition.
         guard !census.isRetired(places.newest) else {
             guard let stale = places.stale, stale.partition != newest.partition else { return [] }
             // A tombstone with a later time would win against that row, and the next round would delete it.
             guard configuration.messageTimestampType != .logAppendTime, earliestMs < newest.timeMs
             else { return [] }
-            guard let record = records[Self.id(of: stale)] else { throw changed }
+            guard let record = records[Self.id(of: stale)] else {
+                throw RepairWriter.changed(census.leaders.name)
+            }
             return [tombstone(for: record)]
         }
         var copy: Move = newest
@@ -209,7 +192,9 @@ package final class KeyRepair {
         let old: [Move] = try [places.stale, places.newest.isLive ? places.newest : nil].compactMap
         { place in
             guard let place else { return nil }
-            guard let record = records[Self.id(of: place)] else { throw changed }
+            guard let record = records[Self.id(of: place)] else {
+                throw RepairWriter.changed(census.leaders.name)
+            }
             let isKept: Bool =
                 record.partition == copy.partition && record.key.bytes == copy.key.bytes
             return isKept && copy.value != nil ? nil : record
@@ -240,81 +225,5 @@ package final class KeyRepair {
         placeholders.contains { pattern in
             value.indices.contains { value[$0] == pattern[0] && value[$0...].starts(with: pattern) }
         }
-    }
-
-    private var changed: Failure {
-        Failure(
-            "topic \(census.leaders.name) has changed during the repair",
-            advice: "Stop its producers, let their transactions end, and repeat the command.")
-    }
-
-    /// Writes one transaction to logs that must end at `ends`, and updates those.
-    private func write(_ moves: [Move], behind ends: inout [Offset]) throws {
-        let leaders: TopicLeaders = census.leaders
-        var transaction: ProducerTransaction = try ProducerTransaction(
-            prefix: Self.prefix(for: leaders), by: leaders.client)
-        let partitions: Set<Int32> = Set(moves.map(\.partition))
-        do {
-            try transaction.add(partitions, of: leaders.name, by: leaders.client)
-            try send(moves.filter { $0.value == nil }, in: &transaction)
-            // A topic with LogAppendTime must also give the copies a later time than the tombstones.
-            Thread.sleep(milliseconds: 2)
-            try send(moves.filter { $0.value != nil }, in: &transaction)
-            for move in moves {
-                ends[Int(move.partition)] = ends[Int(move.partition)].advanced(by: 1)
-            }
-            let found = leaders.ranges(of: Array(leaders.partitions), .readUncommitted)
-            guard try leaders.partitions.map({ try found[$0]?.get().upperBound }) == ends else {
-                throw changed
-            }
-            try transaction.commit(by: leaders.client)
-        } catch {
-            try? leaders.client.fence(transactionalID: transaction.id)
-            throw error
-        }
-        for partition in partitions { ends[Int(partition)] = ends[Int(partition)].advanced(by: 1) }
-        try awaitMarkers(before: ends)
-    }
-
-    private func send(_ moves: [Move], in transaction: inout ProducerTransaction) throws {
-        for (partition, all) in Dictionary(grouping: moves, by: \.partition) {
-            var rest: ArraySlice<Move> = all[...]
-            while !rest.isEmpty {
-                var builder: RecordBatchBuilder = RecordBatchBuilder()
-                var count: Int = 0
-                while let move = rest.first,
-                    count == 0
-                        || builder.byteCount + move.key.bytes.count + (move.value?.count ?? 0)
-                            < Self.batchBytes
-                {
-                    let named = move.key.header.map {
-                        [(name: RecordPart.key.header, value: Optional($0))]
-                    }
-                    builder.append(
-                        timestamp: move.timeMs, key: move.key.bytes, value: move.value,
-                        headers: move.headers + (named ?? []))
-                    rest.removeFirst()
-                    count += 1
-                }
-                transaction.stamp(&builder.header, for: partition)
-                let batch: ByteBuffer = builder.finish()
-                let results = try census.leaders.client.produce(
-                    batch, topic: census.leaders.name, [(partition, batch.count)],
-                    transactionalID: transaction.id)
-                for result in results.values { _ = try result.get() }
-                transaction.count(count, in: partition)
-            }
-        }
-    }
-
-    /// The next census must see the transaction.
-    private func awaitMarkers(before ends: [Offset]) throws {
-        for _ in 0..<1000 {
-            if zip(try census.leaders.stableRanges(), ends).allSatisfy({ $0.upperBound >= $1 }) {
-                return
-            }
-            Thread.sleep(milliseconds: 30)
-        }
-        throw changed
     }
 }
