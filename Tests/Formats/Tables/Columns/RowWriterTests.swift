@@ -111,7 +111,7 @@ struct RowWriterTests {
 
     private static let nulls: String = #"{"type":"array","items":"null"}"#
     private static let chain: String = avroRecord(["next": #"["null","R"]"#])
-    private static let wide: String = avroRecord((0..<1_991).map { ("f\($0)", "null") })
+    private static let wide: String = avroRecord((0..<2_001).map { ("f\($0)", "null") })
 
     private static let bad: [(SchemaType, String, [UInt8], String)] = [
         (

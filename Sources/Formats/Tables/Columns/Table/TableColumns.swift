@@ -262,9 +262,9 @@ package struct TableColumns: Equatable, Sendable {
             evolution.place(&root.parts, in: &evolved.value, reserved: reserved)
         }
         evolved.lastFieldID = evolution.lastID
+        // The key mostly repeats fields of the value, so it takes none of the value's columns away.
         var budget = ColumnBudget.table
-        try budget.spend(leaves: ColumnType.struct(recordFields).leafCount)
-        try budget.spend(on: evolved.value + evolved.key)
+        try budget.spend(on: evolved[part])
         return evolved
     }
 

@@ -23,9 +23,9 @@ struct TableColumnsTests {
             avroRecord(numbers.map { ("f\($0)", "int") })
         }
         let columns = try TableColumns(
-            .avro, [record(0..<1_989), record(1_989..<1_991), record(0..<1)])
-        #expect(Leaf.all(of: columns.fields).count == 1_999)
-        #expect(Leaf.all(of: try TableColumns(.avro, [record(0..<1_990)]).fields).count == 2_000)
+            .avro, [record(0..<1_999), record(1_999..<2_001), record(0..<1)])
+        #expect(columns[.value].count == 1_999)
+        #expect(try TableColumns(.avro, [record(0..<2_000)])[.value].count == 2_000)
     }
 
     @Test func `a short schema of a billion leaves adds nothing`() throws {
