@@ -223,6 +223,11 @@ package final class RowPage {
         return ArrowWriter.stream(of: chosen, in: rows, where: isChosen)
     }
 
+    /// Calls `body` with the bytes of each value of a plain column that is not null.
+    package func forEachValue(of column: PlacedField, _ body: (RawSpan) -> Void) {
+        rows.forEachValue(of: column.leaf) { body($1) }
+    }
+
     /// Returns for each row whether it meets a filter.
     package func results(of filter: ColumnFilter) throws -> [Bool] {
         let byteCount: Int = 3 * reservedBytes + filter.byteCount

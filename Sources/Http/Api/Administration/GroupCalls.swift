@@ -17,6 +17,10 @@ enum GroupCalls {
             Endpoint("POST", "/groups/{group}/reset", query: ["name"]) {
                 .json(try reset($0, executes: true))
             },
+            Endpoint("GET", "/groups/{group}/offsets", query: ["name"]) { .json(try offsets($0)) },
+            Endpoint("POST", "/groups/{group}/offsets", query: ["name"], lane: .writes) {
+                .json(try commit($0))
+            },
             Endpoint("POST", "/groups/{group}/delete-offsets", query: ["name"]) {
                 .json(try deleteOffsets($0))
             },
@@ -78,6 +82,31 @@ enum GroupCalls {
             _ = try body.object(["to", "topics"])
             return word == "earliest" ? .earliest : .latest
         }
+    }
+
+    private static func offsets(_ call: ApiCall) throws -> JSON {
+        let offsets: [CommittedOffset] = try call.client.committedOffsets(of: call.subject())
+        try call.hold(rows: offsets.count)
+        let entries: [JSON] = offsets.map {
+            $0.place.json.with([
+                ("offset", JSON($0.offset.rawValue)), ("metadata", .string($0.metadata)),
+            ])
+        }
+        return .object([("offsets", .array(entries))])
+    }
+
+    /// Commits as a consumer does that has assigned its partitions itself.
+    private static func commit(_ call: ApiCall) throws -> JSON {
+        let name: String = try call.subject()
+        let offsets: [CommittedOffset] = try call.object("offsets")["offsets"].items().map {
+            let item: BodyValue = try $0.object(["topic", "partition", "offset", "metadata"])
+            return try CommittedOffset(
+                topic: item["topic"].name(), partition: item["partition"].id(),
+                offset: Offset(rawValue: item["offset"].integer(from: 0)),
+                metadata: item["metadata"].given?.text() ?? "")
+        }
+        try call.client.commit(offsets, for: name)
+        return .object([("group", .string(name))])
     }
 
     private static func deleteOffsets(_ call: ApiCall) throws -> JSON {

@@ -4,9 +4,15 @@ extension Endpoint {
         let cache: ColumnsCache = ColumnsCache()
         let read: [String] = ["topicId", "columns", "filter", "badRecords", "twins"]
         let paged: [String] =
-            read + ["from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs"]
+            read + [
+                "from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs",
+                "lostOffsets",
+            ]
         return [
-            Endpoint("GET", "/topics/{topic}/table", query: ["topicId", "time"], lane: .rows) {
+            Endpoint(
+                "GET", "/topics/{topic}/table", query: ["topicId", "time", "statistics"],
+                lane: .rows
+            ) {
                 .json(try TableDescription(OpenTable($0, cache)).json())
             },
             Endpoint(

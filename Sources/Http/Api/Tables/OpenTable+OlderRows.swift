@@ -73,7 +73,9 @@ extension OpenTable {
     func gone(_ partition: Int32, _ what: String) -> ApiError {
         ApiError(
             410, "partition \(partition) of \(topic.name) \(what)",
-            advice: "The table's description has the offsets at which a reader can begin.")
+            advice:
+                "The table's description has the offsets at which a reader can begin. With lostOffsets=skip, a reader of records goes on at the nearest one."
+        )
     }
 
     /// Returns the version of the upsert table that has all rows of a partition below `logStart`, as they were before `end`.

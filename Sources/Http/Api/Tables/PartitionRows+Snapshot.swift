@@ -22,7 +22,6 @@ extension PartitionRows {
 
     /// Returns nil if the page begins behind the snapshot, or if the topic's old rows serve it best.
     func currentRows(at snapshot: Offset) throws -> HttpAnswer? {
-        let keepsChanges: Bool = TopicSettings.keepsChanges(table.overrides)
         guard from ?? .zero < min(snapshot, end), !keepsChanges || !table.query.filter.isEmpty
         else { return nil }
         let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]

@@ -33,6 +33,12 @@ final class PartitionRows {
     private let maxWaitMs: Int32
     private let snapshot: Offset?
     private let wantsChanges: Bool
+    /// Whether the caller would rather go on than get 410 for offsets that are gone.
+    private let skipsLostOffsets: Bool
+    /// Where the records that the caller has read cease to be those of the log, if it has lost some.
+    private var divergence: Offset?
+    /// The end of the log, if a fetch has told it.
+    private var logEnd: Offset?
     /// Nil unless the topic is keyed.
     private var origin: ReadOrigin?
     var next: Offset = .zero
@@ -58,6 +64,8 @@ final class PartitionRows {
             Offset(rawValue: $0)
         }
         wantsChanges = try call.query.flag("changes")
+        skipsLostOffsets =
+            try call.query.choice("lostOffsets", of: ["fail", "skip"]) { $0 } == "skip"
         let carried: Substring? = call.query.text("logVersion")?.split(separator: ".", maxSplits: 2)
             .dropFirst(2).first
         origin = try (call.query.text("origin")?[...] ?? carried).map { try ReadOrigin($0) }
@@ -68,8 +76,15 @@ final class PartitionRows {
     var name: String { "partition \(partition) of \(table.topic.name)" }
 
     func answer() throws -> HttpAnswer {
-        let version: LogVersion = try checkedVersion()
-        var answer: HttpAnswer = try page()
+        var version: LogVersion = leaders.versions[Int(partition)]
+        var answer: HttpAnswer
+        do {
+            version = try checkedVersion()
+            answer = try page()
+        } catch let lost as ApiError where lost.status == 410 && skipsLostOffsets {
+            answer = try emptyPage(after: lost)
+        }
+        let last: Offset = try logEnd ?? leaders.stableRanges(of: [partition])[0].upperBound
         let isInSnapshot: Bool = snapshot.map { from ?? .zero < $0 } ?? false
         if isInSnapshot, next > from ?? .zero, let warning = table.warningOfKeys(recounts: false) {
             answer.headers.append(("Strom-Warning", warning))
@@ -79,21 +94,44 @@ final class PartitionRows {
         try table.require(id: call.client.topic(table.topic.name).topicId)
         answer.headers += [
             ("Strom-Next-Offset", "\(next.rawValue)"),
+            ("Strom-End-Offset", "\(max(last, next).rawValue)"),
             ("Strom-Leader", "\(leaders.leaders[Int(partition)])"),
             ("Strom-Log-Version", "\(version.epoch.rawValue).\(version.lossCount)\(carried)"),
         ]
         return answer
     }
 
+    var keepsChanges: Bool { TopicSettings.keepsChanges(table.overrides) }
+
+    private var readsChanges: Bool { keepsChanges && (wantsChanges || snapshot != nil) }
+
     private func page() throws -> HttpAnswer {
-        let keepsChanges: Bool = TopicSettings.keepsChanges(table.overrides)
         guard keepsChanges || !wantsChanges, table.isKeyed || snapshot == nil else {
             throw ApiError(
                 409, "topic \(table.topic.name) keeps no old rows",
                 advice: "Give it the settings cleanup.policy=compact and strom.changes=true.")
         }
         if let snapshot, let page = try currentRows(at: snapshot) { return page }
-        return try keepsChanges && (wantsChanges || snapshot != nil) ? changes() : records()
+        return try readsChanges ? changes() : records()
+    }
+
+    /// Leads the caller to the nearest offset that can be read; a snapshot with holes is of no use, so that still fails.
+    private func emptyPage(after lost: ApiError) throws -> HttpAnswer {
+        guard let from, from >= snapshot ?? .zero else { throw lost }
+        let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
+        next = min(divergence ?? from, log.upperBound)
+        if next < log.lowerBound {
+            let start: Offset = try table.start(of: partition, log: log)
+            next = next < start ? start : log.lowerBound
+        }
+        if readsChanges { next = max(next, Offset(rawValue: try facts().compactedOffset)) }
+        guard next != from else { throw lost }
+        next = min(next, end)
+        table.warning = "\(lost.message), so the reader goes on at offset \(next)"
+        try table.loadColumns()
+        var page: HttpAnswer = try answer { _ in }
+        page.headers.append(("Strom-Missed-Offsets", "\(max(0, next.rawValue - from.rawValue))"))
+        return page
     }
 
     /// Answers with the rows that `fill` adds.
@@ -136,6 +174,7 @@ final class PartitionRows {
         let shared: Offset = try call.client.restart(
             from: from, of: known, in: PartitionName(table.topic.name, partition))
         guard shared < from else { return current }
+        divergence = shared
         throw ApiError(
             410, "\(name) has lost its records from offset \(shared) on, of which some were read",
             advice: "Read it again from there.")
@@ -145,8 +184,10 @@ final class PartitionRows {
     private func fetch(from start: Offset, maxBytes: Int) throws -> FetchedRecords {
         let waits: Bool = maxWaitMs > 0 && start < end && call.workers.beginPoll()
         defer { if waits { call.workers.endPoll() } }
-        return try table.fetch(
+        let fetched: FetchedRecords = try table.fetch(
             partition, from: start, maxBytes: maxBytes, waitingMs: waits ? maxWaitMs : 0)
+        logEnd = fetched.isEmpty ? start : fetched.end
+        return fetched
     }
 
     func gone(_ what: String) -> ApiError { table.gone(partition, what) }
@@ -210,6 +251,10 @@ final class PartitionRows {
             }
         }
         guard hasMissed else { return }
+        guard !skipsLostOffsets else {
+            return table.warning =
+                "compaction may have purged deletes of \(name) that the reader needs"
+        }
         throw ApiError(
             410,
             "compaction may have purged deletes of \(name) that a reader at offset \(start) needs",

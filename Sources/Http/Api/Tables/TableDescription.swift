@@ -22,6 +22,8 @@ struct TableDescription {
     private let logs: [Range<Offset>]
     private let sample: TableSample
     private let hasAllColumns: Bool
+    /// Nil unless the call asks for them.
+    private let estimates: ColumnEstimates?
     private var urls: [(String, JSON)] = []
     /// What its leader says of each partition.
     private var facts: [Int32: DescribeTableResponse.Partitions] = [:]
@@ -35,6 +37,7 @@ struct TableDescription {
         logs = try leaders.stableRanges()
         sample = try TableSample(of: table, logs)
         hasAllColumns = try table.learnSchemas(in: logs)
+        estimates = try table.call.query.flag("statistics") ? ColumnEstimates(of: table, logs) : nil
         var request: DescribeTableRequest = DescribeTableRequest()
         request.topic = table.topic.name
         for leader in Set(leaders.leaders).sorted() {
@@ -96,6 +99,7 @@ struct TableDescription {
             ("definition", JSON(table.overrides[TopicSettings.definitionName])),
             ("estimatedRows", JSON(rowCount)),
             ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),
+            ("statistics", estimates?.json(forRows: rowCount) ?? .null),
             ("partitions", .array(partitions)), ("urls", .object(urls)),
             ("listeners", .array(listeners)), ("snapshots", .bool(true)),
             ("warnings", .array(try warnings().map(JSON.string))),
