@@ -116,6 +116,19 @@ def test_a_prepared_transaction_is_shown_as_such_and_its_abort_warns(api):
     assert not api.get("/transactions/shown")["prepared"] and gauges(api) == (0, 0)
 
 
+def test_the_transactions_of_one_sink_are_aborted_by_its_prefix(api):
+    own, others = ["totals-0-0", "totals-12-1"], ["totals-eu-0-0", "totals-0", "totals2-0-0"]
+    for name in own + others:
+        prepare(api, name)
+    assert abort_on_terminal(api, "--prefix", "totals", answer=b"no\n") != 0
+    done = run(api.broker, "txn", "abort", "--prefix", "totals", "--json", code=0)
+    assert json.loads(done.stdout) == {"aborted": own} and done.stderr.count("is prepared") == 2
+    assert [name for name in own + others if api.get(f"/transactions/{name}")["prepared"]] == others
+    assert "nothing to do" in strom(api.broker, "txn", "abort", "--prefix", "totals")
+    for name in others:
+        strom(api.broker, "txn", "abort", name)
+
+
 def abort_on_terminal(api, *words, answer, meanwhile=lambda: None):
     """Returns the exit code of the command, which must warn."""
     primary, secondary = pty.openpty()

@@ -101,7 +101,7 @@ package final class TransactionDriver: Sendable {
                 problem:
                     "the transaction \(transaction.id) was prepared over 15 minutes ago, and holds up readers, tables and tiering",
                 advice:
-                    "Restore its job from the last checkpoint. If the job is gone for good, `strom txn abort ID` discards its records."
+                    "Restore its job from the last checkpoint. If the job is gone for good, `strom txn abort ID` discards its records, and `strom txn abort --prefix PREFIX` those of all its tasks."
             )
         }
         core.brokerLog.keepAlerts(alerts, of: .forgottenTransaction)

@@ -15,6 +15,9 @@ struct TxnAbort: ParsableCommand {
             With a transactional ID, its coordinator aborts the open transaction, and the
             producer that began it is fenced. A new producer can use the ID.
 
+            With --prefix, it aborts the open transactions that a job of Flink or Spark has
+            left. Their IDs are its sink.transactional-id-prefix and two numbers.
+
             With --partition and --start, an abort marker is written to that partition
             alone, for a transaction that hangs; `strom txn find-hanging` shows both.
 
@@ -23,11 +26,15 @@ struct TxnAbort: ParsableCommand {
 
             EXAMPLES
               strom txn abort billing-1
+              strom txn abort --prefix totals
               strom txn abort --partition orders:3 --start 1042
             """)
 
     @Argument(help: "The transactional ID.")
     var id: String?
+
+    @Option(help: "The sink.transactional-id-prefix of a job that is gone.")
+    var prefix: String?
 
     @Option(
         help: ArgumentHelp(
@@ -42,9 +49,12 @@ struct TxnAbort: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
+    private static let discards: String = "an abort discards them for good"
+
     func validate() throws {
-        guard (id == nil) != (partition == nil) else {
-            throw ValidationError("Name a transactional ID, or use --partition with --start.")
+        guard [id != nil, prefix != nil, partition != nil].count(where: { $0 }) == 1 else {
+            throw ValidationError(
+                "Name a transactional ID, or use --partition with --start, or --prefix.")
         }
         guard (partition == nil) == (start == nil) else {
             throw ValidationError("--partition and --start must be used together.")
@@ -57,6 +67,7 @@ struct TxnAbort: ParsableCommand {
     func run() throws {
         let client = try options.client()
         if let id { return try abort(id, client) }
+        if let prefix { return try abort(ofSink: prefix, client) }
         guard let partition, let index = partition.partitions?.first, let start else { return }
         let producer = try client.abortTransaction(
             at: start, of: PartitionName(partition.topic, index)
@@ -71,7 +82,8 @@ struct TxnAbort: ParsableCommand {
             }
             guard let prepared else { return }
             try confirm(
-                prepared, "its commit would succeed without the records of this partition", client)
+                [prepared], "its commit would succeed without the records of this partition", client
+            )
         }
         try notify(
             "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) aborted",
@@ -80,7 +92,7 @@ struct TxnAbort: ParsableCommand {
 
     private func abort(_ id: String, _ client: KafkaClient) throws {
         let state: TransactionState? = try client.abortTransaction(of: id) {
-            try confirm($0, "an abort discards them for good", client)
+            try confirm([$0], Self.discards, client)
         }
         switch state {
         case .ongoing: try notify("\(id): transaction aborted, producer fenced", id)
@@ -90,19 +102,42 @@ struct TxnAbort: ParsableCommand {
         }
     }
 
-    /// Warns of the `loss` if the transaction is prepared, and asks on a terminal.
+    /// Only IDs of the form PREFIX-N-N count, because `totals-eu` may be the prefix of another job than `totals`.
+    private func abort(ofSink prefix: String, _ client: KafkaClient) throws {
+        var filter: TransactionFilter = TransactionFilter()
+        filter.states = [.ongoing]
+        let ids: [String] = try client.transactions(filter).map(\.id).sorted().filter { id in
+            let numbers = id.dropFirst(prefix.count + 1).split(
+                separator: "-", omittingEmptySubsequences: false)
+            return id.hasPrefix(prefix + "-") && numbers.map { UInt32($0) != nil } == [true, true]
+        }
+        try confirm(ids.map(client.describeTransaction), Self.discards, client)
+        let aborted: [String] = try ids.filter { try client.abortTransaction(of: $0) != nil }
+        guard !options.json else {
+            return try Output.print(.object([("aborted", .array(aborted.map(JSON.string)))]))
+        }
+        try Output.print(
+            aborted.isEmpty
+                ? ["\(prefix): nothing to do, no transaction with this prefix is open"]
+                : aborted.map { "\($0): transaction aborted, producer fenced" })
+    }
+
+    /// Warns of the `loss` for each transaction that is prepared, and asks on a terminal.
     private func confirm(
-        _ transaction: TransactionDescription, _ loss: String, _ client: KafkaClient
+        _ transactions: [TransactionDescription], _ loss: String, _ client: KafkaClient
     ) throws {
-        guard transaction.preparedTimeMs != nil else { return }
-        Notice.print(
-            "warning: the transaction of \(transaction.id) is prepared, not stuck: "
-                + "its job counts on its records, and \(loss)")
-        guard !yes, StandardStream.input.isTerminal else { return }
-        Notice.print("type yes to abort it")
+        let prepared: [TransactionDescription] = transactions.filter { $0.preparedTimeMs != nil }
+        for transaction in prepared {
+            Notice.print(
+                "warning: the transaction of \(transaction.id) is prepared, not stuck: "
+                    + "its job counts on its records, and \(loss)")
+        }
+        guard !prepared.isEmpty, !yes, StandardStream.input.isTerminal else { return }
+        Notice.print("type yes to abort \(transactions.count == 1 ? "it" : "them")")
         try Confirmation.read()
         // The job may have committed while the question was open, and begun another transaction.
-        guard try client.describeTransaction(transaction.id) == transaction else {
+        for transaction in prepared
+        where try client.describeTransaction(transaction.id) != transaction {
             throw Failure(
                 "the transaction of \(transaction.id) has changed meanwhile, so nothing was aborted",
                 advice: "`\(commandLine("txn describe", transaction.id))` shows its state.")
