@@ -17,7 +17,7 @@ struct SchemaCommand: ParsableCommand {
             """,
         subcommands: [
             SchemaList.self, SchemaGet.self, SchemaAdd.self, SchemaCheck.self, SchemaDelete.self,
-            SchemaConfig.self, SchemaExport.self, SchemaImport.self,
+            SchemaInfer.self, SchemaConfig.self, SchemaExport.self, SchemaImport.self,
         ])
 }
 
