@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import ssl
 import time
 import urllib.error
 import urllib.parse
@@ -20,13 +21,13 @@ class ApiError(Exception):
 
 
 def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: Mapping[str, str], timeout: float,
-         failure: Type[ApiError] = ApiError) -> Tuple[bytes, Mapping[str, str]]:
+         failure: Type[ApiError] = ApiError, context: Optional[ssl.SSLContext] = None) -> Tuple[bytes, Mapping[str, str]]:
     """The body and the headers of an answer. It asks again for up to `timeout` seconds while the broker is busy."""
     request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers))
     deadline = time.monotonic() + timeout
     while True:
         try:
-            with urllib.request.urlopen(request, timeout=timeout) as answer:
+            with urllib.request.urlopen(request, timeout=timeout, context=context) as answer:
                 return answer.read(), answer.headers
         except urllib.error.HTTPError as error:
             with error:

@@ -11,6 +11,7 @@ import uuid
 import warnings
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple, Union
 
+from strom._access import access
 from strom._api import ApiError, call
 
 Record = Dict[str, Any]
@@ -38,8 +39,9 @@ class Index:
                  key_format: Optional[str] = None, timeout: float = 60.0, partial: bool = False) -> None:
         if key_schema and key_format:
             raise ValueError("give either key_schema or key_format")
-        self._url: str = f"{url.rstrip('/')}/api/v1/topics/{urllib.parse.quote(topic, safe='')}/keys"
-        self._headers: Dict[str, str] = {"Content-Type": "application/json", **(headers or {})}
+        broker = access(url, None, None, None, headers or {})
+        self._url: str = f"{broker.url}/api/v1/topics/{urllib.parse.quote(topic, safe='')}/keys"
+        self._headers: Dict[str, str] = {"Content-Type": "application/json", **broker.headers}
         self._key_schema: bool = key_schema
         self._key_format: Optional[str] = key_format
         self._timeout: float = timeout

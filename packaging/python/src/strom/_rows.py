@@ -5,20 +5,27 @@ from __future__ import annotations
 import importlib
 import itertools
 import json
+import operator
 import re
 import urllib.parse
 import warnings
-from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Tuple
+from datetime import datetime, timezone
+from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Tuple, Union
 
+from strom._access import Access, access
 from strom._api import ApiError, call
+
+#: Where a read begins or ends.
+Bound = Union[None, datetime, int, Mapping[int, int]]
 
 #: These say why a row is in an answer, and are read only if they are named.
 _OF_ANSWERS = ("__change", "__change_offset", "__change_timestamp", "__lookup")
 
 
-def read(url: str, topic: str, *, columns: Optional[Sequence[str]] = None, filter: str = "", stream: bool = False,
+def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequence[str]] = None, filter: str = "", stream: bool = False,
          all_records: bool = False, bad_records: str = "fail", headers: Optional[Mapping[str, str]] = None,
-         timeout: float = 60.0) -> Any:
+         timeout: float = 60.0, user: Optional[str] = None, password: Optional[str] = None, profile: Optional[str] = None,
+         start: Bound = None, end: Bound = None) -> Any:
     """The committed rows that a topic has now, as a `pyarrow.Table`, or with `stream` as a `pyarrow.RecordBatchReader`.
 
     A compacted topic has the current row of each key, unless `all_records` asks for a row for each record. `filter` is a
@@ -26,14 +33,21 @@ def read(url: str, topic: str, *, columns: Optional[Sequence[str]] = None, filte
     `bad_records` is `skip`, which warns of their number, or `keep`. It also warns if the broker knows that rows may be missing
     or repeated.
 
-    `url` is that of any broker's admin listener, and `headers` may have an `Authorization`.
+    `start` and `end` limit the read to the records from the one and before the other. Each is a `datetime`, an offset for all
+    partitions, or a dictionary of offsets by partition. A compacted topic then has the rows that were current at the offset
+    `end`; with a time, it has those of its present rows that were written then.
+
+    `url` is that of any broker's admin listener. The login is `user` and `password`, that of a `profile` of the command line,
+    or an `Authorization` among the `headers`. A profile also gives its certificates, and its registry as the default `url`.
     """
     if isinstance(columns, str):
         raise TypeError("columns takes a list of names")
-    reader = _Reader(url, topic, bad_records, headers or {}, timeout)
+    if not topic:
+        raise TypeError("read needs a topic")
+    reader = _Reader(access(url, user, password, profile, headers or {}), topic, bad_records, timeout, start)
     if columns is None and stream:
         columns = [each["name"] for each in reader.table["columns"] if not each["masked"] and each["name"] not in _OF_ANSWERS]
-    pages = reader.rows(columns, filter, bool(reader.table["key"]) and not all_records)
+    pages = reader.rows(columns, _within(filter, start, end), bool(reader.table["key"]) and not all_records, end)
     # A schema that the broker meets meanwhile can add a column or widen one, or add fields to a struct.
     if not stream:
         tables = list(pages)
@@ -42,6 +56,21 @@ def read(url: str, topic: str, *, columns: Optional[Sequence[str]] = None, filte
     first = next(pages)
     batches = (batch for page in itertools.chain([first], pages) for batch in _fitting(page, first.schema).to_batches())
     return reader.arrow.RecordBatchReader.from_batches(first.schema, (batch for batch in batches if batch.num_rows))
+
+
+def _within(condition: str, start: Bound, end: Bound) -> str:
+    """Times need not rise with the offsets, so the broker compares that of each row."""
+    times = [f"__timestamp {sign} '{bound.astimezone(timezone.utc).isoformat()}'" for sign, bound in ((">=", start), ("<", end)) if isinstance(bound, datetime)]
+    return " and ".join([f"({condition})"] * bool(condition.strip()) + times) if times else condition
+
+
+def _offset(bound: Bound, partition: int, default: int) -> int:
+    found = bound.get(partition) if isinstance(bound, Mapping) else bound
+    if found is None or isinstance(found, datetime):
+        return default
+    if operator.index(found) < 0:
+        raise ValueError("an offset cannot be negative")
+    return found
 
 
 def _spelled(name: str) -> str:
@@ -58,27 +87,36 @@ def _fitting(page: Any, schema: Any) -> Any:
 class _Reader:
     """Reads the partitions of a topic up to the ends that they had at its creation."""
 
-    def __init__(self, url: str, topic: str, bad_records: str, headers: Mapping[str, str], timeout: float) -> None:
+    def __init__(self, broker: Access, topic: str, bad_records: str, timeout: float, start: Bound) -> None:
         try:
             self.arrow: Any = importlib.import_module("pyarrow")
         except ImportError:
             raise ImportError("strom.read needs pyarrow: pip install pyarrow") from None
-        base = re.sub("(/api/v1)?/*$", "", url if "://" in url else f"http://{url}")
-        self._url: str = f"{base}/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
+        self._broker: Access = broker
+        self._url: str = f"{broker.url}/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
         self._bad_records: str = bad_records
-        self._headers: Mapping[str, str] = headers
         self._timeout: float = timeout
-        self.table: Dict[str, Any] = json.loads(call(f"{self._url}/table", {}, None, headers, timeout)[0])
+        self._start: Bound = start
+        query = {"time": max(0, int(start.timestamp() * 1000))} if isinstance(start, datetime) else {}
+        self.table: Dict[str, Any] = json.loads(self._call("table", query)[0])
         self._warnings: Dict[str, None] = dict.fromkeys(self.table.get("warnings", []))
 
-    def rows(self, columns: Optional[Sequence[str]], condition: str, only_current: bool) -> Iterator[Any]:
+    def _call(self, path: str, query: Mapping[str, object]) -> Tuple[bytes, Mapping[str, str]]:
+        return call(f"{self._url}/{path}", query, None, self._broker.headers, self._timeout, context=self._broker.context)
+
+    def rows(self, columns: Optional[Sequence[str]], condition: str, only_current: bool, end: Bound) -> Iterator[Any]:
         """Yields at least one table for each partition; without `columns`, each has all that the broker knows by then."""
         if only_current and not (self.table.get("snapshots") or self.table["changes"]):
             raise ApiError(409, "the current rows of a topic without strom.changes=true need brokers of version 0.4.0")
         query: Dict[str, object] = {"filter": condition} if columns is None else {"filter": condition, "columns": self._listed(columns)}
         skipped = 0
         for partition in self.table["partitions"]:
-            for page, count in self._pages(partition, {**query, "snapshotOffset": partition["endOffset"]} if only_current else query):
+            number = partition["partition"]
+            last = min(_offset(end, number, partition["endOffset"]), partition["endOffset"])
+            first = _offset(self._start, number, max(partition["startOffset"], partition["offsetAtTime"] or 0))
+            # An empty range is read at the log's end, where it is no error, for the types of its columns.
+            first, last = (first, last) if first < last else (partition["endOffset"],) * 2
+            for page, count in self._pages(number, {**query, "from": first, "to": last, **({"snapshotOffset": last} if only_current else {})}):
                 skipped += count
                 yield page.select([name for name in page.column_names if name not in _OF_ANSWERS] if columns is None else list(columns))
         if skipped:
@@ -92,12 +130,11 @@ class _Reader:
         is_long = len(urllib.parse.quote(",".join(names))) > 6000
         return ",".join(dict.fromkeys("*" if is_long and name in of_value else _spelled(name) for name in names))
 
-    def _pages(self, partition: Mapping[str, int], wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
+    def _pages(self, partition: int, wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
         """Yields each page with the number of rows that it has skipped."""
-        query = {"topicId": self.table["topicId"], "from": partition["startOffset"], "to": partition["endOffset"],
-                 "badRecords": self._bad_records, "maxWaitMs": 500, **wanted}
+        query = {"topicId": self.table["topicId"], "badRecords": self._bad_records, "maxWaitMs": 500, **wanted}
         while True:
-            body, told = call(f"{self._url}/partitions/{partition['partition']}/rows", query, None, self._headers, self._timeout)
+            body, told = self._call(f"partitions/{partition}/rows", query)
             if told.get("Strom-Warning"):
                 self._warnings[told["Strom-Warning"]] = None
             yield self.arrow.ipc.open_stream(body).read_all(), int(told["Strom-Skipped-Rows"])
