@@ -3,7 +3,7 @@
 
     connectors/build.py FOLDER [flink] [spark]
 
-It keeps what it downloads in connectors/.jars. Those who have Maven can use pom.xml instead.
+It keeps what it downloads in connectors/.jars. The jars of a release come from pom.xml, which needs Maven Central.
 """
 
 import argparse
@@ -21,16 +21,19 @@ from pathlib import Path
 from typing import IO
 
 HERE: Path = Path(__file__).resolve().parent
-# The connector is compiled against the first, and runs on all.
-FLINK_VERSIONS: list[str] = ["2.1.3", "2.2.1", "2.3.0"]
+# One jar runs on all versions of its engine. Flink's is compiled against the first, and Spark's against the last.
+FLINK_VERSIONS: list[str] = ["1.20.5", "2.0.2", "2.1.3", "2.2.1", "2.3.0"]
+SPARK_VERSIONS: list[str] = ["3.5.10", "4.0.5", "4.1.4", "4.2.1", "4.3.0"]
+# The version for the module flink-2.1.
+FLINK_21: str = FLINK_VERSIONS[2]
 
 
 def flink(version: str = FLINK_VERSIONS[0]) -> list[Path]:
     return jars(f"apache-flink-libraries=={version}", "*/lib/*.jar")
 
 
-def spark() -> list[Path]:
-    return jars("pyspark==4.3.0", "*/deps/jars/*.jar")
+def spark(version: str = SPARK_VERSIONS[-1]) -> list[Path]:
+    return jars(f"pyspark=={version}", "*/deps/jars/*.jar")
 
 
 def kafka() -> Path:
@@ -82,18 +85,25 @@ def compile_java(folders: Iterable[Path], classes: Path, libraries: Iterable[Pat
     subprocess.run(["javac", *checks, *options, "-cp", class_path(libraries), "-d", str(classes), *sources], check=True)
 
 
+def compile_connector(engine: str, classes: Path) -> None:
+    """Leaves in a folder what the jar of an engine has."""
+    source = HERE / engine / "src/main"
+    compile_java([HERE / "common/src/main", source], classes, [kafka(), *(flink() if engine == "flink" else spark())])
+    if engine == "flink":
+        compile_java([HERE / "flink-2.1/src/main"], classes, [classes, *flink(FLINK_21)])
+    shutil.copytree(source / "resources", classes, dirs_exist_ok=True)
+    shutil.copy(kafka(), classes / "strom/kafka/kafka-clients.jar")
+
+
 def build(engine: str, folder: Path) -> Path:
-    """Builds the one jar that an engine needs, with Kafka's clients and their notices inside."""
+    """Builds the one jar that an engine needs."""
     target = folder / f"strom-{engine}.jar"
     folder.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        sources = [HERE / "common/src/main", HERE / engine / "src/main"]
-        compile_java(sources, Path(scratch), [kafka(), *(flink() if engine == "flink" else spark())])
-        shutil.copy(kafka(), target)
-        with zipfile.ZipFile(target, "a", zipfile.ZIP_DEFLATED) as jar:
-            for root in Path(scratch), sources[1] / "resources":
-                for file in sorted(filter(Path.is_file, root.rglob("*"))):
-                    jar.write(file, file.relative_to(root))
+        compile_connector(engine, Path(scratch))
+        with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED) as jar:
+            for file in sorted(filter(Path.is_file, Path(scratch).rglob("*"))):
+                jar.write(file, file.relative_to(scratch))
     return target
 
 

@@ -1,4 +1,4 @@
-<!-- `mvn package` should build the same jars as build.py. The tests use build.py, so this file has not been run. -->
+<!-- `mvn package` builds flink-2.1/target/strom-flink.jar and spark/target/strom-spark.jar. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>strom</groupId>
@@ -9,40 +9,72 @@
   <modules>
     <module>common</module>
     <module>flink</module>
+    <module>flink-2.1</module>
     <module>spark</module>
   </modules>
 
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <flink.version>2.1.3</flink.version>
+    <flink.version>1.20.5</flink.version>
+    <flink21.version>2.1.3</flink21.version>
     <spark.version>4.3.0</spark.version>
     <kafka.version>4.3.0</kafka.version>
+    <junit.version>4.13.2</junit.version>
+    <!-- The tests run offline with Debian's build of this plug-in, which has another number. -->
+    <surefire.version>2.22.2</surefire.version>
   </properties>
 
   <dependencies>
+    <!-- Each module names it, or Maven would take the scope `runtime` that kafka-clients gives it. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>1.7.36</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>junit</groupId>
       <artifactId>junit</artifactId>
-      <version>4.13.2</version>
+      <version>${junit.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <finalName>${project.artifactId}</finalName>
     <pluginManagement>
       <plugins>
         <plugin>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <version>3.10.1</version>
+          <configuration>
+            <proc>none</proc>
+          </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>3.3.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <version>${surefire.version}</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.3.0</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.4.1</version>
           <configuration>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <artifactSet>
               <includes>
                 <include>strom:*</include>
-                <include>org.apache.kafka:kafka-clients</include>
               </includes>
             </artifactSet>
           </configuration>

@@ -48,6 +48,24 @@ jobs:
           name: packages-${{ matrix.runner }}
           path: dist
 
+  connectors:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - name: Build with Maven, so that the jars have Apache's own kafka-clients
+        run: |
+          mvn --batch-mode --file connectors/pom.xml package
+          mkdir dist
+          cp connectors/flink-2.1/target/strom-flink.jar connectors/spark/target/strom-spark.jar dist
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages-connectors
+          path: dist
+
   image:
     needs: packages
     strategy:
@@ -78,7 +96,7 @@ jobs:
           docker push "$image"
 
   release:
-    needs: image
+    needs: [image, connectors]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -94,7 +94,7 @@ def checkpoint_bytes(flink, name, way, count):
 
 
 def measure_checkpoint(orders):
-    with brokers(1) as cluster, Flink(cluster, FLINK_VERSIONS[-1]) as flink:
+    with brokers(1, has_logins=True) as cluster, Flink(cluster, FLINK_VERSIONS[-1]) as flink:
         for name in "placed", "shipped":
             fill(flink.api, name, orders, *CHANGES, "strom.deletes=refuse")
         delta, regular = (checkpoint_bytes(flink, name, way, len(orders)) for name, way in (("delta", FORCE), ("regular", REGULAR)))

@@ -93,7 +93,7 @@ def connect_json(api, name):
 
 def allow_any_schema(topic, part="value"):
     url = f"http://{topic.api.broker.admin}/config/{topic.name}-{part}"
-    urlopen(Request(url, b'{"compatibility": "NONE"}', {"Content-Type": "application/json"}, method="PUT"), timeout=120).close()
+    urlopen(Request(url, b'{"compatibility": "NONE"}', {"Content-Type": "application/json"} | topic.api.headers, method="PUT"), timeout=120).close()
 
 
 def trim(topic):

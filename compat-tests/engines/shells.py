@@ -1,41 +1,34 @@
-"""Flink and Spark with Strom's connectors, in JVMs on loopback, and a cluster for them."""
+"""Flink and Spark with Strom's connectors, in JVMs on loopback, and brokers for them."""
 
+import atexit
 import contextlib
 import datetime
 import decimal
+import functools
 import json
 import os
+import re
+import shutil
 import subprocess
 import tempfile
 from pathlib import Path
+from urllib.parse import quote
 
 import build
 from api.row_cases import EAGER, EVERY_TYPE, read_lake
 from lib.api import Api
 from lib.cluster import Cluster, Node, free_ports, until
+from lib.commands import strom
+
+from .jvms import SessionCluster, java
 
 HERE = Path(__file__).parent
-OPENED = "java.lang java.lang.invoke java.net java.nio java.util java.util.concurrent.atomic sun.nio.ch sun.util.calendar sun.security.action"
-JAVA = ["java", "-Xmx3g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8",
-        *(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in OPENED.split())]
+#: The user of the connectors and of the tests' HTTP calls. The tests' own producers use a listener without logins.
+LOGIN = {"username": "ann", "password": "se=cret;7"}
 # Flink's settings for a delta join and a regular one, and its hint for a scan that ends.
 FORCE = {"table.optimizer.delta-join.strategy": "FORCE"}
 REGULAR = {"table.optimizer.delta-join.strategy": "NONE"}
 BOUNDED = "/*+ OPTIONS('scan.bounded' = 'true') */"
-# The connectors' warnings go to a file in the shell's folder.
-LOGGING = """
-appender.err.type = Console
-appender.err.name = err
-appender.err.target = SYSTEM_ERR
-appender.file.type = File
-appender.file.name = file
-appender.file.fileName = warnings.log
-rootLogger.level = error
-rootLogger.appenderRef.err.ref = err
-logger.strom.name = strom.client
-logger.strom.level = warn
-logger.strom.appenderRef.file.ref = file
-"""
 
 
 class EngineError(Exception):
@@ -49,6 +42,11 @@ def failure(action, *arguments, **options):
     except EngineError as error:
         return str(error)
     raise AssertionError(f"no error for {arguments}")
+
+
+def access_of(flink):
+    """The options with which a temporary table reaches the brokers."""
+    return ", ".join(f"'{name}' = '{value}'" for name, value in ({"url": flink.api.broker.admin} | LOGIN).items())
 
 
 def plain(value):
@@ -65,35 +63,59 @@ def rows_of_lake(api, topic):
 
 
 @contextlib.contextmanager
-def brokers(count):
-    """Brokers that keep their HTTP addresses over a restart, and advertise them."""
+def brokers(count, has_logins=False):
+    """Brokers that keep their addresses over a restart, and advertise them."""
     ports = list(free_ports(count))
     voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports, 1))
     shared = [*EAGER, f"controller.quorum.voters={voters}", "strom.admin.services=all", "log.retention.ms=-1", "num.partitions=3",
               f"default.replication.factor={count}", "transaction.abort.timed.out.transaction.cleanup.interval.ms=200"]
+
+    def node(lake, number, port, http, sasl):
+        guarded = [f"listeners=PLAINTEXT://127.0.0.1:{port},SASL_PLAINTEXT://127.0.0.1:{sasl}", "sasl.enabled.mechanisms=SCRAM-SHA-512"]
+        return Node([*shared, *guarded * has_logins, f"strom.lake.store=file://{lake}", f"node.id={number}", f"strom.admin.listener=HTTP://127.0.0.1:{http}",
+                     f"strom.admin.advertised.url=http://127.0.0.1:{http}"], port=port)
+
     with tempfile.TemporaryDirectory() as lake, Cluster([
-        Node([*shared, f"strom.lake.store=file://{lake}", f"node.id={number}", f"strom.admin.listener=HTTP://127.0.0.1:{http}", f"strom.admin.advertised.url=http://127.0.0.1:{http}"], port=port)
-        for number, (port, http) in enumerate(zip(ports, free_ports(count)), 1)
+        node(lake, number, *own) for number, own in enumerate(zip(ports, free_ports(count), free_ports(count)), 1)
     ]) as cluster:
         cluster.start()
+        if has_logins:
+            (secret := Path(cluster.nodes[0].home, "secret")).write_text(LOGIN["password"])
+            strom(cluster.nodes[0], "user", "add", LOGIN["username"], "--password-file", str(secret))
+            until(lambda: all(Api(each, ":".join(LOGIN.values())).get("/topics") for each in cluster.nodes), "the login")
         yield cluster
 
 
-def compiled(engine, folder):
-    jar = build.build(engine, folder)
-    build.compile_java([HERE / "shell", HERE / engine], folder / engine, [jar, *getattr(build, engine)()])
-    return [jar, folder / engine]
+@functools.cache
+def compiled(engine, version):
+    """A folder with the classes of the engine's shell, which works without the connector."""
+    folder = scratch()
+    for name in "Json.java", "StromException.java":
+        shutil.copy(build.HERE / "common/src/main/java/strom/client" / name, folder)
+    build.compile_java([HERE / "shell", HERE / engine, folder], folder, getattr(build, engine)(version))
+    return folder
+
+
+@functools.cache
+def connector(engine):
+    return build.build(engine, scratch())
+
+
+def scratch():
+    """A folder that lasts as long as this process."""
+    atexit.register(shutil.rmtree, folder := Path(tempfile.mkdtemp(prefix="strom-engines-")))
+    return folder
 
 
 class Shell(contextlib.AbstractContextManager):
-    """The JVM starts with the first request, and again after it was killed."""
+    """The JVM starts with the first request, and again after it was killed. The brokers must have logins."""
 
-    def __init__(self, cluster, engine, jars, properties):
-        self.cluster, self.api, self.process = cluster, Api(cluster.nodes[0]), None
+    def __init__(self, cluster, engine, version, properties, has_connector=True):
+        self.cluster, self.version, self.process = cluster, version, None
+        self.api = Api(cluster.nodes[0], ":".join(LOGIN.values()))
         self.home = Path(tempfile.mkdtemp(dir=cluster.nodes[0].home))
-        (self.home / "log4j2.properties").write_text(LOGGING)
-        self.command = [*JAVA, f"-Djava.io.tmpdir={self.home}", "-Dlog4j.configurationFile=log4j2.properties", *(f"-D{name}={value}" for name, value in properties.items()),
-                        "-cp", build.class_path(compiled(engine, self.home) + jars), f"{engine.title()}Shell"]
+        self.jars = [*[connector(engine)] * has_connector, compiled(engine, version), *getattr(build, engine)(version)]
+        self.command = java(self.home, "shell", self.jars, *(f"-D{name}={value}" for name, value in properties.items()), f"{engine.title()}Shell")
 
     def ask(self, **request):
         self.process = self.process or subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -108,8 +130,9 @@ class Shell(contextlib.AbstractContextManager):
             raise EngineError(answer["error"])
         return answer["result"]
 
-    def warnings(self):
-        return (self.home / "warnings.log").read_text().splitlines()
+    def warnings(self, process="*"):
+        """What the connector has logged in all JVMs, or in the `shell`."""
+        return [line for path in self.home.glob(f"{process}.warnings") for line in path.read_text().splitlines()]
 
     def kill(self):
         if process := self.process:
@@ -122,21 +145,24 @@ class Shell(contextlib.AbstractContextManager):
 
 
 class Flink(Shell):
-    """Each request has a session and a catalog of its own, and each job a cluster."""
+    """A client of a session cluster. Each request has a session and a catalog of its own."""
 
-    SETTINGS = {"parallelism.default": "2", "rest.bind-port": "0", "heartbeat.timeout": "10 min", "pekko.ask.timeout": "5 min",
-                "restart-strategy.type": "none", "table.local-time-zone": "Asia/Kolkata", "taskmanager.memory.managed.size": "512m",
-                "taskmanager.memory.network.min": "128m", "taskmanager.memory.network.max": "128m",
-                **dict.fromkeys(["rest.bind-address", "jobmanager.bind-host", "taskmanager.bind-host"], "127.0.0.1")}
+    SETTINGS = {"parallelism.default": "2", "restart-strategy.type": "none", "table.local-time-zone": "Asia/Kolkata", "execution.target": "remote"}
 
-    def __init__(self, cluster, version):
-        super().__init__(cluster, "flink", build.flink(version), {})
-        self.version = version
+    def __init__(self, cluster, version, has_connector=True):
+        super().__init__(cluster, "flink", version, {}, has_connector)
+        self.servers = SessionCluster(self.home, self.jars)
 
-    def run(self, verb, statements, settings=None, access=None):
-        options = {"type": "strom", "url": f"http://{self.api.broker.admin}"} | (access or {})
+    def kill(self):
+        super().kill()
+        self.servers.kill()
+
+    def run(self, verb, statements, settings=None, access=None, jars=()):
+        options = {"type": "strom", "url": f"http://{self.api.broker.admin}"} | LOGIN | (access or {})
         catalog = ", ".join(f"'{name}' = '{value}'" for name, value in options.items())
-        return self.ask(verb=verb, statements=[f"CREATE CATALOG strom WITH ({catalog})", "USE CATALOG strom", *statements], settings=self.SETTINGS | (settings or {}))
+        opening = [*(f"ADD JAR '{jar}'" for jar in jars), f"CREATE CATALOG strom WITH ({catalog})", "USE CATALOG strom"]
+        host, port = self.servers.address().split(":")
+        return self.ask(verb=verb, statements=[*opening, *statements], settings=self.SETTINGS | {"rest.address": host, "rest.port": port} | (settings or {}))
 
     def sql(self, *statements, **options):
         """The rows of the last statement, in streaming mode."""
@@ -148,9 +174,9 @@ class Flink(Shell):
     def plan(self, statement, settings=None):
         return self.sql(f"EXPLAIN {statement}", settings=settings)[0][0].split("== Optimized Execution Plan ==")[1]
 
-    def start(self, *statements, settings=None, restored=None, **options):
-        """Starts a job that makes checkpoints, from the folder `restored` if there is one."""
-        own = {"execution.checkpointing.interval": "1 s", "execution.checkpointing.dir": f"file://{self.home}",
+    def start(self, *statements, settings=None, restored=None, has_checkpoints=True, **options):
+        """Starts a job, from the folder `restored` if there is one."""
+        own = {"execution.checkpointing.dir": f"file://{self.home}", **({"execution.checkpointing.interval": "1 s"} if has_checkpoints else {}),
                **({"execution.state-recovery.path": str(restored)} if restored else {})}
         return Job(self, self.run("start", statements, own | (settings or {}), **options))
 
@@ -168,6 +194,15 @@ class Job(contextlib.AbstractContextManager):
         folders = [each.parent for each in (self.flink.home / self.name).glob("chk-*/_metadata")]
         return max(folders, key=lambda folder: int(folder.name[4:]), default=None)
 
+    def metric(self, name):
+        """The sum of a metric over all subtasks and operators; None while none has it."""
+        found = []
+        for vertex in self.flink.servers.get(f"/jobs/{self.name}")["vertices"]:
+            path = f"/jobs/{self.name}/vertices/{vertex['id']}/metrics"
+            if ids := [each["id"] for each in self.flink.servers.get(path) if re.search(rf"{name}$", each["id"])]:
+                found += [float(each["value"]) for each in self.flink.servers.get(f"{path}?get={quote(','.join(ids))}")]
+        return sum(found) if found else None
+
     def save(self):
         """Returns a new savepoint."""
         return self.flink.ask(verb="save", job=self.name, folder=f"file://{self.flink.home}")
@@ -183,11 +218,12 @@ class Job(contextlib.AbstractContextManager):
 
 
 class Spark(Shell):
-    def __init__(self, cluster):
-        super().__init__(cluster, "spark", build.spark(), {
+    def __init__(self, cluster, version):
+        self.access = {"url": cluster.nodes[0].admin} | LOGIN
+        super().__init__(cluster, "spark", version, {
             "spark.master": "local[2]", "spark.ui.enabled": "false", "spark.sql.shuffle.partitions": 2, "spark.log.level": "WARN",
             "spark.driver.host": "127.0.0.1", "spark.sql.datetime.java8API.enabled": "true",
-            "spark.sql.catalog.strom": "strom.spark.StromCatalog", "spark.sql.catalog.strom.url": cluster.nodes[0].admin})
+            "spark.sql.catalog.strom": "strom.spark.StromCatalog", **{f"spark.sql.catalog.strom.{name}": value for name, value in self.access.items()}})
 
     def sql(self, statement):
         return self.ask(statement=statement)
@@ -196,6 +232,21 @@ class Spark(Shell):
         """The rows of the last statement. As in Flink, the names of tables need no catalog."""
         return [self.sql(each) for each in ("USE strom", *statements)][-1]
 
-    def stream(self, table, columns, target, options):
+    def stream(self, table, columns, target, options, writing=None):
         """Copies what is new into a table or a folder, and returns the number of rows in each micro-batch."""
-        return self.ask(table=table, columns=columns, target=str(target), options=options, checkpoint=f"{self.home}/checkpoints/{Path(target).name}")
+        # In Spark 3.5, a stream has metadata columns only if they are declared.
+        if self.version < "4" and (named := [name for name in ("__change STRING", "__partition INT") if any(name.split()[0] in each for each in columns)]):
+            declared = ", ".join([f"{name} {kind}" for name, kind, _ in self.sql(f"DESCRIBE {table}") if name and name[0] != "#"] + named)
+            options, columns = options | self.access | {"topic": table.removeprefix("strom."), "schema": declared}, [each for each in columns if each != "__change"]
+        return self.ask(table=table, columns=columns, target=str(target), options=options, writing=writing or {}, checkpoint=str(self.checkpoint(target)))
+
+    def checkpoint(self, target):
+        return self.home / "checkpoints" / Path(target).name
+
+    def load(self, topic, schema, **options):
+        """The rows of `format("strom")` with declared columns."""
+        return self.ask(schema=schema, options=self.access | {"topic": topic} | options)
+
+    def save(self, query, topic, **options):
+        """Writes the rows of a query with `format("strom")`."""
+        self.ask(query=query, options=self.access | {"topic": topic} | options)

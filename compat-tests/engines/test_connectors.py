@@ -6,7 +6,7 @@ from pathlib import Path
 import build
 from lib.programs import install, passes
 
-from .shells import JAVA
+from .jvms import JAVA
 
 # Its manifest names the jar of Hamcrest.
 JUNIT = Path("/usr/share/java/junit4.jar")

@@ -8,11 +8,10 @@ from pathlib import Path
 
 import pytest
 from api.record_cases import create, register, write
-from api.row_cases import CHANGES, Topic, apply, read, tuples, updates
+from api.row_cases import CHANGES, Topic, apply, lake_of, read, tuples, updates
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
-from lib.lake import attached
 from lib.strom import ROOT
 
 from .shells import FORCE, REGULAR, failure
@@ -125,7 +124,7 @@ def check_histories(flink, topic):
     found = flink.batch(f"SELECT _log_offset, _change_type, id, n FROM `{topic}$changelog`")
     words = {"+I": "insert", "-U": "update_before", "+U": "update_after", "-D": "delete"}
     query = f"SELECT __offset, __change, id, n FROM lake.strom.{topic}__changelog WHERE __offset >= {found[0][0]} ORDER BY 1, 2 DESC"
-    assert len(found) > 1000 and found == [[offset, words[change], *row] for offset, change, *row in attached(flink.api.broker).execute(query).fetchall()]
+    assert len(found) > 1000 and found == [[offset, words[change], *row] for offset, change, *row in lake_of(flink.api).execute(query).fetchall()]
     halves = [[offset, change + (suffix if change == "update" else ""), *row]
               for change, offset, _, *both in flink.batch(f"SELECT * FROM `{topic}$binlog`") for suffix, row in zip(("_before", "_after"), both) if row]
     assert halves == found
@@ -137,7 +136,7 @@ def test_a_compacted_topic_is_copied_with_its_deletes_and_without_state(flink):
     topic.write(new)
     flink.sql("CREATE TABLE twin (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT)", "CREATE TABLE few LIKE twin",
               "CREATE TABLE filled (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT NOT NULL)")
-    assert "ChangelogNormalize" not in flink.plan("INSERT INTO twin SELECT * FROM upserts")
+    assert ("ChangelogNormalize" in flink.plan("INSERT INTO twin SELECT * FROM upserts")) == (flink.version < "2.1")
     for name, condition, least in ("twin", "", 0), ("filled", "", 0), ("few", "WHERE n >= 500", 500):
         with flink.start(f"INSERT INTO {name} SELECT * FROM upserts {condition}") as job:
             job.until(lambda: dict(rows(flink, name, "id", "n")) == {k: n for k, n in model.items() if n >= least}, name)

@@ -10,7 +10,7 @@ from api.row_cases import Topic, of_every_type, random_filter, read, record, tup
 from lib.certificates import Certificates
 from lib.strom import Broker
 
-from .shells import BOUNDED, failure, rows_of_lake
+from .shells import BOUNDED, access_of, failure, rows_of_lake
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
@@ -96,7 +96,7 @@ def test_8_statistics_change_the_order_of_a_join(flink):
     for name, count in {"ta": 1000, "tb": 10, "tc": 20}.items():
         topics[name].write({"k": n} for n in range(count))
     assert joined_first() == {"tb", "tc"}
-    topics["tc"].write({"k": n} for n in range(50000))
+    topics["tc"].write({"k": n % 20} for n in range(50000))
     assert joined_first() == {"ta", "tb"}
 
 
@@ -112,7 +112,7 @@ def test_tables_are_altered_and_dropped_and_mistakes_are_named(flink):
         "SELECT * FROM t /*+ OPTIONS('scan.start' = 'now') */": "scan.start must be", "ALTER TABLE t RENAME a TO z": "renames",
     }.items():
         assert words in (found := failure(flink.batch, statement)), found
-    temporary = f"CREATE TEMPORARY TABLE x (b STRING) WITH ('connector' = 'strom', 'url' = '{flink.api.broker.admin}', 'topic' = 't')"
+    temporary = f"CREATE TEMPORARY TABLE x (b STRING) WITH ('connector' = 'strom', {access_of(flink)}, 'topic' = 't')"
     assert flink.batch(temporary, "SELECT COUNT(*) FROM x") == [[2]]
     assert ["u"] not in flink.sql("SHOW TABLES") and ["t"] in flink.sql("SHOW TABLES")
     flink.batch("DROP TABLE t", "CREATE TABLE t (a STRING)", "INSERT INTO t VALUES ('new')")

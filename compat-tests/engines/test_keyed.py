@@ -35,7 +35,9 @@ def test_update_and_delete_reach_the_rows_of_another_producer(engine, producer):
 @pytest.mark.parametrize("producer", WRITABLE)
 def test_an_insert_replaces_the_rows_of_another_producer(engine, producer):
     name = produced(engine, producer, "inserted")
-    engine.batch(f"INSERT INTO {name} (id, n) VALUES " + ", ".join(f"({n}, 1)" for n in range(2, 14)))
+    # Spark 3.5 wants a value for each column.
+    columns, more = ("id, n, seen", ", CAST(NULL AS TIMESTAMP)") if (producer, engine.version[0]) == ("debezium", "3") else ("id, n", "")
+    engine.batch(f"INSERT INTO {name} ({columns}) VALUES " + ", ".join(f"({n}, 1{more})" for n in range(2, 14)))
     assert rows(engine.api, name) == [(n, int(n >= 2)) for n in range(14)]
     assert has_one_place_for_each_key(engine.api, name)
 
@@ -136,5 +138,5 @@ def test_a_warning_of_the_broker_is_logged_once(engine):
     until(lambda: topic.describe()["warnings"], "the warning")
     for _ in range(2):
         engine.batch("SELECT * FROM diverged")
-    logged = [line for line in engine.warnings() if line.startswith("Topic diverged: ")]
+    logged = [line for line in engine.warnings("shell") if line.startswith("Topic diverged: ")]
     assert logged and len(logged) == len(set(logged)), logged

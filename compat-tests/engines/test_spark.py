@@ -40,7 +40,7 @@ def test_10_columns_and_offsets_are_pruned_and_a_small_topic_is_broadcast(spark)
     assert spark.sql("SELECT n FROM strom.large WHERE __partition = 0 AND __offset BETWEEN 19998 AND 19999") == [[19998], [19999]]
     assert spark.sql("SELECT count(*) FROM strom.small") == [[1]]
     assert "cannot be decoded" in failure(spark.sql, "SELECT max(n) FROM strom.large")
-    assert spark.sql("SELECT count(n) FROM strom.large WITH ('scan.bad-records' = 'skip')") == [[20000]]
+    assert len(spark.load("large", "n BIGINT", **{"scan.bad-records": "skip"})) == 20000
 
 
 def test_10_a_stream_restarts_exactly(spark):

@@ -9,11 +9,10 @@ import time
 
 import pyarrow
 from api.record_cases import base64_of, create, register
-from api.row_cases import COMPACTING, Topic, arrow, record, tuples
+from api.row_cases import COMPACTING, Topic, arrow, lake_of, record, tuples
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import run
-from lib.lake import attached
 
 from . import alerts, connect_json, places, repair, rows, trim
 
@@ -162,7 +161,7 @@ class KeyedTopic(Topic):
     def check_lake(self):
         if "strom.lake" in self.settings:
             until(lambda: run(self.api.broker, "lake", "flush", self.name).returncode == 0, "a flush")
-            found = tuples(pyarrow.table(attached(self.api.broker).sql(f"SELECT k, n FROM lake.strom.{self.name}")))
+            found = tuples(pyarrow.table(lake_of(self.api).sql(f"SELECT k, n FROM lake.strom.{self.name}")))
             assert sorted(found, key=repr) == self.rows, "the lake"
 
     def replayed(self):

@@ -22,7 +22,7 @@ class Api:
     """`api.get("/topics", limit=5)`, `api.post("/topics", {"topic": "a"}, status=201)`; `login` is `user:password`."""
 
     def __init__(self, broker, login=None):
-        self.broker = broker
+        self.broker, self.login = broker, login
         self.headers = {"Authorization": "Basic " + base64.b64encode(login.encode()).decode()} if login else {}
 
     def send(self, method, path, body=None, **query):

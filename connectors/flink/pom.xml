@@ -5,7 +5,7 @@
     <artifactId>strom-connectors</artifactId>
     <version>1-SNAPSHOT</version>
   </parent>
-  <artifactId>strom-flink</artifactId>
+  <artifactId>strom-flink-shared</artifactId>
 
   <dependencies>
     <dependency>
@@ -32,12 +32,4 @@
       <scope>provided</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -22,6 +22,7 @@
   </dependencies>
 
   <build>
+    <finalName>strom-spark</finalName>
     <plugins>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

@@ -109,10 +109,18 @@ def read(api, topic, *columns, **options):
     return strom.read(f"http://{api.broker.admin}", topic, columns=columns or None, headers=api.headers, **options)
 
 
+def lake_of(api):
+    """DuckDB with the broker's catalog as `lake`, under the login of `api`."""
+    if not api.login:
+        return attached(api.broker)
+    user, password = api.login.split(":", 1)
+    return attached(api.broker, f"CLIENT_ID '{user}', CLIENT_SECRET '{password}', OAUTH2_SERVER_URI 'http://{api.broker.admin}/iceberg/v1/oauth/tokens'")
+
+
 def read_lake(api, topic):
     """The rows of the lake table by their ids. DuckDB reads them, because pyiceberg turns some null lists into empty ones."""
     command(api.broker, "lake", "flush", topic)
-    return pyarrow.table(attached(api.broker).sql(f"SELECT * FROM lake.strom.{topic} ORDER BY id"))
+    return pyarrow.table(lake_of(api).sql(f"SELECT * FROM lake.strom.{topic} ORDER BY id"))
 
 
 def tuples(table):

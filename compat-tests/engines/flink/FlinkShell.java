@@ -19,14 +19,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Runs statements in local Flink clusters. Each line of input is a request in JSON, and gets one
- * line as its answer.
+ * Runs statements as a client of a Flink cluster. Each line of input is a request in JSON, and gets
+ * one line as its answer.
  */
 public final class FlinkShell {
     private final Map<String, JobClient> jobs = new HashMap<>();
+    private final Map<JobClient, CompletableFuture<?>> results = new HashMap<>();
 
     /** Returns its argument, but fails its task once for each time that the named file is made. */
     public static final class Fragile extends ScalarFunction {
@@ -35,6 +37,18 @@ public final class FlinkShell {
         public Long eval(Long value, String file) {
             if (new File(file).delete()) {
                 throw new IllegalStateException("The test has killed this task.");
+            }
+            return value;
+        }
+    }
+
+    /** Returns its argument, but not while the named file exists. */
+    public static final class Held extends ScalarFunction {
+        private static final long serialVersionUID = 1L;
+
+        public Long eval(Long value, String file) throws InterruptedException {
+            while (new File(file).exists()) {
+                Thread.sleep(20);
             }
             return value;
         }
@@ -50,7 +64,7 @@ public final class FlinkShell {
             case "check" -> isRunning(job);
             case "cancel" ->
                     job.cancel()
-                            .thenCompose(done -> job.getJobExecutionResult())
+                            .thenCompose(done -> results.get(job))
                             .handle((result, error) -> null)
                             .get();
             case "save" ->
@@ -68,8 +82,8 @@ public final class FlinkShell {
     }
 
     /** Throws the cause if the job has failed. */
-    private static boolean isRunning(JobClient job) {
-        return job.getJobExecutionResult().getNow(null) == null;
+    private boolean isRunning(JobClient job) {
+        return results.get(job).getNow(null) == null;
     }
 
     private Object run(Json request) throws Exception {
@@ -77,6 +91,7 @@ public final class FlinkShell {
                 TableEnvironment.create(
                         Configuration.fromMap(request.get("settings").textMembers()));
         session.createTemporarySystemFunction("fragile", Fragile.class);
+        session.createTemporarySystemFunction("held", Held.class);
         List<String> statements = request.get("statements").texts();
         statements.subList(0, statements.size() - 1).forEach(session::executeSql);
         String last = statements.get(statements.size() - 1);
@@ -87,6 +102,7 @@ public final class FlinkShell {
         if (request.get("verb").text().equals("start")) {
             JobClient job = result.getJobClient().orElseThrow();
             jobs.put(job.getJobID().toString(), job);
+            results.put(job, job.getJobExecutionResult());
             return job.getJobID().toString();
         }
         List<Object> rows = new ArrayList<>();

@@ -1,15 +1,19 @@
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.streaming.DataStreamReader;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.StreamingQueryProgress;
 import org.apache.spark.sql.streaming.Trigger;
 
-import scala.jdk.javaapi.CollectionConverters;
-
 import strom.client.Json;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Runs statements and streams in a local Spark, which takes its settings from the system's
@@ -23,18 +27,28 @@ public final class SparkShell {
     }
 
     private Object answer(Json request) throws Exception {
+        Map<String, String> options = request.get("options").textMembers();
         if (request.has("statement")) {
-            return Shell.plain(
-                    spark.sql(request.get("statement").text()).collectAsList().toArray(),
-                    SparkShell::open);
+            return collect(spark.sql(request.get("statement").text()));
         }
+        if (request.has("schema")) {
+            String schema = request.get("schema").text();
+            return collect(spark.read().format("strom").schema(schema).options(options).load());
+        }
+        if (request.has("query")) {
+            Dataset<Row> given = spark.sql(request.get("query").text());
+            given.write().format("strom").options(options).mode("append").save();
+            return null;
+        }
+        DataStreamReader reader = spark.readStream().options(options);
         Dataset<Row> rows =
-                spark.readStream()
-                        .options(request.get("options").textMembers())
-                        .table(request.get("table").text());
+                options.containsKey("schema")
+                        ? reader.format("strom").schema(options.get("schema")).load()
+                        : reader.table(request.get("table").text());
         var writer =
                 rows.selectExpr(request.get("columns").texts().toArray(String[]::new))
                         .writeStream()
+                        .options(request.get("writing").textMembers())
                         .option("checkpointLocation", request.get("checkpoint").text())
                         .trigger(Trigger.AvailableNow());
         String target = request.get("target").text();
@@ -48,13 +62,29 @@ public final class SparkShell {
                 .toList();
     }
 
+    private static Object collect(Dataset<Row> rows) {
+        return Shell.plain(rows.collectAsList().toArray(), SparkShell::open);
+    }
+
+    /** It uses only what Scala 2.12 and 2.13 share. */
     private static Object open(Object value) {
-        Object inner = value instanceof Row row ? row.toSeq() : value;
-        if (inner instanceof scala.collection.Map<?, ?> map) {
-            return CollectionConverters.asJava(map);
+        if (value instanceof Row row) {
+            return IntStream.range(0, row.size()).mapToObj(row::get).toArray();
         }
-        return inner instanceof scala.collection.Seq<?> items
-                ? CollectionConverters.asJava(items).toArray()
-                : inner;
+        if (!(value instanceof scala.collection.Iterable<?> collection)) {
+            return value;
+        }
+        List<Object> items = new ArrayList<>();
+        for (var rest = collection.iterator(); rest.hasNext(); ) {
+            items.add(rest.next());
+        }
+        if (!(value instanceof scala.collection.Map)) {
+            return items.toArray();
+        }
+        Map<Object, Object> map = new HashMap<>();
+        for (Object item : items) {
+            map.put(((scala.Tuple2<?, ?>) item)._1(), ((scala.Tuple2<?, ?>) item)._2());
+        }
+        return map;
     }
 }

@@ -2,6 +2,8 @@ package strom.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -11,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +31,12 @@ import java.util.concurrent.TimeoutException;
  * thread may use it.
  */
 public final class Api {
-    private static final Map<Connection, Api> SHARED = new ConcurrentHashMap<>();
+    /**
+     * The thread of an HttpClient ends only when that is collected, and keeps a job's classes
+     * loaded until then. So only those who use a client hold it.
+     */
+    private static final Map<Connection, Reference<Api>> SHARED = new HashMap<>();
+
     private static final Set<Integer> RETRIABLE = Set.of(429, 502, 503, 504);
 
     /** A broker that has not answered is avoided for so long. */
@@ -52,8 +60,14 @@ public final class Api {
     }
 
     /** Returns the one client that the tasks of a process share. */
-    public static Api of(Connection connection) {
-        return SHARED.computeIfAbsent(connection, Api::new);
+    public static synchronized Api of(Connection connection) {
+        SHARED.values().removeIf(each -> each.refersTo(null));
+        Api api = SHARED.containsKey(connection) ? SHARED.get(connection).get() : null;
+        if (api == null) {
+            api = new Api(connection);
+            SHARED.put(connection, new WeakReference<>(api));
+        }
+        return api;
     }
 
     /** Escapes a name for a path or a query. */
@@ -180,6 +194,7 @@ public final class Api {
                         + " answers "
                         + answer.statusCode()
                         + ": "
-                        + text.replace("badRecords=skip", "the option scan.bad-records=skip"));
+                        + text.replace("badRecords=skip", "the option scan.bad-records=skip")
+                                .replace("lostOffsets=skip", "the option scan.lost-offsets=skip"));
     }
 }

@@ -43,6 +43,11 @@ final class ArrowBatch {
     /** Where the next buffer is described. */
     private int nextBuffer;
 
+    /** The value in JSON from which the declared columns of one row are read. */
+    private Json parsed;
+
+    private int parsedRow = -1;
+
     ArrowBatch(byte[] stream, SplitMembers splits) {
         this.splits = splits;
         bytes = ByteBuffer.wrap(stream).order(ByteOrder.LITTLE_ENDIAN);
@@ -54,24 +59,21 @@ final class ArrowBatch {
         columns = vectors(follow(field(follow(field(follow(8), 2)), 1)));
     }
 
-    /** The rows, each with the values of these fields. They are decoded when they are asked for. */
+    /**
+     * The rows, each with the values of these fields. They are decoded when they are asked for.
+     *
+     * <p>In the place of a value that does not fit its field stands its {@link StromException}, so
+     * that a reader who skips the row still learns its offset and its kind of change.
+     */
     List<Object[]> rows(List<TableField> fields) {
-        if (fields.contains(TableField.VALUE)
-                && !fields.stream().map(TableField::path).toList().containsAll(columns.keySet())) {
+        List<String> paths = fields.stream().map(TableField::path).toList();
+        if (paths.contains(TableField.VALUE.path()) && !paths.containsAll(columns.keySet())) {
             throw new StromException(
                     "The topic's values now have a schema, so it has no column __value. Submit the"
                             + " query again, or give the topic strom.lake.value=bytes.");
         }
         IntFunction<Object[]> reader =
-                struct(
-                        fields.stream()
-                                .map(
-                                        each ->
-                                                reader(
-                                                        columns.get(each.path()),
-                                                        each.column(),
-                                                        each.path()))
-                                .toList());
+                struct(fields.stream().map(this::reader).map(ArrowBatch::orError).toList());
         return new AbstractList<>() {
             @Override
             public Object[] get(int row) {
@@ -81,6 +83,33 @@ final class ArrowBatch {
             @Override
             public int size() {
                 return rowCount;
+            }
+        };
+    }
+
+    private IntFunction<Object> reader(TableField field) {
+        if (!field.isDeclared()) {
+            return reader(columns.get(field.path()), field.column(), field.path());
+        }
+        IntFunction<Object> values = reader(TableField.VALUE);
+        return row -> {
+            if (row != parsedRow) {
+                parsed =
+                        values.apply(row) instanceof byte[] value
+                                ? PlainJson.parse(value)
+                                : new Json(null);
+                parsedRow = row;
+            }
+            return PlainJson.read(field.column(), parsed.get(field.name()));
+        };
+    }
+
+    private static IntFunction<Object> orError(IntFunction<Object> reader) {
+        return row -> {
+            try {
+                return reader.apply(row);
+            } catch (StromException error) {
+                return error;
             }
         };
     }
@@ -165,6 +194,9 @@ final class ArrowBatch {
                 && (vector.kind != column.kind() || vector.scale != column.scale())) {
             Column wider = Column.of(column.name(), vector.kind);
             return converted(nullable(vector, values(vector, wider, path)), wider, column);
+        }
+        if (vector.kind == Column.Kind.LIST && column.equals(TableField.HEADER_MAP.column())) {
+            return reader(vector, TableField.HEADERS.column(), path);
         }
         if (vector.kind
                 != (column.kind() == Column.Kind.VARIANT

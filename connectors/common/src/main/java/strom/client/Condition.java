@@ -42,7 +42,9 @@ public record Condition(
     }
 
     public static Condition isNull(TableField field, boolean wanted) {
-        return of(name(field) + (wanted ? " is null" : " is not null"));
+        return field.isDeclared()
+                ? ALWAYS
+                : of(name(field) + (wanted ? " is null" : " is not null"));
     }
 
     /** The sign that a comparison has after its sides were swapped. */
@@ -52,7 +54,8 @@ public record Condition(
 
     /** Compares a field with a value of its column, by one of SQL's signs. */
     public static Condition compare(TableField field, String sign, Object value) {
-        String literal = value == null ? null : literal(field.column(), value);
+        String literal =
+                value == null || field.isDeclared() ? null : literal(field.column(), value);
         if (literal == null) {
             return ALWAYS;
         }

@@ -61,6 +61,10 @@ public record Connection(Map<String, String> options) implements Serializable {
         if (options.containsKey("username") != options.containsKey("password")) {
             throw new StromException("The options 'username' and 'password' need each other.");
         }
+        // Java's own complaint about a header would quote it.
+        if (!options.getOrDefault("token", "").strip().matches("[ -~]*")) {
+            throw new StromException("The option 'token' has a character that no token has.");
+        }
         if (!options.getOrDefault("retry.timeout.ms", "0").matches("\\d{1,12}")) {
             throw new StromException(
                     "The option 'retry.timeout.ms' must be a number of milliseconds.");
@@ -78,7 +82,9 @@ public record Connection(Map<String, String> options) implements Serializable {
             String url =
                     (given.contains("://") ? given : "http://" + given)
                             .replaceFirst("(/api/v1)?/*$", "");
-            if (!url.matches("(?i)https?://[^@?#]+") || URI.create(url).getHost() == null) {
+            if (options.get("url").contains("@")
+                    || !url.matches("(?i)https?://[^?#]+")
+                    || URI.create(url).getHost() == null) {
                 throw new StromException(
                         "The option 'url' takes HTTP addresses without a login, such as"
                                 + " http://localhost:9644. Java refuses a host name with an"

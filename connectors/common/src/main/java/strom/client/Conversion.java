@@ -35,7 +35,7 @@ final class Conversion {
                     Arrays.equals(bytes, new String(bytes, UTF_8).getBytes(UTF_8)) ? bytes : null;
         }
         if (converted == null) {
-            throw new StromException(
+            throw StromException.badRow(
                     "The type of "
                             + to.name()
                             + " has changed: the column "

@@ -98,6 +98,11 @@ public record Json(Object value) {
     }
 
     private static final class Parser {
+        /** A record must not exhaust the stack, or the heap when its number is spelled out. */
+        private static final int MAX_DEPTH = 500;
+
+        private static final int MAX_EXPONENT = 5000;
+
         private final String text;
         private int position;
 
@@ -107,7 +112,7 @@ public record Json(Object value) {
 
         Object whole() {
             try {
-                Object value = value();
+                Object value = value(0);
                 require(position == text.length());
                 return value;
             } catch (IndexOutOfBoundsException | IllegalArgumentException error) {
@@ -117,14 +122,15 @@ public record Json(Object value) {
             }
         }
 
-        private Object value() {
+        private Object value(int depth) {
+            require(depth < MAX_DEPTH);
             if (take("{")) {
                 Map<Object, Object> members = new LinkedHashMap<>();
                 while (!take("}")) {
                     require((members.isEmpty() || take(",")) && take("\""));
                     String name = string();
                     require(take(":"));
-                    members.put(name, value());
+                    members.put(name, value(depth + 1));
                 }
                 return members;
             }
@@ -132,7 +138,7 @@ public record Json(Object value) {
                 List<Object> items = new ArrayList<>();
                 while (!take("]")) {
                     require(items.isEmpty() || take(","));
-                    items.add(value());
+                    items.add(value(depth + 1));
                 }
                 return items;
             }
@@ -150,7 +156,9 @@ public record Json(Object value) {
                     && "+-.0123456789eE".indexOf(text.charAt(position)) >= 0) {
                 position++;
             }
-            return new BigDecimal(text.substring(start, position));
+            BigDecimal number = new BigDecimal(text.substring(start, position));
+            require(Math.abs((long) number.scale()) < MAX_EXPONENT);
+            return number;
         }
 
         private String string() {

@@ -1,11 +1,14 @@
 package strom.client;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Makes the schemas for a new table's columns, in Avro or in JSON Schema. */
 final class NewSchema {
@@ -18,16 +21,32 @@ final class NewSchema {
     private NewSchema() {}
 
     /**
-     * Returns what the registry takes for a record with these columns; those of a key are never
-     * null.
+     * Returns what the registry takes for the key of a table; in Avro its fields are never null.
      */
-    static Map<String, String> of(List<Column> columns, boolean isKey, boolean isJson) {
-        Column root =
-                Column.of(
-                        NAMESPACE + (isKey ? ".Key" : ".Value"),
-                        Column.Kind.STRUCT,
-                        columns.toArray(Column[]::new));
-        Object schema = isJson ? object(root) : record(root, root.name(), isKey);
+    static Map<String, String> ofKey(NewTable table, boolean isJson) {
+        List<Column> columns = table.key().stream().map(table::column).toList();
+        return of(".Key", columns, column -> !isJson, isJson);
+    }
+
+    /** The same for the value, of whose columns only the required ones cannot be null. */
+    static Map<String, String> ofValue(
+            NewTable table, Predicate<Column> isRequired, boolean isJson) {
+        return of(".Value", table.columns(), isRequired, isJson);
+    }
+
+    /** The names of the fields that cannot be null in a schema that was made here. */
+    static Set<String> requiredFields(Json schema) {
+        Set<String> names = new HashSet<>(schema.get("required").texts());
+        schema.get("fields").items().stream()
+                .filter(field -> !field.has("default"))
+                .forEach(field -> names.add(field.get("name").text()));
+        return names;
+    }
+
+    private static Map<String, String> of(
+            String name, List<Column> columns, Predicate<Column> isRequired, boolean isJson) {
+        Column root = Column.of(NAMESPACE + name, Column.Kind.STRUCT).with(columns);
+        Object schema = isJson ? object(root, isRequired) : record(root, root.name(), isRequired);
         return Map.of(
                 "schemaType", isJson ? "JSON" : "AVRO", "schema", new Json(schema).toString());
     }
@@ -63,13 +82,13 @@ final class NewSchema {
         return members;
     }
 
-    private static Object record(Column column, String name, boolean isKey) {
+    private static Object record(Column column, String name, Predicate<Column> isRequired) {
         List<Object> fields = new ArrayList<>();
         for (Column field : column.fields()) {
             String own = Column.avroName(field.name());
             Object type = avro(field, name + "." + own + "_");
             fields.add(
-                    isKey
+                    isRequired.test(field)
                             ? members("name", own, "type", type)
                             : members("name", own, "type", List.of("null", type), "default", null));
         }
@@ -97,7 +116,7 @@ final class NewSchema {
             case TIMESTAMPTZ -> members("type", "long", "logicalType", "timestamp-micros");
             case LOCAL_NANOS -> members("type", "long", "logicalType", "local-timestamp-nanos");
             case TIMESTAMP_NANOS -> members("type", "long", "logicalType", "timestamp-nanos");
-            case STRUCT -> record(column, name, false);
+            case STRUCT -> record(column, name, field -> false);
             case LIST ->
                     members(
                             "type",
@@ -114,41 +133,48 @@ final class NewSchema {
         };
     }
 
-    private static Map<String, Object> object(Column column) {
+    private static Map<String, Object> object(Column column, Predicate<Column> isRequired) {
         Map<String, Object> properties = new LinkedHashMap<>();
-        column.fields()
-                .forEach(field -> properties.put(Column.avroName(field.name()), json(field)));
-        return members(
-                "type",
-                "object",
-                "title",
-                column.name(),
-                "properties",
-                properties,
-                "additionalProperties",
-                false);
+        List<String> required = new ArrayList<>();
+        for (Column field : column.fields()) {
+            String name = Column.avroName(field.name());
+            properties.put(name, isRequired.test(field) ? present(field) : json(field));
+            if (isRequired.test(field)) {
+                required.add(name);
+            }
+        }
+        Map<String, Object> schema =
+                members("type", "object", "title", column.name(), "properties", properties);
+        schema.put("additionalProperties", false);
+        if (!required.isEmpty()) {
+            schema.put("required", required);
+        }
+        return schema;
     }
 
     private static Object json(Column column) {
-        Map<String, Object> schema =
-                switch (column.kind()) {
-                    case BOOLEAN -> members("type", "boolean");
-                    case INT, LONG -> members("type", "integer");
-                    case DOUBLE -> members("type", "number");
-                    case STRING -> members("type", "string");
-                    case DATE -> members("type", "string", "format", "date");
-                    case TIMESTAMPTZ -> members("type", "string", "format", "date-time");
-                    case STRUCT -> object(column);
-                    case LIST -> members("type", "array", "items", json(column.fields().get(0)));
-                    case MAP ->
-                            members(
-                                    "type",
-                                    "object",
-                                    "additionalProperties",
-                                    json(mapValue(column, "JSON Schema")));
-                    default -> throw unmapped(column, "JSON Schema");
-                };
+        Map<String, Object> schema = present(column);
         schema.put("type", List.of("null", schema.get("type")));
         return schema;
+    }
+
+    private static Map<String, Object> present(Column column) {
+        return switch (column.kind()) {
+            case BOOLEAN -> members("type", "boolean");
+            case INT, LONG -> members("type", "integer");
+            case DOUBLE -> members("type", "number");
+            case STRING -> members("type", "string");
+            case DATE -> members("type", "string", "format", "date");
+            case TIMESTAMPTZ -> members("type", "string", "format", "date-time");
+            case STRUCT -> object(column, field -> false);
+            case LIST -> members("type", "array", "items", json(column.fields().get(0)));
+            case MAP ->
+                    members(
+                            "type",
+                            "object",
+                            "additionalProperties",
+                            json(mapValue(column, "JSON Schema")));
+            default -> throw unmapped(column, "JSON Schema");
+        };
     }
 }

@@ -6,8 +6,19 @@ import java.util.function.UnaryOperator;
 
 /** Reads a range of a partition, page by page. One thread at a time may use it. */
 public final class PageReader {
-    /** Rows with the values of the scan's fields, and what is left to read behind them. */
-    public record Page(List<Object[]> rows, RowRange rest, long skippedRows, int byteCount) {}
+    /**
+     * Rows with the values of the scan's fields, and what is left to read behind them.
+     *
+     * @param end that of the partition, or 0 if the broker is older than 0.4.0
+     * @param missedOffsets how many it has passed over because they are gone
+     */
+    public record Page(
+            List<Object[]> rows,
+            RowRange rest,
+            long end,
+            long skippedRows,
+            long missedOffsets,
+            int byteCount) {}
 
     private final RowScan scan;
     private final Api api;
@@ -57,7 +68,9 @@ public final class PageReader {
         return new Page(
                 new ArrowBatch(answer.body(), splits).rows(scan.fields()),
                 range,
+                answer.headers().firstValueAsLong("Strom-End-Offset").orElse(0),
                 Long.parseLong(header.apply("Strom-Skipped-Rows")),
+                answer.headers().firstValueAsLong("Strom-Missed-Offsets").orElse(0),
                 answer.body().length);
     }
 
@@ -80,6 +93,7 @@ public final class PageReader {
                         ? ""
                         : "&logVersion=" + Api.escape(range.logVersion()))
                 + (origin.isEmpty() ? "" : "&origin=" + Api.escape(origin))
+                + (scan.options().skipsLostOffsets() ? "&lostOffsets=skip" : "")
                 + (wantsChanges ? "&changes=true" : "")
                 + (range.snapshot() < 0 ? "" : "&snapshotOffset=" + range.snapshot());
     }

@@ -2,7 +2,11 @@ package strom.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.AbstractMap;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -12,7 +16,7 @@ import java.util.Objects;
  * @param schemaId the value of the header that names the key's schema, or null
  */
 record Place(Integer partition, byte[] key, byte[] schemaId) {
-    static final String SCHEMA_HEADER = "__key_schema_id";
+    private static final String SCHEMA_HEADER = "__key_schema_id";
 
     static Place of(Json json) {
         return new Place(
@@ -29,11 +33,8 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
                             + " deleted.");
         }
         byte[] schemaId = null;
-        for (Object each : Objects.requireNonNullElse(headers, new Object[0])) {
-            Object[] header = (Object[]) each;
-            if (new String((byte[]) header[0], UTF_8).equals(SCHEMA_HEADER)) {
-                schemaId = (byte[]) header[1];
-            }
+        for (Map.Entry<String, byte[]> header : headers(headers)) {
+            schemaId = header.getKey().equals(SCHEMA_HEADER) ? header.getValue() : schemaId;
         }
         return new Place((int) partition, key, schemaId);
     }
@@ -41,6 +42,29 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
     /** The same key, for a producer with a partitioner of its own. */
     Place anywhere() {
         return new Place(null, key, schemaId);
+    }
+
+    RecordWriter.Outgoing record(byte[] value) {
+        return new RecordWriter.Outgoing(
+                partition,
+                null,
+                key,
+                value,
+                schemaId == null ? List.of() : List.of(Map.entry(SCHEMA_HEADER, schemaId)));
+    }
+
+    /** The headers from the value of {@link TableField#HEADERS}. */
+    static List<Map.Entry<String, byte[]>> headers(Object pairs) {
+        List<Map.Entry<String, byte[]>> headers = new ArrayList<>();
+        for (Object each : Objects.requireNonNullElse((Object[]) pairs, new Object[0])) {
+            if (!(each instanceof Object[] pair) || pair[0] == null) {
+                throw new StromException("A header needs a name.");
+            }
+            headers.add(
+                    new AbstractMap.SimpleEntry<>(
+                            new String((byte[]) pair[0], UTF_8), (byte[]) pair[1]));
+        }
+        return headers;
     }
 
     private static byte[] bytes(Json base64) {

@@ -20,14 +20,18 @@ public final class RecordEncoder implements Serializable {
     public static final List<TableField> PLACE =
             List.of(TableField.HEADERS, TableField.KEY, TableField.PARTITION);
 
+    /** A row for a table without a primary key may have these fields too. */
+    public static final List<TableField> OWN =
+            List.of(TableField.KEY, TableField.HEADERS, TableField.TIMESTAMP);
+
     private final TopicTable table;
     private final ArrayList<TableField> fields;
 
-    /**
-     * The positions of the key's fields in a row; for an unkeyed topic that of the key's bytes, or
-     * -1.
-     */
+    /** The positions of the key's fields in a row of a keyed topic. */
     private final int[] keyPositions;
+
+    /** The positions of a record's key, headers and timestamp in a row of another topic, or -1. */
+    private final int[] ownPositions;
 
     private final boolean hasPlaces;
 
@@ -40,7 +44,9 @@ public final class RecordEncoder implements Serializable {
         this.table = table;
         this.fields = new ArrayList<>(fields);
         hasPlaces = fields.contains(TableField.PARTITION);
-        List<TableField> key = table.isKeyed() ? table.key() : List.of(TableField.KEY);
+        List<TableField> key = table.key();
+        List<String> paths = fields.stream().map(TableField::path).toList();
+        ownPositions = OWN.stream().map(TableField::path).mapToInt(paths::lastIndexOf).toArray();
         keyPositions = key.stream().mapToInt(fields::indexOf).toArray();
         if (asksForPlaces()) {
             table.requireSnapshots("Writing to");
@@ -61,7 +67,7 @@ public final class RecordEncoder implements Serializable {
     }
 
     /**
-     * Whether the broker must place the {@link #key} of a row. Otherwise it has a {@link #place}.
+     * Whether the broker must place the {@link #key} of a row. Otherwise it has a {@link #record}.
      */
     boolean asksForPlaces() {
         return table.isKeyed() && !hasPlaces;
@@ -74,12 +80,22 @@ public final class RecordEncoder implements Serializable {
                 .toList();
     }
 
-    Place place(Object[] row) {
+    RecordWriter.Outgoing record(Object[] row, byte[] value) {
         if (hasPlaces) {
             int at = row.length - PLACE.size();
-            return Place.ofRecord((Object[]) row[at], (byte[]) row[at + 1], (Long) row[at + 2]);
+            return Place.ofRecord((Object[]) row[at], (byte[]) row[at + 1], (Long) row[at + 2])
+                    .record(value);
         }
-        return new Place(null, keyPositions[0] < 0 ? null : (byte[]) row[keyPositions[0]], null);
+        return new RecordWriter.Outgoing(
+                null,
+                own(row, 2) instanceof Long micros ? (Long) Math.floorDiv(micros, 1000) : null,
+                (byte[]) own(row, 0),
+                value,
+                Place.headers(own(row, 1)));
+    }
+
+    private Object own(Object[] row, int index) {
+        return ownPositions[index] < 0 ? null : row[ownPositions[index]];
     }
 
     Function<Object[], byte[]> values() {

@@ -47,8 +47,8 @@ public final class RowLookup implements Serializable {
         indexed = index.get().getValue().stream().mapToInt(compared::indexOf).toArray();
     }
 
-    public String topic() {
-        return scan.table().topic();
+    public RowScan scan() {
+        return scan;
     }
 
     /**
@@ -97,8 +97,10 @@ public final class RowLookup implements Serializable {
             // The index may have only some of the fields, and a delta join does not compare them
             // again.
             Object[] own = Arrays.copyOfRange(row, scan.fields().size(), row.length - 1);
-            if (Arrays.deepEquals(own, wanted.get(position))
-                    && !Arrays.asList(own).contains(null)) {
+            boolean isBad = Arrays.stream(own).anyMatch(StromException.class::isInstance);
+            if (isBad
+                    || Arrays.deepEquals(own, wanted.get(position))
+                            && !Arrays.asList(own).contains(null)) {
                 found.get(position).add(row);
             }
         }

@@ -6,6 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ public record RowScan(
         List<TableField> fields,
         Condition condition,
         long limit,
-        boolean skipsBadRecords)
+        ScanOptions options)
         implements Serializable {
     /** Which rows a scan gives. */
     public enum Mode {
@@ -43,15 +44,30 @@ public record RowScan(
 
     public static final long LATEST = -1;
 
+    /** The start at the offsets of the scan's group, or where it has none at the earliest. */
+    public static final long GROUP = -2;
+
     /** If the names of columns take more of a URL, all columns of the value are asked for. */
     private static final int MAX_NAMES = 6000;
 
+    public RowScan {
+        if (options.skipsLostOffsets() || !options.group().isEmpty()) {
+            table.requireSnapshots("The option group.id or scan.lost-offsets for");
+        }
+    }
+
     /** Reads the option scan.start. */
-    public static long start(String text) {
+    public static long start(String text, String group) {
         try {
             return switch (text.strip().toLowerCase(Locale.ROOT)) {
                 case "earliest" -> EARLIEST;
                 case "latest" -> LATEST;
+                case "group-offsets" -> {
+                    if (group.isEmpty()) {
+                        throw new StromException("A start at group-offsets needs a group.id.");
+                    }
+                    yield GROUP;
+                }
                 default ->
                         Math.max(
                                 EARLIEST,
@@ -63,8 +79,8 @@ public record RowScan(
             };
         } catch (DateTimeParseException error) {
             throw new StromException(
-                    "The option scan.start must be earliest, latest, milliseconds since 1970, or a "
-                            + "time with a zone, such as 2026-12-01T10:00Z.",
+                    "The option scan.start must be earliest, latest, group-offsets, milliseconds"
+                        + " since 1970, or a time with a zone, such as 2026-12-01T10:00Z.",
                     error);
         }
     }
@@ -98,21 +114,29 @@ public record RowScan(
             located.requireSnapshots("Reading the current rows of");
         }
         Condition bounds = bounds();
+        Map<Integer, Long> committed =
+                start == GROUP ? new GroupOffsets(table, options.group()).read() : Map.of();
         List<RowRange> ranges = new ArrayList<>();
         for (TopicTable.Partition each : located.partitions()) {
-            long first = Math.max(start == LATEST ? each.end() : each.start(), each.atTime());
+            boolean isWhole =
+                    start == EARLIEST || start == GROUP && !committed.containsKey(each.index());
+            long begin = start == LATEST ? each.end() : each.start();
+            long first = Math.max(committed.getOrDefault(each.index(), begin), each.atTime());
             long from =
-                    mode == Mode.HISTORY && start == EARLIEST
+                    mode == Mode.HISTORY && isWhole
                             ? -1
                             : Math.max(first, Math.min(bounds.minOffset(), each.end()));
             long to = isBounded ? Math.min(each.end() - 1, bounds.maxOffset()) + 1 : Long.MAX_VALUE;
-            boolean hasSnapshot = mode == Mode.CURRENT || mode == Mode.CHANGES && start == EARLIEST;
+            long snapshot = mode == Mode.CURRENT ? each.end() : -1;
+            if (mode == Mode.CHANGES && isWhole) {
+                snapshot = options.needsVersions() ? each.compacted() : each.end();
+            }
             ranges.add(
                     new RowRange(
                             each.index(),
                             from,
                             condition.admits(each.index()) ? to : from,
-                            hasSnapshot ? each.end() : -1,
+                            snapshot,
                             ""));
         }
         return ranges;
@@ -136,12 +160,15 @@ public record RowScan(
         }
         // A value that is decoded has no bytes, so the reader must notice when the topic gets
         // columns.
-        names += columns.contains(TableField.VALUE) ? ",*" : "";
+        names +=
+                columns.stream().anyMatch(each -> each.path().equals(TableField.VALUE.path()))
+                        ? ",*"
+                        : "";
         String twins = new TableKey(table).twinsAmong(columns);
         return "?topicId="
                 + table.id()
                 + "&badRecords="
-                + (skipsBadRecords ? "skip" : "fail")
+                + (options.skipsBadRecords() ? "skip" : "fail")
                 + (twins.isEmpty() ? "" : "&twins=" + Api.escape(twins))
                 + "&columns="
                 + Api.escape(names).replace("%2C", ",")
@@ -151,8 +178,7 @@ public record RowScan(
 
     /** The same scan with one more field at the end. */
     public RowScan and(TableField field) {
-        return new RowScan(
-                table, mode, fieldsAnd(List.of(field)), condition, limit, skipsBadRecords);
+        return new RowScan(table, mode, fieldsAnd(List.of(field)), condition, limit, options);
     }
 
     /** The scan's fields, followed by others. */

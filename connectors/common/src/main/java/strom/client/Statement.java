@@ -15,6 +15,13 @@ public enum Statement {
                             + table
                             + " has none: its topic is not compacted.");
         }
+        if (this == UPDATE && !table.declared().isEmpty()) {
+            throw new StromException(
+                    "UPDATE would lose the members that the JSON of "
+                            + table
+                            + " has besides the declared ones. `strom schema infer` gives the topic"
+                            + " a schema.");
+        }
         if (this == DELETE && !table.hasDeletes()) {
             throw new StromException(
                     "Rows of "

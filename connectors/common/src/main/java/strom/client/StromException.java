@@ -6,6 +6,8 @@ package strom.client;
 public final class StromException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private static final int BAD_ROW = 422;
+
     private final int status;
 
     public StromException(String message) {
@@ -20,6 +22,16 @@ public final class StromException extends RuntimeException {
     StromException(int status, String message) {
         super(message);
         this.status = status;
+    }
+
+    /** The error for a row that does not fit its table, with the status that brokers give it. */
+    public static StromException badRow(String message) {
+        return new StromException(BAD_ROW, message);
+    }
+
+    /** Whether the option scan.bad-records applies to it. */
+    public boolean isBadRow() {
+        return status == BAD_ROW;
     }
 
     /** The HTTP status of the broker's answer, or 0 if the error is not a broker's. */

@@ -24,6 +24,15 @@ public record TableField(String path, Column column) implements Serializable {
                             Column.Kind.STRUCT,
                             Column.of("key", Column.Kind.STRING),
                             Column.of("value", Column.Kind.BINARY)));
+
+    /** The headers for those who declare them as a map, as Flink's Kafka connector has them. */
+    public static final TableField HEADER_MAP =
+            own(
+                    "__headers",
+                    Column.Kind.MAP,
+                    Column.of("key", Column.Kind.STRING),
+                    Column.of("value", Column.Kind.BINARY));
+
     public static final TableField CHANGE = own("__change", Column.Kind.STRING);
     public static final TableField CHANGE_OFFSET = own("__change_offset", Column.Kind.LONG);
     public static final TableField CHANGE_TIMESTAMP =
@@ -37,6 +46,11 @@ public record TableField(String path, Column column) implements Serializable {
     /** Whether a value of {@link #CHANGE} is that of a delete. */
     public static boolean isDelete(Object change) {
         return Arrays.equals((byte[]) change, new byte[] {'-', 'D'});
+    }
+
+    /** Whether it is a declared member of a value in JSON, which the broker knows only as bytes. */
+    boolean isDeclared() {
+        return path.equals(VALUE.path) && !name().equals(path);
     }
 
     public String name() {

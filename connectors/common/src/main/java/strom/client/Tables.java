@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Lists, creates, changes and drops the topics of tables, together with their subjects. */
@@ -50,26 +51,27 @@ public final class Tables {
     }
 
     /** Returns false if the topic exists already. */
-    public boolean create(
-            String topic, List<Column> columns, List<String> key, Map<String, String> options) {
+    public boolean create(String topic, NewTable table) {
+        Map<String, String> options = table.options();
         String format = options.getOrDefault("format", "avro").toLowerCase(Locale.ROOT);
-        if (!format.matches("avro|json")) {
-            throw new StromException("The option 'format' must be avro or json.");
+        if (!format.matches("avro|json|plain-json")) {
+            throw new StromException("The option 'format' must be avro, json or plain-json.");
         }
-        Map<String, Object> schemas =
-                new TreeMap<>(Map.of("value", NewSchema.of(columns, false, format.equals("json"))));
+        boolean isJson = !format.equals("avro");
+        Map<String, Object> schemas = new TreeMap<>();
+        schemas.put(
+                "value",
+                NewSchema.ofValue(table, each -> table.required().contains(each.name()), isJson));
         Map<String, String> settings = new HashMap<>();
-        if (!key.isEmpty()) {
-            schemas.put(
-                    "key",
-                    NewSchema.of(
-                            key.stream().map(name -> column(columns, name)).toList(),
-                            true,
-                            format.equals("json")));
+        if (!table.key().isEmpty()) {
+            schemas.put("key", NewSchema.ofKey(table, isJson));
             settings.put("strom.index", "key");
         }
-        settings.put("cleanup.policy", key.isEmpty() ? "delete" : "compact");
-        settings.putAll(settings(columns, key, options));
+        if (format.equals("plain-json")) {
+            settings.put("strom.lake.value", "latest");
+        }
+        settings.put("cleanup.policy", table.key().isEmpty() ? "delete" : "compact");
+        settings.putAll(settings(table));
         Map<String, Object> body = new HashMap<>(Map.of("topic", topic, "configs", settings));
         for (String name : List.of("partitions", "replicas")) {
             Optional.ofNullable(options.get(name))
@@ -117,16 +119,10 @@ public final class Tables {
         return true;
     }
 
-    private static Column column(List<Column> columns, String name) {
-        return columns.stream()
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new StromException("The table has no column " + name + "."));
-    }
-
     /** The settings of the topic that a table's options ask for. */
-    private static Map<String, String> settings(
-            List<Column> columns, List<String> key, Map<String, String> options) {
+    private static Map<String, String> settings(NewTable table) {
+        Map<String, String> options = table.options();
+        List<String> key = table.key();
         Map<String, String> settings = new HashMap<>();
         for (String name : names(options.get("index"))) {
             if (key.isEmpty()) {
@@ -134,7 +130,7 @@ public final class Tables {
             }
             String field =
                     (key.contains(name) ? ",key." : ",value.")
-                            + Column.avroName(column(columns, name).name());
+                            + Column.avroName(table.column(name).name());
             settings.put("strom.index", settings.getOrDefault("strom.index", "key") + field);
         }
         options.forEach(
@@ -147,49 +143,77 @@ public final class Tables {
     }
 
     /**
-     * Adds the columns that a table lacks, and changes the settings in which two sets of options
-     * differ.
+     * Adds the columns that a table lacks, and changes the settings in which its options differ
+     * from those before. If one of the two is refused, neither happens.
      */
-    public void alter(
-            TopicTable table,
-            List<Column> columns,
-            List<String> key,
-            Map<String, String> before,
-            Map<String, String> after) {
+    public void alter(TopicTable table, NewTable changed, Map<String, String> before) {
+        Map<String, String> after = changed.options();
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {
                 throw new StromException(
                         "The option '" + name + "' applies only when a table is created.");
             }
         }
-        Map<String, String> old = settings(columns, key, before);
-        Map<String, String> changes = settings(columns, key, after);
+        Map<String, String> old = settings(changed.with(before));
+        Map<String, String> changes = settings(changed);
         old.keySet()
                 .forEach(
                         name ->
                                 changes.putIfAbsent(
                                         name, name.equals("strom.index") ? "key" : null));
         changes.entrySet().removeAll(old.entrySet());
+        String configs = Api.topicPath(table.topic()) + "/configs";
+        Optional<Object> schema = nextSchema(table, changed);
+        if (schema.isPresent()) {
+            // A version of a schema cannot be taken back, since a producer may use it at once.
+            if (!changes.isEmpty()) {
+                api.call("POST", configs + "/preview", Map.of("configs", changes));
+            }
+            api.call("POST", subjectPath(table.topic(), "value") + "/versions", schema.get());
+        }
+        if (!changes.isEmpty()) {
+            api.call("PATCH", configs, Map.of("configs", changes));
+        }
+    }
+
+    /**
+     * The schema that a changed table needs for new columns, or for nulls in old ones. No field
+     * becomes required, because older records may lack it.
+     */
+    private Optional<Object> nextSchema(TopicTable table, NewTable changed) {
         List<Column> known = table.fields().stream().map(TableField::column).toList();
-        if (columns.stream().anyMatch(each -> Column.find(known, each.name()) < 0)) {
-            String path = subjectPath(table.topic(), "value") + "/versions";
-            Json latest = api.find("GET", path + "/latest").orElse(new Json(null));
-            if (!latest.get("schema").text().contains(NewSchema.NAMESPACE)) {
+        boolean grows =
+                changed.columns().stream().anyMatch(each -> Column.find(known, each.name()) < 0);
+        Json latest = new Json(null);
+        try {
+            latest =
+                    api.call("GET", subjectPath(table.topic(), "value") + "/versions/latest", null);
+        } catch (StromException error) {
+            // Settings can be changed without a subject, and without the right to read it.
+            if (error.status() != 404 && (grows || error.status() != 403)) {
+                throw error;
+            }
+        }
+        if (!latest.get("schema").text().contains(NewSchema.NAMESPACE)) {
+            if (grows) {
                 throw new StromException(
                         "The columns of "
                                 + table
                                 + " come from its producers. Register a schema with the new field"
                                 + " first.");
             }
-            api.call(
-                    "POST",
-                    path,
-                    NewSchema.of(columns, false, latest.get("schemaType").text().equals("JSON")));
+            return Optional.empty();
         }
-        if (!changes.isEmpty()) {
-            api.call(
-                    "PATCH", Api.topicPath(table.topic()) + "/configs", Map.of("configs", changes));
-        }
+        Set<String> required = NewSchema.requiredFields(Json.parse(latest.get("schema").text()));
+        boolean relaxes =
+                required.retainAll(changed.required().stream().map(Column::avroName).toList());
+        return grows || relaxes
+                ? Optional.of(
+                        NewSchema.ofValue(
+                                changed,
+                                each -> required.contains(Column.avroName(each.name())),
+                                latest.get("schemaType").text().equals("JSON")))
+                : Optional.empty();
     }
 
     /** Deletes a topic, and its subjects softly; returns false if there is no such topic. */

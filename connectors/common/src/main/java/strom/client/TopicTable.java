@@ -2,31 +2,43 @@ package strom.client;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A topic as a table, as a broker has described it at one moment. */
 public final class TopicTable implements Serializable {
     private static final long serialVersionUID = 1L;
 
     /**
-     * The offsets of a partition's rows; `atTime` is the first that may have the time which was
-     * asked for, or 0. A reader that begins now may keep `origin` in the place of a log version;
-     * brokers before 0.4.0 leave it empty.
+     * The offsets of a partition's rows; compaction has removed none from `compacted` on, and
+     * `atTime` is the first that may have the time which was asked for, or 0. A reader that begins
+     * now may keep `origin` in the place of a log version; brokers before 0.4.0 leave it empty.
      */
-    public record Partition(int index, long start, long end, long atTime, String origin) {}
+    public record Partition(
+            int index, long start, long end, long compacted, long atTime, String origin) {}
+
+    /** Estimates of how many values of a column are null and differ, and of their sizes. */
+    public record Statistics(long nulls, long distinct, long averageBytes, long maxBytes) {}
 
     private final Connection connection;
 
     /** The parsed JSON, which consists of serializable collections. */
     private final Serializable description;
 
+    private final ArrayList<Column> declared = new ArrayList<>();
+
+    /** It keeps the shared client alive. */
+    private transient volatile Api api;
+
     private TopicTable(Connection connection, Json description) {
         this.connection = connection;
         this.description = (Serializable) description.value();
         description.get("warnings").texts().forEach(this::warn);
+        api();
     }
 
     public static Optional<TopicTable> find(Connection connection, String topic) {
@@ -47,6 +59,59 @@ public final class TopicTable implements Serializable {
         return new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
     }
 
+    /**
+     * Returns the table with the columns that a user has declared. If its values have no schema,
+     * these are members of their JSON; otherwise it has its columns already.
+     */
+    public TopicTable declaring(Supplier<List<Column>> columns) {
+        if (!columns("value").isEmpty()) {
+            return this;
+        }
+        TopicTable table = new TopicTable(connection, new Json(description));
+        List<Column> key = key().stream().map(TableField::column).toList();
+        List<Column> members =
+                columns.get().stream().filter(each -> !each.name().startsWith("__")).toList();
+        if (members.stream().anyMatch(each -> Column.find(key, each.name()) < 0) && !hasSubject()) {
+            table.declared.addAll(members);
+        }
+        return table;
+    }
+
+    /** Such a topic may lack columns for another reason, and must not get JSON. */
+    private boolean hasSubject() {
+        try {
+            return api().find("GET", Tables.subjectPath(topic(), "value") + "/versions")
+                    .isPresent();
+        } catch (StromException error) {
+            if (error.status() != 403) {
+                throw error;
+            }
+            return false;
+        }
+    }
+
+    List<Column> declared() {
+        return declared;
+    }
+
+    /** Asks for estimates of the plain fields, by their paths; older brokers have none. */
+    public Map<String, Statistics> statistics() {
+        Map<String, Statistics> found = new HashMap<>();
+        if (new Json(description).has("statistics")) {
+            String path = Api.topicPath(topic()) + "/table?statistics=true";
+            for (Json each : api().call("GET", path, null).get("statistics").items()) {
+                found.put(
+                        each.get("column").text(),
+                        new Statistics(
+                                each.get("nulls").number(),
+                                each.get("distinct").number(),
+                                each.get("averageBytes").number(),
+                                each.get("maxBytes").number()));
+            }
+        }
+        return found;
+    }
+
     /** Refuses the state of a reader that has read an earlier topic of this name. */
     public void requireId(String id) {
         if (!id.equals(id())) {
@@ -64,25 +129,27 @@ public final class TopicTable implements Serializable {
     }
 
     /** Refuses an action, such as "Writing to", that the brokers are too old for. */
-    void requireSnapshots(String action) {
+    public void requireSnapshots(String action) {
         if (!servesSnapshots()) {
             throw new StromException(
                     action
-                            + " the keyed topic "
+                            + (isKeyed() ? " the keyed topic " : " the topic ")
                             + topic()
                             + " needs brokers of version 0.4.0 or later. Upgrade them, or use the"
                             + " connector of their version.");
         }
     }
 
-    /** Shows a warning of the broker about this topic. */
-    void warn(String text) {
+    /** Shows a warning about this topic, once in each process. */
+    public void warn(String text) {
         Warnings.show("Topic " + topic() + ": " + text);
     }
 
-    Api api() {
-        Api api = Api.of(connection);
-        api.learn(get("urls").textMembers());
+    public Api api() {
+        if (api == null) {
+            api = Api.of(connection);
+            api.learn(get("urls").textMembers());
+        }
         return api;
     }
 
@@ -136,6 +203,7 @@ public final class TopicTable implements Serializable {
                                         (int) each.get("partition").number(),
                                         each.get("startOffset").number(),
                                         each.get("endOffset").number(),
+                                        each.get("compactedOffset").number(),
                                         each.get("offsetAtTime").number(),
                                         each.get("origin").text()))
                 .toList();
@@ -169,10 +237,14 @@ public final class TopicTable implements Serializable {
 
     /** The fields of the key and of the value; twins are one field. */
     public List<TableField> fields() {
-        List<Column> values = columns("value");
-        List<TableField> fields =
-                new ArrayList<>(
-                        values.stream().map(each -> new TableField(each.name(), each)).toList());
+        List<Column> decoded = columns("value");
+        List<Column> values = decoded.isEmpty() ? declared : decoded;
+        List<TableField> fields = new ArrayList<>();
+        for (Column each : values) {
+            fields.add(
+                    new TableField(
+                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(), each));
+        }
         List<TableField> front = new ArrayList<>();
         for (TableField part : key()) {
             int twin = Column.find(values, part.name());
@@ -182,7 +254,7 @@ public final class TopicTable implements Serializable {
                 fields.set(twin, part);
             }
         }
-        if (values.isEmpty()) {
+        if (decoded.isEmpty()) {
             fields.addAll(
                     isKeyed()
                             ? List.of(TableField.VALUE)

@@ -26,14 +26,19 @@ final class ValueEncoder implements Serializable {
 
     private final boolean hasEnvelope;
 
+    /** Whether the id of the schema precedes each value. */
+    private final boolean hasFrame;
+
     /** Reads the schema for rows that have these fields, and throws if it cannot be written. */
     ValueEncoder(TopicTable table, List<TableField> fields) {
         List<Column> decoded = table.columns("value");
         columns = new ArrayList<>(decoded.isEmpty() ? List.of(TableField.VALUE.column()) : decoded);
+        columns.addAll(table.declared());
         List<String> given = fields.stream().map(TableField::name).toList();
         positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
         String mode = table.get("valueMode").text();
         hasEnvelope = mode.equals("debezium");
+        hasFrame = !mode.equals("latest");
         boolean isPlain =
                 decoded.isEmpty() && !hasEnvelope
                         || mode.matches("string|json") && decoded.size() == 1;
@@ -51,9 +56,11 @@ final class ValueEncoder implements Serializable {
         String format = version.get("schemaType").text();
         boolean isAvro = version.value() != null && format.matches("|AVRO");
         boolean unwraps = mode.equals("debezium");
-        boolean hasFrames =
-                (unwraps ? table.get("envelopeMode").text() : mode).matches("auto|schema");
-        if (!hasFrames || !(isAvro || format.equals("JSON") && !unwraps)) {
+        boolean usesSchema =
+                unwraps
+                        ? table.get("envelopeMode").text().matches("auto|schema")
+                        : mode.matches("auto|schema|latest");
+        if (!usesSchema || !(isAvro || format.equals("JSON") && !unwraps)) {
             throw new StromException(
                     "Cannot insert or update rows of "
                             + table
@@ -67,7 +74,7 @@ final class ValueEncoder implements Serializable {
 
     Function<Object[], byte[]> compile() {
         if (version == null) {
-            return row -> (byte[]) pick(row)[0];
+            return this::withoutSchema;
         }
         Json entry = new Json(version);
         Json schema = Json.parse(entry.get("schema").text());
@@ -92,10 +99,21 @@ final class ValueEncoder implements Serializable {
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);
-            out.writeBytes(frame);
+            out.write(frame, 0, hasFrame ? frame.length : 0);
             writer.accept(isStruct ? pick(row) : pick(row)[0], out);
             return out.toByteArray();
         };
+    }
+
+    /** The bytes that a row has, or else the JSON of its declared columns, which follow those. */
+    private byte[] withoutSchema(Object[] row) {
+        Object[] own = pick(row);
+        if (own[0] != null || own.length == 1) {
+            return (byte[]) own[0];
+        }
+        Column members = Column.of("", Column.Kind.STRUCT).with(columns.subList(1, own.length));
+        Object json = PlainJson.write(members, Arrays.copyOfRange(own, 1, own.length));
+        return new Json(json).toString().getBytes(UTF_8);
     }
 
     private Object[] pick(Object[] row) {

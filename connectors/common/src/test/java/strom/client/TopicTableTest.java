@@ -25,7 +25,7 @@ public class TopicTableTest {
                 table.fields(),
                 Condition.ALWAYS,
                 Long.MAX_VALUE,
-                false);
+                ScanOptions.STRICT);
     }
 
     private static boolean asksForTwins(TopicTable table, List<TableField> fields) {

@@ -14,8 +14,6 @@ import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
-import org.apache.flink.types.RowKind;
-import org.apache.flink.types.variant.BinaryVariant;
 
 import strom.client.Column;
 import strom.client.StromException;
@@ -101,14 +99,17 @@ final class Converter implements Serializable {
         return column.with(Arrays.stream(parts).map(Converter::declared).toList());
     }
 
+    /** Throws a bad row if a value does not fit. */
+    GenericRowData row(Object[] values) {
+        return row(values, false);
+    }
+
     /** Only the key is known of a row that a tombstone deletes, so its other fields may be null. */
-    GenericRowData row(Object[] values, RowKind kind) {
-        GenericRowData row = new GenericRowData(kind, parts.length);
+    GenericRowData row(Object[] values, boolean isBare) {
+        GenericRowData row = new GenericRowData(parts.length);
         for (int index = 0; index < parts.length; index++) {
             Object value = values[positions[index]];
-            row.setField(
-                    index,
-                    value == null && kind == RowKind.DELETE ? null : parts[index].toFlink(value));
+            row.setField(index, value == null && isBare ? null : parts[index].toFlink(value));
         }
         return row;
     }
@@ -122,13 +123,16 @@ final class Converter implements Serializable {
     }
 
     private Object toFlink(Object value) {
+        if (value instanceof StromException unreadable) {
+            throw unreadable;
+        }
         Object converted = value == null ? null : present(value);
         boolean isCut =
                 value instanceof Long whole
                         && converted instanceof Number number
                         && number.longValue() != whole;
         if (isCut || converted == null && (value != null || !type.isNullable())) {
-            throw new StromException(
+            throw StromException.badRow(
                     "The column "
                             + column.name()
                             + " has the value "
@@ -141,6 +145,10 @@ final class Converter implements Serializable {
     }
 
     private Object present(Object value) {
+        if (column.kind() == Column.Kind.VARIANT) {
+            Object[] both = (Object[]) value;
+            return FlinkLine.RUNNING.variant((byte[]) both[0], (byte[]) both[1]);
+        }
         return switch (type.getTypeRoot()) {
             case TINYINT -> ((Long) value).byteValue();
             case SMALLINT -> ((Long) value).shortValue();
@@ -153,10 +161,7 @@ final class Converter implements Serializable {
             case CHAR, VARCHAR -> StringData.fromBytes((byte[]) value);
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                     timestamp((Long) value);
-            case VARIANT ->
-                    new BinaryVariant(
-                            (byte[]) ((Object[]) value)[1], (byte[]) ((Object[]) value)[0]);
-            case ROW -> row((Object[]) value, RowKind.INSERT);
+            case ROW -> row((Object[]) value);
             case ARRAY ->
                     new GenericArrayData(
                             Arrays.stream((Object[]) value).map(parts[0]::toFlink).toArray());

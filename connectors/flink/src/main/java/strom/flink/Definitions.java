@@ -1,23 +1,20 @@
 package strom.flink;
 
-import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
 import org.apache.flink.table.catalog.CatalogPropertiesUtil;
-import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.ResolvedCatalogBaseTable;
 import org.apache.flink.table.catalog.ResolvedCatalogMaterializedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
-import org.apache.flink.table.catalog.exceptions.CatalogException;
-import org.apache.flink.table.expressions.DefaultSqlFactory;
-import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.connector.source.lookup.LookupOptions;
+import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
 import strom.client.Column;
-import strom.client.Json;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
@@ -26,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Turns Flink's tables into the text of strom.table.definition, and topics with or without that
@@ -65,20 +61,17 @@ final class Definitions {
     }
 
     static String write(ResolvedCatalogBaseTable<?> table) {
-        Map<String, String> text = new TreeMap<>();
+        Map<String, String> text = new HashMap<>();
         if (table instanceof ResolvedCatalogMaterializedTable materialized) {
             if (materialized.getRefreshMode() != CatalogMaterializedTable.RefreshMode.CONTINUOUS) {
                 throw new ValidationException(
                         "A topic cannot be overwritten, so a materialized table needs REFRESH_MODE"
                                 + " = CONTINUOUS.");
             }
-            text.putAll(
-                    CatalogPropertiesUtil.serializeCatalogMaterializedTable(
-                            materialized, DefaultSqlFactory.INSTANCE));
+            text.putAll(FlinkLine.RUNNING.serialize(materialized));
             text.put(MATERIALIZED, "true");
         } else if (table instanceof ResolvedCatalogTable plain) {
-            text.putAll(
-                    CatalogPropertiesUtil.serializeCatalogTable(plain, DefaultSqlFactory.INSTANCE));
+            text.putAll(FlinkLine.RUNNING.serialize(plain));
         } else {
             throw new ValidationException(
                     "A Strom catalog has only topics. Use CREATE TEMPORARY VIEW.");
@@ -94,63 +87,81 @@ final class Definitions {
                         name ->
                                 name.startsWith("schema.index")
                                         || name.startsWith("schema.immutable"));
-        return new Json(text).toString();
+        text.remove(FactoryUtil.CONNECTOR.key());
+        return DefinitionText.write(text);
     }
 
     static CatalogBaseTable read(TopicTable table) {
-        if (table.definition().isEmpty()) {
-            Schema.Builder schema = Schema.newBuilder();
-            List<TableField> key = table.key();
-            for (TableField field : table.fields()) {
-                DataType type = FlinkTypes.of(field.column());
-                schema.column(field.name(), key.contains(field) ? type.notNull() : type);
-            }
-            if (table.isKeyed()) {
-                schema.primaryKey(key.stream().map(TableField::name).toList());
-            }
-            return withIndexes(CatalogTable.newBuilder().schema(schema.build()).build(), table);
-        }
-        Map<String, String> text = Json.parse(table.definition()).textMembers();
-        if (text.remove(MATERIALIZED) != null) {
-            return CatalogPropertiesUtil.deserializeCatalogMaterializedTable(text);
-        }
-        return withIndexes(CatalogPropertiesUtil.deserializeCatalogTable(text), table);
+        return read(table, Map.of());
     }
 
-    /** Declares what the planner needs to know for a delta join. */
-    private static CatalogTable withIndexes(CatalogTable plain, TopicTable table) {
-        Schema.Builder schema = Schema.newBuilder().fromSchema(plain.getUnresolvedSchema());
+    /** Returns the table with some more options. */
+    static CatalogBaseTable read(TopicTable table, Map<String, String> more) {
+        Map<String, String> text =
+                table.definition().isEmpty()
+                        ? derive(table)
+                        : DefinitionText.read(table.definition());
+        text.putAll(more);
+        // A compiled plan finds the factory of its sink by this.
+        text.put(FactoryUtil.CONNECTOR.key(), StromTableFactory.IDENTIFIER);
+        // A delta join would get old rows from a cache.
+        if (text.getOrDefault(LookupOptions.CACHE_TYPE.key(), "NONE").equalsIgnoreCase("NONE")) {
+            declareIndexes(text, table);
+        }
+        return text.remove(MATERIALIZED) != null
+                ? CatalogPropertiesUtil.deserializeCatalogMaterializedTable(text)
+                : CatalogPropertiesUtil.deserializeCatalogTable(text);
+    }
+
+    /** The properties of a topic without a definition. */
+    private static Map<String, String> derive(TopicTable table) {
+        Map<String, String> text = new HashMap<>();
+        List<TableField> key = table.key();
+        List<TableField> fields = table.fields();
+        for (int position = 0; position < fields.size(); position++) {
+            TableField field = fields.get(position);
+            LogicalType type = FlinkTypes.of(field.column()).getLogicalType();
+            text.put("schema." + position + ".name", field.name());
+            text.put(
+                    "schema." + position + ".data-type",
+                    type.copy(!key.contains(field)).asSerializableString());
+        }
+        if (table.isKeyed()) {
+            declare(text, "primary-key", "PK", key.stream().map(TableField::name).toList());
+        }
+        return text;
+    }
+
+    /** Declares what the planner needs for a delta join; older lines ignore what they lack. */
+    private static void declareIndexes(Map<String, String> text, TopicTable table) {
         List<Column> columns = table.fields().stream().map(TableField::column).toList();
         Map<Column, String> names = new HashMap<>();
-        for (Schema.UnresolvedColumn each : plain.getUnresolvedSchema().getColumns()) {
-            int position = Column.find(columns, each.getName());
-            if (position >= 0 && each instanceof Schema.UnresolvedPhysicalColumn) {
-                names.put(columns.get(position), each.getName());
+        for (int position = 0; text.containsKey("schema." + position + ".name"); position++) {
+            String prefix = "schema." + position + ".";
+            String name = text.get(prefix + "name");
+            boolean isPhysical =
+                    !text.containsKey(prefix + "expr") && !text.containsKey(prefix + "virtual");
+            int found = isPhysical && !name.contains(",") ? Column.find(columns, name) : -1;
+            if (found >= 0) {
+                names.put(columns.get(found), name);
             }
         }
+        int count = 0;
         for (List<TableField> index : table.indexes().values()) {
-            if (index.stream().map(TableField::column).allMatch(names::containsKey)) {
-                schema.index(index.stream().map(TableField::column).map(names::get).toList());
+            List<String> own = index.stream().map(TableField::column).map(names::get).toList();
+            if (!own.contains(null)) {
+                declare(text, "index." + count++, "INDEX", own);
             }
         }
-        List<String> immutable = Tables.names(plain.getOptions().get(StromOptions.IMMUTABLE.key()));
-        try {
-            if (!immutable.isEmpty()) {
-                Schema.Builder.class
-                        .getMethod("immutableColumns", List.class)
-                        .invoke(schema, immutable);
-            }
-        } catch (NoSuchMethodException beforeFlink23) {
-            // The planner then keeps the regular join, which is right too.
-        } catch (ReflectiveOperationException error) {
-            throw new CatalogException(
-                    "Cannot declare the immutable columns of " + table + ".", error);
+        List<String> immutable = Tables.names(text.get(StromOptions.IMMUTABLE.key()));
+        if (!immutable.isEmpty()) {
+            declare(text, "immutable", "IMMUTABLE_COLUMNS", immutable);
         }
-        return CatalogTable.newBuilder()
-                .schema(schema.build())
-                .comment(plain.getComment())
-                .options(plain.getOptions())
-                .distribution(plain.getDistribution().orElse(null))
-                .build();
+    }
+
+    private static void declare(
+            Map<String, String> text, String property, String kind, List<String> columns) {
+        text.put("schema." + property + ".name", kind + "_" + String.join("_", columns));
+        text.put("schema." + property + ".columns", String.join(",", columns));
     }
 }

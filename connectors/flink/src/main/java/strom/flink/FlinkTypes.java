@@ -38,7 +38,7 @@ final class FlinkTypes {
             case TIMESTAMPTZ -> DataTypes.TIMESTAMP_LTZ(6);
             case LOCAL_NANOS -> DataTypes.TIMESTAMP(9);
             case TIMESTAMP_NANOS -> DataTypes.TIMESTAMP_LTZ(9);
-            case VARIANT -> DataTypes.VARIANT();
+            case VARIANT -> FlinkLine.RUNNING.variantType();
             case STRUCT ->
                     DataTypes.ROW(
                             parts.stream()
@@ -49,6 +49,7 @@ final class FlinkTypes {
         };
     }
 
+    /** The columns of a row as a new table gets them. */
     static List<Column> columns(RowType row) {
         return row.getFields().stream()
                 .map(field -> column(field.getName(), field.getType()))
@@ -59,6 +60,10 @@ final class FlinkTypes {
     static Column column(String name, LogicalType type) {
         if (type instanceof DecimalType decimal) {
             return Column.decimal(name, decimal.getPrecision(), decimal.getScale());
+        }
+        // The constant is missing before Flink 2.1.
+        if (type.getTypeRoot().name().equals("VARIANT")) {
+            return Column.of(name, Column.Kind.VARIANT);
         }
         Column.Kind kind =
                 switch (type.getTypeRoot()) {
@@ -79,7 +84,6 @@ final class FlinkTypes {
                             LogicalTypeChecks.getPrecision(type) > 6
                                     ? Column.Kind.TIMESTAMP_NANOS
                                     : Column.Kind.TIMESTAMPTZ;
-                    case VARIANT -> Column.Kind.VARIANT;
                     case ROW -> Column.Kind.STRUCT;
                     case ARRAY -> Column.Kind.LIST;
                     case MAP -> Column.Kind.MAP;

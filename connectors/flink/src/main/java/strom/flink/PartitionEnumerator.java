@@ -54,6 +54,7 @@ final class PartitionEnumerator
         this.context = context;
         unassigned = new ArrayList<>(state.unassigned());
         partitionCount = state.partitionCount();
+        context.metricGroup().setUnassignedSplitsGauge(() -> (long) unassigned.size());
     }
 
     @Override

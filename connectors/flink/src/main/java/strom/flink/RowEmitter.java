@@ -8,27 +8,40 @@ import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.data.utils.JoinedRowData;
 import org.apache.flink.types.RowKind;
 
+import strom.client.RowScan;
 import strom.client.StromException;
 import strom.client.TableField;
 
 import java.io.Serializable;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 /**
  * Emits the rows that one record has caused, in the shape of a view.
  *
+ * @param scan its fields are those of the converter, followed by {@link #FIELDS}
  * @param kinds the kinds of change that the planner was promised
+ * @param immutable the positions of the fields that it was promised to stay the same
  */
-record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boolean isSnapshot)
+record RowEmitter(
+        RowScan scan,
+        TableView view,
+        Converter converter,
+        Set<RowKind> kinds,
+        List<Integer> immutable)
         implements Serializable {
-    /** These follow the converter's fields in each row. */
     static final List<TableField> FIELDS =
             List.of(TableField.CHANGE, TableField.CHANGE_TIMESTAMP, TableField.CHANGE_OFFSET);
 
     static long offset(Object[] row) {
         return (Long) row[row.length - 1];
+    }
+
+    /** The milliseconds of the record's timestamp, or null. */
+    static Long time(Object[] row) {
+        return row[row.length - 2] instanceof Long micros ? (Long) (micros / 1000) : null;
     }
 
     static RowKind kind(Object[] row) {
@@ -39,28 +52,77 @@ record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boole
         return sign[1] == 'I' ? RowKind.INSERT : RowKind.DELETE;
     }
 
-    /** Takes the record's old row and its new row, either of which may be null. */
-    void emit(Object[] before, Object[] after, SourceOutput<RowData> output) {
+    /**
+     * Takes the record's old row and its new row, either of which may be null. If one of the two is
+     * skipped, the other becomes an insert or a delete, as it does in the broker.
+     */
+    void emit(
+            Object[] before, Object[] after, SourceOutput<RowData> output, SourceMetrics metrics) {
         Object[] any = after == null ? before : after;
+        RowData old = convert(before, metrics);
+        RowData next = convert(after, metrics);
+        if (old == null && next == null) {
+            return;
+        }
+        boolean isUpdate = old != null && next != null;
+        RowKind kind =
+                next == null ? RowKind.DELETE : before == null ? kind(after) : RowKind.INSERT;
+        if (isUpdate) {
+            checkImmutable(before, after, metrics);
+        }
         if (view == TableView.BINLOG) {
-            GenericRowData both =
-                    GenericRowData.of(
-                            before == null ? null : converter.row(before, RowKind.INSERT),
-                            after == null ? null : converter.row(after, RowKind.INSERT));
-            output.collect(history(kind(any).name().replaceFirst("_.*", ""), any, both));
-        } else if (before != null && after != null) {
-            emit(before, RowKind.UPDATE_BEFORE, output);
-            emit(after, RowKind.UPDATE_AFTER, output);
+            String change = isUpdate ? "update" : kind.name().replaceFirst("_.*", "");
+            output.collect(history(change, any, GenericRowData.of(old, next)));
+        } else if (isUpdate) {
+            emit(old, RowKind.UPDATE_BEFORE, any, output);
+            emit(next, RowKind.UPDATE_AFTER, any, output);
         } else {
-            emit(any, kind(any), output);
+            emit(next == null ? old : next, kind, any, output);
         }
     }
 
-    private void emit(Object[] row, RowKind kind, SourceOutput<RowData> output) {
+    /** Returns null for a row that is skipped. */
+    private RowData convert(Object[] row, SourceMetrics metrics) {
+        try {
+            return row == null
+                    ? null
+                    : converter.row(
+                            row,
+                            scan.mode() == RowScan.Mode.RECORDS && kind(row) == RowKind.DELETE);
+        } catch (StromException error) {
+            if (!error.isBadRow()) {
+                throw error;
+            }
+            if (!scan.options().skipsBadRecords()) {
+                throw new StromException(
+                        "A record at offset %d of %s does not fit the table. %s With the option scan.bad-records=skip, such records are left out and counted."
+                                .formatted(offset(row), scan.table(), error.getMessage()));
+            }
+            metrics.skippedRows.inc();
+            return null;
+        }
+    }
+
+    private void checkImmutable(Object[] before, Object[] after, SourceMetrics metrics) {
+        for (int position : immutable) {
+            if (!Objects.deepEquals(before[position], after[position])) {
+                metrics.immutableChanges.inc();
+                scan.table()
+                        .warn(
+                                "the column %s has changed, although the table calls it immutable. Joins that rely on that keep rows of its old values."
+                                        .formatted(scan.fields().get(position).name()));
+            }
+        }
+    }
+
+    private void emit(RowData data, RowKind kind, Object[] row, SourceOutput<RowData> output) {
         if (view == TableView.CHANGELOG) {
-            output.collect(history(kind.name(), row, converter.row(row, RowKind.INSERT)));
-        } else if (isSnapshot || kinds.contains(kind)) {
-            output.collect(converter.row(row, isSnapshot ? RowKind.INSERT : kind));
+            output.collect(history(kind.name(), row, data));
+        } else if (scan.mode() == RowScan.Mode.CURRENT) {
+            output.collect(data);
+        } else if (kinds.contains(kind)) {
+            data.setRowKind(kind);
+            output.collect(data);
         } else {
             throw new StromException(
                     "The record at offset "
@@ -72,10 +134,7 @@ record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boole
     }
 
     private static RowData history(String change, Object[] row, RowData rest) {
-        TimestampData time =
-                row[row.length - 2] instanceof Long micros
-                        ? TimestampData.fromEpochMillis(micros / 1000)
-                        : null;
+        TimestampData time = time(row) == null ? null : TimestampData.fromEpochMillis(time(row));
         return new JoinedRowData(
                 GenericRowData.of(
                         StringData.fromString(change.toLowerCase(Locale.ROOT)), offset(row), time),

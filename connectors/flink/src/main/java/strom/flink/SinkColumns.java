@@ -52,6 +52,17 @@ record SinkColumns(Statement statement, List<Column> columns, List<TableField> f
         return new SinkColumns(statement, columns, fields);
     }
 
+    /** The same with the metadata columns that an INSERT writes, behind the others. */
+    SinkColumns writing(List<String> keys, MetadataColumns metadata) {
+        List<Column> all = new ArrayList<>(columns);
+        List<TableField> parts = new ArrayList<>(fields);
+        for (String key : keys) {
+            all.add(Column.metadata(key, metadata.type(key), key, false));
+            parts.add(metadata.field(key));
+        }
+        return new SinkColumns(statement, all, parts);
+    }
+
     private static Column metadata(TableField field) {
         String key = field.name().substring("__".length());
         return Column.metadata("__place_" + key, FlinkTypes.of(field.column()), key, true);

@@ -4,6 +4,9 @@ import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.metrics.Counter;
+import org.apache.flink.metrics.MetricGroup;
+import org.apache.flink.metrics.ThreadSafeSimpleCounter;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
@@ -14,7 +17,10 @@ import org.apache.flink.types.RowKind;
 
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
+import strom.client.StromException;
 import strom.client.Transactions;
+
+import java.util.Optional;
 
 /**
  * Writes the rows of one subtask, and flushes them at each checkpoint. With a prefix, each
@@ -24,14 +30,17 @@ import strom.client.Transactions;
  * each other's state. {@link TransactionPool} needs both.
  */
 final class SinkOperator extends AbstractStreamOperator<Void>
-        implements OneInputStreamOperator<RowData, Void> {
+        implements OneInputStreamOperator<RowData, Void>, RowProducer.Listener {
     private static final long serialVersionUID = 1L;
 
     private final RecordEncoder encoder;
     private final Converter converter;
     private final String prefix;
     private final boolean ignoresLost;
-    private transient RowProducer producer;
+    private transient volatile RowProducer producer;
+    private transient Counter records;
+    private transient Counter bytes;
+    private transient Counter errors;
 
     /** Null unless it writes exactly once. */
     private transient TransactionPool pool;
@@ -55,12 +64,37 @@ final class SinkOperator extends AbstractStreamOperator<Void>
                             .getUnionListState(new ListStateDescriptor<>("prepared", Types.STRING));
             pool =
                     new TransactionPool(
-                            new Transactions(encoder),
+                            new Transactions(encoder.table().api()),
                             prefix,
                             task.getIndexOfThisSubtask(),
                             task.getNumberOfParallelSubtasks());
             pool.restore(prepared.get(), ignoresLost);
         }
+    }
+
+    /** The metrics have the names that Flink gives those of a Sink (FLIP-33). */
+    @Override
+    public void open() {
+        MetricGroup group = getMetricGroup();
+        records = group.counter("numRecordsSend");
+        bytes = group.counter("numBytesSend", new ThreadSafeSimpleCounter());
+        errors = group.counter("numRecordsSendErrors", new ThreadSafeSimpleCounter());
+        group.counter("numRecordsOutErrors", errors);
+        group.gauge(
+                "currentSendTime",
+                () -> Optional.ofNullable(producer).map(RowProducer::sendTime).orElse(0L));
+    }
+
+    @Override
+    public void sent(int byteCount) {
+        bytes.inc(byteCount);
+    }
+
+    /** No further row or checkpoint may come, so the task must fail now. */
+    @Override
+    public void failed(StromException error) {
+        errors.inc();
+        getContainingTask().getEnvironment().failExternally(error);
     }
 
     @Override
@@ -69,12 +103,13 @@ final class SinkOperator extends AbstractStreamOperator<Void>
         if (producer == null) {
             producer =
                     pool == null
-                            ? new RowProducer(encoder, null)
-                            : pool.begin(id -> new RowProducer(encoder, id));
+                            ? new RowProducer(encoder, null, this)
+                            : pool.begin(id -> new RowProducer(encoder, id, this));
         }
         producer.send(
                 converter.values(element.getValue()),
                 kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
+        records.inc();
     }
 
     @Override
@@ -88,7 +123,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
         }
         producer.flush();
         if (pool != null) {
-            pool.prepare();
+            pool.prepare(producer.witness());
             producer.detach();
             producer = null;
         }

@@ -12,14 +12,19 @@ import org.apache.flink.table.catalog.TableChange;
 import org.apache.flink.table.catalog.exceptions.DatabaseNotExistException;
 import org.apache.flink.table.catalog.exceptions.TableAlreadyExistException;
 import org.apache.flink.table.catalog.exceptions.TableNotExistException;
+import org.apache.flink.table.catalog.stats.CatalogColumnStatistics;
 import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.factories.Factory;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import strom.client.Api;
 import strom.client.Column;
 import strom.client.Connection;
+import strom.client.NewTable;
+import strom.client.Replacement;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
@@ -28,14 +33,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The topics of a cluster as the tables of one database. All that it knows is stored in the
  * cluster.
  */
 final class StromCatalog extends TablesOnlyCatalog {
+    private static final Logger LOG = LoggerFactory.getLogger(StromCatalog.class);
+
     private final Connection connection;
     private final Tables tables;
+    private final ColumnStatistics statistics = new ColumnStatistics();
+
+    /** The replacements that are being planned, by the names of their stages. */
+    private final Map<String, Replacement> replacements = new ConcurrentHashMap<>();
+
+    /** The replacement that this thread has just begun; it asks for the new table next. */
+    private final ThreadLocal<Replacement> begun = new ThreadLocal<>();
 
     StromCatalog(String name, Connection connection) {
         super(name, "strom");
@@ -50,7 +68,29 @@ final class StromCatalog extends TablesOnlyCatalog {
 
     @Override
     public Optional<Factory> getFactory() {
-        return Optional.of(new StromTableFactory(connection.options()));
+        return Optional.of(new StromTableFactory(this));
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    /** The replacement whose stage a table with these options is, or null. */
+    Replacement replacement(Map<String, String> options) {
+        return replacements.get(options.getOrDefault(StromOptions.TOPIC.key(), ""));
+    }
+
+    /**
+     * Flink carries out REPLACE TABLE as a drop, a creation and an INSERT, and tells a catalog
+     * nothing of it. Only the calls that are under way show the difference.
+     */
+    private static boolean isReplacing() {
+        return isCalledBy(frame -> frame.getDescriptor().contains("/ReplaceTableAsOperation;"));
+    }
+
+    private static boolean isCalledBy(Predicate<StackWalker.StackFrame> caller) {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.anyMatch(caller));
     }
 
     private Optional<TopicTable> find(ObjectPath path) {
@@ -86,6 +126,12 @@ final class StromCatalog extends TablesOnlyCatalog {
 
     @Override
     public CatalogBaseTable getTable(ObjectPath path) throws TableNotExistException {
+        Replacement replacement = begun.get();
+        begun.remove();
+        if (replacement != null && replacement.old().topic().equals(path.getObjectName())) {
+            TopicTable stage = replacement.stage();
+            return Definitions.read(stage, Map.of(StromOptions.TOPIC.key(), stage.topic()));
+        }
         CatalogBaseTable table = Definitions.read(load(path));
         TableView view = TableView.of(path.getObjectName());
         return view == TableView.ROWS
@@ -107,8 +153,14 @@ final class StromCatalog extends TablesOnlyCatalog {
                 table.estimatedBytes());
     }
 
-    /** The checked options of a table, with its definition and the number of its buckets. */
-    private static Map<String, String> options(ResolvedCatalogBaseTable<?> table) {
+    @Override
+    public CatalogColumnStatistics getTableColumnStatistics(ObjectPath path)
+            throws TableNotExistException {
+        return statistics.of(load(path));
+    }
+
+    /** Checks a table, and adds its definition to its options. */
+    private static NewTable checked(ResolvedCatalogBaseTable<?> table) {
         Map<String, String> options = new HashMap<>(table.getOptions());
         if (!options.getOrDefault(FactoryUtil.CONNECTOR.key(), StromTableFactory.IDENTIFIER)
                 .equals(StromTableFactory.IDENTIFIER)) {
@@ -133,22 +185,39 @@ final class StromCatalog extends TablesOnlyCatalog {
                     "The option 'immutable' takes columns of a table with a primary key.");
         }
         options.put(Tables.DEFINITION, Definitions.write(table));
-        return options;
+        RowType type = Definitions.physicalType(schema);
+        Set<String> required =
+                type.getFields().stream()
+                        .filter(field -> !field.getType().isNullable())
+                        .map(RowType.RowField::getName)
+                        .collect(Collectors.toSet());
+        return new NewTable(FlinkTypes.columns(type), required, Definitions.key(schema), options);
     }
 
     @Override
     public void createTable(ObjectPath path, CatalogBaseTable table, boolean ifAbsent)
             throws TableAlreadyExistException, DatabaseNotExistException {
         getDatabase(path.getDatabaseName());
-        ResolvedCatalogBaseTable<?> resolved = (ResolvedCatalogBaseTable<?>) table;
-        ResolvedSchema schema = resolved.getResolvedSchema();
-        if (!tables.create(
-                        path.getObjectName(),
-                        FlinkTypes.columns(Definitions.physicalType(schema)),
-                        Definitions.key(schema),
-                        options(resolved))
-                && !ifAbsent) {
-            throw new TableAlreadyExistException(getName(), path);
+        String topic = path.getObjectName();
+        NewTable wanted = checked((ResolvedCatalogBaseTable<?>) table);
+        Optional<TopicTable> old = isReplacing() ? find(path) : Optional.empty();
+        Replacement replacement = old.flatMap(each -> Replacement.begin(each, wanted)).orElse(null);
+        if (replacement != null) {
+            replacements.put(replacement.stage().topic(), replacement);
+            begun.set(replacement);
+            return;
+        }
+        old.ifPresent(each -> tables.drop(topic));
+        if (!tables.create(topic, wanted)) {
+            if (!ifAbsent) {
+                throw new TableAlreadyExistException(getName(), path);
+            }
+        } else if (table instanceof CatalogMaterializedTable
+                && !isCalledBy(frame -> frame.getClassName().contains(".table.gateway."))) {
+            LOG.warn(
+                    "No job fills the materialized table {}, since only Flink's SQL gateway starts"
+                            + " one. Submit its query with INSERT INTO.",
+                    topic);
         }
     }
 
@@ -171,8 +240,9 @@ final class StromCatalog extends TablesOnlyCatalog {
         if (ifPresent && !tableExists(path)) {
             return;
         }
-        TopicTable table = load(path);
         ResolvedCatalogBaseTable<?> resolved = (ResolvedCatalogBaseTable<?>) changed;
+        NewTable wanted = checked(resolved);
+        TopicTable table = load(path).declaring(wanted::columns);
         ResolvedSchema schema = resolved.getResolvedSchema();
         RowType type = Definitions.physicalType(schema);
         Definitions.checkKey(schema, table);
@@ -189,16 +259,14 @@ final class StromCatalog extends TablesOnlyCatalog {
                                 + " is null in older rows, so it cannot be NOT NULL.");
             }
         }
-        tables.alter(
-                table,
-                FlinkTypes.columns(type),
-                Definitions.key(schema),
-                Definitions.read(table).getOptions(),
-                options(resolved));
+        tables.alter(table, wanted, Definitions.read(table).getOptions());
     }
 
     @Override
     public void dropTable(ObjectPath path, boolean ifPresent) throws TableNotExistException {
+        if (isReplacing()) {
+            return;
+        }
         if (!(databaseExists(path.getDatabaseName()) && tables.drop(path.getObjectName()))
                 && !ifPresent) {
             throw new TableNotExistException(getName(), path);

@@ -5,10 +5,10 @@ import org.apache.flink.metrics.ThreadSafeSimpleCounter;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.functions.AsyncLookupFunction;
 import org.apache.flink.table.functions.FunctionContext;
-import org.apache.flink.types.RowKind;
 import org.apache.flink.util.concurrent.ExecutorThreadFactory;
 
 import strom.client.RowLookup;
+import strom.client.StromException;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +20,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 
 /** Looks rows up for a join. The keys that arrive while a call is under way share the next call. */
 public final class StromLookupFunction extends AsyncLookupFunction {
@@ -53,7 +52,7 @@ public final class StromLookupFunction extends AsyncLookupFunction {
         threads = Executors.newFixedThreadPool(CALLS, new ExecutorThreadFactory("strom-lookup"));
         skippedRows =
                 context.getMetricGroup()
-                        .addGroup("topic", lookup.topic())
+                        .addGroup("topic", lookup.scan().table().topic())
                         .counter("numRecordsInErrors", new ThreadSafeSimpleCounter());
     }
 
@@ -85,15 +84,26 @@ public final class StromLookupFunction extends AsyncLookupFunction {
                     lookup.find(batch.stream().map(Request::values).toList(), skippedRows::inc)
                             .iterator();
             for (Request request : batch) {
-                request.result()
-                        .complete(
-                                found.next().stream()
-                                        .<RowData>map(row -> rows.row(row, RowKind.INSERT))
-                                        .collect(Collectors.toList()));
+                request.result().complete(converted(found.next()));
             }
         } catch (RuntimeException error) {
             batch.forEach(request -> request.result().completeExceptionally(error));
         }
+    }
+
+    private List<RowData> converted(List<Object[]> found) {
+        List<RowData> converted = new ArrayList<>();
+        for (Object[] row : found) {
+            try {
+                converted.add(rows.row(row));
+            } catch (StromException error) {
+                if (!error.isBadRow() || !lookup.scan().options().skipsBadRecords()) {
+                    throw error;
+                }
+                skippedRows.inc();
+            }
+        }
+        return converted;
     }
 
     @Override

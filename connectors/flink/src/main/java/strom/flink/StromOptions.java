@@ -4,6 +4,8 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.table.connector.source.lookup.LookupOptions;
+import org.apache.flink.table.connector.source.lookup.cache.DefaultLookupCache;
 import org.apache.flink.table.factories.FactoryUtil;
 
 import strom.client.RowScan;
@@ -18,8 +20,8 @@ import java.util.stream.Collectors;
 
 /** The options of a table, and of hints. */
 final class StromOptions {
-    /** What a scan or a look-up does with a record that cannot be decoded. */
-    enum BadRecords {
+    /** What a reader does at a record that it cannot decode, or at offsets that are gone. */
+    enum Reaction {
         FAIL,
         SKIP
     }
@@ -30,10 +32,16 @@ final class StromOptions {
             ConfigOptions.key("scan.start").stringType().defaultValue("earliest");
     static final ConfigOption<Boolean> BOUNDED =
             ConfigOptions.key("scan.bounded").booleanType().defaultValue(false);
-    static final ConfigOption<BadRecords> BAD_RECORDS =
-            ConfigOptions.key("scan.bad-records")
-                    .enumType(BadRecords.class)
-                    .defaultValue(BadRecords.FAIL);
+    static final ConfigOption<Reaction> BAD_RECORDS = reaction("scan.bad-records");
+    static final ConfigOption<Reaction> LOST_OFFSETS = reaction("scan.lost-offsets");
+
+    /** Flink's Kafka connector has the second name. */
+    static final ConfigOption<String> GROUP =
+            ConfigOptions.key("group.id")
+                    .stringType()
+                    .defaultValue("")
+                    .withFallbackKeys("properties.group.id");
+
     static final ConfigOption<Duration> DISCOVERY =
             ConfigOptions.key("scan.partition-discovery.interval")
                     .durationType()
@@ -52,6 +60,18 @@ final class StromOptions {
         return ConfigOptions.key(name).stringType().noDefaultValue();
     }
 
+    private static ConfigOption<Reaction> reaction(String name) {
+        return ConfigOptions.key(name).enumType(Reaction.class).defaultValue(Reaction.FAIL);
+    }
+
+    static long start(Configuration options) {
+        return RowScan.start(options.get(START), options.get(GROUP));
+    }
+
+    static boolean hasCache(Configuration options) {
+        return options.get(LookupOptions.CACHE_TYPE) != LookupOptions.LookupCacheType.NONE;
+    }
+
     static Set<ConfigOption<?>> all() {
         Set<ConfigOption<?>> all =
                 new HashSet<>(
@@ -60,10 +80,20 @@ final class StromOptions {
                                 START,
                                 BOUNDED,
                                 BAD_RECORDS,
+                                LOST_OFFSETS,
+                                GROUP,
+                                text("properties.group.id"),
                                 DISCOVERY,
                                 GUARANTEE,
                                 PREFIX,
                                 IGNORES_LOST,
+                                LookupOptions.CACHE_TYPE,
+                                LookupOptions.PARTIAL_CACHE_MAX_ROWS,
+                                LookupOptions.PARTIAL_CACHE_EXPIRE_AFTER_WRITE,
+                                LookupOptions.PARTIAL_CACHE_EXPIRE_AFTER_ACCESS,
+                                LookupOptions.PARTIAL_CACHE_CACHE_MISSING_KEY,
+                                FactoryUtil.SOURCE_PARALLELISM,
+                                FactoryUtil.SINK_PARALLELISM,
                                 FactoryUtil.CONNECTOR));
         Tables.OPTIONS.forEach(name -> all.add(text(name)));
         return all;
@@ -85,7 +115,11 @@ final class StromOptions {
                 StromTableFactory.IDENTIFIER,
                 names,
                 all().stream().map(ConfigOption::key).collect(Collectors.toSet()));
-        RowScan.start(parsed.get(START));
+        start(parsed);
+        if (hasCache(parsed)) {
+            // It refuses a full cache, and one without limits.
+            DefaultLookupCache.fromConfig(parsed);
+        }
         return parsed;
     }
 }

@@ -6,6 +6,7 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.DataStreamSource;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.ProviderContext;
 import org.apache.flink.table.connector.source.DataStreamScanProvider;
@@ -14,6 +15,7 @@ import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
@@ -21,10 +23,13 @@ import org.apache.flink.types.RowKind;
 import strom.client.Column;
 import strom.client.Condition;
 import strom.client.RowScan;
+import strom.client.ScanOptions;
 import strom.client.TableField;
+import strom.client.Tables;
 import strom.client.TopicTable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +42,7 @@ class StromScanSource
         implements ScanTableSource, SupportsLimitPushDown, SupportsWatermarkPushDown, Cloneable {
     protected final TopicTable table;
     protected final RowScan.Mode mode;
+    protected final Configuration options;
 
     /**
      * The fields that are read, and their types in Flink. The lists are replaced and never changed,
@@ -48,14 +54,16 @@ class StromScanSource
     protected Condition condition = Condition.ALWAYS;
     private final TableView view;
     private final RowType physical;
-    private final Configuration options;
+    private final boolean hasWatermark;
     private long limit = Long.MAX_VALUE;
     private WatermarkStrategy<RowData> watermarks = WatermarkStrategy.noWatermarks();
 
-    StromScanSource(TopicTable table, TableView view, RowType physical, Configuration options) {
+    StromScanSource(
+            TopicTable table, TableView view, ResolvedSchema schema, Configuration options) {
         this.table = table;
         this.view = view;
-        this.physical = physical;
+        physical = Definitions.physicalType(schema);
+        hasWatermark = !schema.getWatermarkSpecs().isEmpty();
         this.options = options;
         fields = table.fields(view.rowType(physical).getFieldNames());
         types = view.rowType(physical).getChildren();
@@ -82,9 +90,10 @@ class StromScanSource
             kinds.addContainedKind(RowKind.UPDATE_BEFORE);
         }
         if (table.hasDeletes()) {
-            kinds.addContainedKind(RowKind.DELETE).keyOnlyDeletes(mode == RowScan.Mode.RECORDS);
+            kinds.addContainedKind(RowKind.DELETE);
         }
-        return kinds.build();
+        return FlinkLine.RUNNING.withBareDeletes(
+                kinds, table.hasDeletes() && mode == RowScan.Mode.RECORDS);
     }
 
     /** The fields with only those members of structs that the table declares, and the job knows. */
@@ -108,46 +117,68 @@ class StromScanSource
                 Stream.concat(declaredFields().stream(), more.stream()).toList(),
                 condition,
                 limit,
-                options.get(StromOptions.BAD_RECORDS) == StromOptions.BadRecords.SKIP);
+                new ScanOptions(
+                        options.get(StromOptions.BAD_RECORDS) == StromOptions.Reaction.SKIP,
+                        options.get(StromOptions.LOST_OFFSETS) == StromOptions.Reaction.SKIP,
+                        options.get(StromOptions.GROUP),
+                        // A temporal join needs the row that a key had at each time.
+                        hasWatermark));
+    }
+
+    /** Rows that fail a filter must still advance the watermark. */
+    protected boolean needsAllRows() {
+        return hasWatermark && !options.get(StromOptions.BOUNDED);
+    }
+
+    private RowEmitter emitter() {
+        List<TableField> immutable =
+                table.fields(Tables.names(options.get(StromOptions.IMMUTABLE)));
+        return new RowEmitter(
+                scan(RowEmitter.FIELDS),
+                view,
+                converter(),
+                Set.copyOf(getChangelogMode().getContainedKinds()),
+                immutable.stream().map(fields::indexOf).filter(index -> index >= 0).toList());
     }
 
     @Override
     public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
-        RowEmitter emitter =
-                new RowEmitter(
-                        view,
-                        converter(),
-                        Set.copyOf(getChangelogMode().getContainedKinds()),
-                        mode == RowScan.Mode.CURRENT);
-        StromSource source =
-                new StromSource(
-                        scan(RowEmitter.FIELDS),
-                        emitter,
-                        RowScan.start(options.get(StromOptions.START)),
-                        options.get(StromOptions.BOUNDED),
-                        options.get(StromOptions.DISCOVERY));
+        RowEmitter emitter = emitter();
+        RowType produced =
+                view == TableView.ROWS ? RowType.of(types.toArray(LogicalType[]::new)) : physical;
         return new DataStreamScanProvider() {
             @Override
             public DataStream<RowData> produceDataStream(
                     ProviderContext ids, StreamExecutionEnvironment environment) {
+                StromSource source =
+                        new StromSource(
+                                emitter,
+                                StromOptions.start(options),
+                                isBounded(),
+                                options.get(StromOptions.DISCOVERY),
+                                // A batch may still fail after it has read all, so it commits none.
+                                isBounded()
+                                        || environment
+                                                .getCheckpointConfig()
+                                                .isCheckpointingEnabled());
                 DataStreamSource<RowData> stream =
                         environment.fromSource(
                                 source,
                                 watermarks,
                                 table.topic(),
-                                context.createTypeInformation(
-                                        DataTypes.of(
-                                                view == TableView.ROWS
-                                                        ? RowType.of(
-                                                                types.toArray(LogicalType[]::new))
-                                                        : physical)));
+                                context.createTypeInformation(DataTypes.of(produced)));
                 ids.generateUid("strom-source").ifPresent(stream::uid);
                 return stream;
             }
 
             @Override
+            public Optional<Integer> getParallelism() {
+                return options.getOptional(FactoryUtil.SOURCE_PARALLELISM);
+            }
+
+            @Override
             public boolean isBounded() {
-                return source.isBounded();
+                return options.get(StromOptions.BOUNDED);
             }
         };
     }

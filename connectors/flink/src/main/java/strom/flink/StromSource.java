@@ -15,8 +15,16 @@ import java.util.List;
 
 /** Reads a scan, with one split for each partition; `start` is that of {@link RowScan#plan}. */
 record StromSource(
-        RowScan scan, RowEmitter emitter, long start, boolean isBounded, Duration discovery)
+        RowEmitter emitter,
+        long start,
+        boolean isBounded,
+        Duration discovery,
+        boolean hasCheckpoints)
         implements Source<RowData, PartitionSplit, PartitionEnumerator.State> {
+    RowScan scan() {
+        return emitter.scan();
+    }
+
     @Override
     public Boundedness getBoundedness() {
         return isBounded ? Boundedness.BOUNDED : Boundedness.CONTINUOUS_UNBOUNDED;
@@ -24,7 +32,7 @@ record StromSource(
 
     @Override
     public SourceReader<RowData, PartitionSplit> createReader(SourceReaderContext context) {
-        return new StromSourceReader(scan, emitter, context);
+        return new StromSourceReader(this, context);
     }
 
     @Override

@@ -6,21 +6,26 @@ import org.apache.flink.api.connector.source.SourceOutput;
 import org.apache.flink.api.connector.source.SourceReader;
 import org.apache.flink.api.connector.source.SourceReaderContext;
 import org.apache.flink.core.io.InputStatus;
-import org.apache.flink.metrics.Counter;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.types.RowKind;
 import org.apache.flink.util.concurrent.ExecutorThreadFactory;
 
+import strom.client.OffsetCommitter;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,6 +43,9 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     private static final int IDLE_MS = 200;
 
     private static final int MAX_WAIT_MS = 1000;
+
+    /** A stream without checkpoints commits its offsets so often, as Kafka's consumer does. */
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(5);
 
     /** A split, and the page that it fetches or emits. */
     private static final class Progress {
@@ -59,10 +67,23 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     private final RowScan scan;
     private final RowEmitter emitter;
-    private final Counter skippedRows;
-    private final Counter bytesIn;
+    private final SourceMetrics metrics;
+    private final OffsetCommitter committer;
+    private final boolean hasCheckpoints;
+
+    /** The next offsets by their partitions, also of those that have ended. */
+    private final Map<Integer, Long> offsets = new HashMap<>();
+
+    /** The offsets that each unfinished checkpoint has. */
+    private final TreeMap<Long, Map<Integer, Long>> uncommitted = new TreeMap<>();
+
+    private long committedNanos = System.nanoTime();
     private final ExecutorService threads =
             Executors.newCachedThreadPool(new ExecutorThreadFactory("strom-fetch"));
+
+    /** The JVM's shared timer would keep the classes of the job that has first used it. */
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new ExecutorThreadFactory("strom-timer"));
 
     /** A split moves to the end when it has emitted a page. */
     private final List<Progress> splits = new ArrayList<>();
@@ -73,11 +94,12 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     private boolean isAssigned;
     private boolean isLast;
 
-    StromSourceReader(RowScan scan, RowEmitter emitter, SourceReaderContext context) {
-        this.scan = scan;
-        this.emitter = emitter;
-        skippedRows = context.metricGroup().getNumRecordsInErrorsCounter();
-        bytesIn = context.metricGroup().getIOMetricGroup().getNumBytesInCounter();
+    StromSourceReader(StromSource source, SourceReaderContext context) {
+        emitter = source.emitter();
+        scan = emitter.scan();
+        hasCheckpoints = source.hasCheckpoints();
+        committer = new OffsetCommitter(scan);
+        metrics = new SourceMetrics(context.metricGroup(), committer);
     }
 
     @Override
@@ -123,9 +145,9 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
                 split.page =
                         CompletableFuture.supplyAsync(() -> split.reader.next(waitMs), threads);
                 split.page.whenComplete((page, error) -> wake());
-                split.rest =
-                        new CompletableFuture<Void>()
-                                .completeOnTimeout(null, IDLE_MS, TimeUnit.MILLISECONDS);
+                CompletableFuture<Void> rest = new CompletableFuture<>();
+                timer.schedule(() -> rest.complete(null), IDLE_MS, TimeUnit.MILLISECONDS);
+                split.rest = rest;
                 split.rest.thenRun(this::wake);
             }
         }
@@ -137,7 +159,11 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     private void emitRecord(Progress split, PageReader.Page page) {
         Object[] row = page.rows().get(split.nextRow++);
+        if (split.nextRow == 1) {
+            metrics.begin(page, split.range, RowEmitter.time(row));
+        }
         long offset = RowEmitter.offset(row);
+        long skipped = metrics.skippedRows.getCount();
         RowKind kind = RowEmitter.kind(row);
         Object[] following =
                 kind == RowKind.UPDATE_BEFORE && split.nextRow < page.rows().size()
@@ -145,22 +171,27 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
                         : null;
         if (following != null && RowEmitter.offset(following) == offset) {
             split.nextRow++;
-            emitter.emit(row, following, split.output);
+            emitter.emit(row, following, split.output, metrics);
         } else {
             boolean isOld = kind == RowKind.UPDATE_BEFORE || kind == RowKind.DELETE;
-            emitter.emit(isOld ? row : null, isOld ? null : row, split.output);
+            emitter.emit(isOld ? row : null, isOld ? null : row, split.output, metrics);
         }
         split.range = split.range.at(offset + 1, page.rest().logVersion());
-        rowCount++;
+        metrics.records.inc();
+        rowCount += metrics.skippedRows.getCount() == skipped ? 1 : 0;
     }
 
     private void endPage(Progress split, PageReader.Page page, ReaderOutput<RowData> output) {
         if (split.nextRow > 0 || page.rest().from() > split.range.from()) {
             split.rest.complete(null);
         }
-        skippedRows.inc(page.skippedRows());
-        bytesIn.inc(page.byteCount());
+        metrics.end(page);
         split.range = page.rest();
+        note(split.range);
+        if (!hasCheckpoints && System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
+            committedNanos = System.nanoTime();
+            committer.commit(Map.copyOf(offsets));
+        }
         split.page = null;
         split.nextRow = 0;
         emitting = null;
@@ -169,6 +200,13 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
             output.releaseOutputForSplit(split.id());
         } else {
             splits.add(split);
+        }
+    }
+
+    /** A job that began at an offset within a snapshot would get changes of rows that it lacks. */
+    private void note(RowRange range) {
+        if (range.from() >= Math.max(0, range.snapshot())) {
+            offsets.put(range.partition(), range.from());
         }
     }
 
@@ -217,9 +255,22 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     @Override
     public List<PartitionSplit> snapshotState(long checkpoint) {
+        splits.forEach(split -> note(split.range));
+        uncommitted.put(checkpoint, Map.copyOf(offsets));
         return splits.stream()
                 .map(split -> new PartitionSplit(scan.table().id(), split.range))
                 .toList();
+    }
+
+    @Override
+    public void notifyCheckpointComplete(long checkpoint) {
+        committer.commit(uncommitted.getOrDefault(checkpoint, Map.of()));
+        uncommitted.headMap(checkpoint, true).clear();
+    }
+
+    @Override
+    public void notifyCheckpointAborted(long checkpoint) {
+        uncommitted.remove(checkpoint);
     }
 
     @Override
@@ -228,5 +279,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     @Override
     public void close() {
         threads.shutdownNow();
+        timer.shutdownNow();
+        committer.close();
     }
 }

@@ -12,10 +12,10 @@ import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 
 import strom.client.Connection;
+import strom.client.Replacement;
 import strom.client.TopicTable;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -27,18 +27,15 @@ import java.util.Set;
 public final class StromTableFactory implements DynamicTableSourceFactory, DynamicTableSinkFactory {
     static final String IDENTIFIER = "strom";
 
-    private final Map<String, String> catalogOptions;
-
-    /** A table with its checked options. */
-    private record Opened(
-            TopicTable table, TableView view, ResolvedSchema schema, Configuration options) {}
+    /** Null in the factory that Flink finds by the name of the connector. */
+    private final StromCatalog catalog;
 
     public StromTableFactory() {
-        this(Map.of());
+        this(null);
     }
 
-    StromTableFactory(Map<String, String> catalogOptions) {
-        this.catalogOptions = catalogOptions;
+    StromTableFactory(StromCatalog catalog) {
+        this.catalog = catalog;
     }
 
     @Override
@@ -56,26 +53,35 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         return StromOptions.all();
     }
 
-    private Opened open(Context context) {
+    private OpenedTable open(Context context) {
         Map<String, String> options = new HashMap<>(context.getCatalogTable().getOptions());
-        Map<String, String> access = new HashMap<>(catalogOptions);
         String name = context.getObjectIdentifier().getObjectName();
+        Replacement replacement = catalog == null ? null : catalog.replacement(options);
         // Whoever can change a topic's definition must not be able to send the catalog's login
         // elsewhere.
-        if (catalogOptions.isEmpty()) {
+        Connection connection =
+                catalog == null ? StromCatalogFactory.of(context) : catalog.connection();
+        if (connection == null || replacement != null) {
             name = Objects.requireNonNullElse(options.remove(StromOptions.TOPIC.key()), name);
-            List.copyOf(options.keySet()).stream()
-                    .filter(Connection::isOption)
-                    .forEach(key -> access.put(key, options.remove(key)));
+        }
+        if (connection == null) {
+            Map<String, String> access = new HashMap<>(options);
+            access.keySet().removeIf(key -> !Connection.isOption(key) || key.endsWith(".group.id"));
+            options.keySet().removeAll(access.keySet());
+            connection = new Connection(access);
         }
         Configuration checked = StromOptions.checked(options);
         TableView view = TableView.of(name);
         String topic = view.topic(name);
-        TopicTable table =
-                TopicTable.find(new Connection(access), topic)
-                        .orElseThrow(
-                                () -> new ValidationException("There is no topic " + topic + "."));
         ResolvedSchema schema = context.getCatalogTable().getResolvedSchema();
+        TopicTable table =
+                TopicTable.find(connection, topic)
+                        .orElseThrow(
+                                () -> new ValidationException("There is no topic " + topic + "."))
+                        .declaring(
+                                () ->
+                                        FlinkTypes.columns(
+                                                view.rowType(Definitions.physicalType(schema))));
         if (view == TableView.ROWS && !SinkColumns.hasPlaces(schema)) {
             Definitions.checkKey(schema, table);
         }
@@ -83,29 +89,30 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
             throw new ValidationException(
                     name + " needs old rows. Give the topic the setting strom.changes=true.");
         }
-        return new Opened(table, view, schema, checked);
+        return new OpenedTable(table, view, schema, checked, context.getClassLoader(), replacement);
     }
 
     @Override
     public DynamicTableSource createDynamicTableSource(Context context) {
-        Opened opened = open(context);
+        OpenedTable opened = open(context);
         if (context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE)
                 == RuntimeExecutionMode.BATCH) {
-            opened.options.set(StromOptions.BOUNDED, true);
+            opened.options().set(StromOptions.BOUNDED, true);
         }
-        if (opened.view == TableView.ROWS) {
-            return new StromTableSource(opened.table, opened.schema, opened.options);
+        if (opened.view() == TableView.ROWS) {
+            return new StromTableSource(opened.table(), opened.schema(), opened.options());
         }
         return new StromScanSource(
-                opened.table, opened.view, Definitions.physicalType(opened.schema), opened.options);
+                opened.table(), opened.view(), opened.schema(), opened.options());
     }
 
     @Override
     public DynamicTableSink createDynamicTableSink(Context context) {
-        Opened opened = open(context);
-        if (opened.view != TableView.ROWS) {
-            throw new ValidationException("The history of " + opened.table + " can only be read.");
+        OpenedTable opened = open(context);
+        if (opened.view() != TableView.ROWS) {
+            throw new ValidationException(
+                    "The history of " + opened.table() + " can only be read.");
         }
-        return new StromTableSink(opened.table, opened.schema, opened.options);
+        return new StromTableSink(opened);
     }
 }

@@ -1,46 +1,83 @@
 package strom.flink;
 
 import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.java.functions.KeySelector;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.DataStreamSink;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.streaming.api.operators.ChainingStrategy;
+import org.apache.flink.streaming.api.transformations.PhysicalTransformation;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.ProviderContext;
 import org.apache.flink.table.connector.RowLevelModificationScanContext;
 import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate;
+import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import strom.client.RecordEncoder;
+import strom.client.Replacement;
+import strom.client.RowProducer;
 import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
 final class StromTableSink
-        implements DynamicTableSink, SupportsRowLevelUpdate, SupportsRowLevelDelete {
+        implements DynamicTableSink,
+                SupportsRowLevelUpdate,
+                SupportsRowLevelDelete,
+                SupportsWritingMetadata {
+    private static final Logger LOG = LoggerFactory.getLogger(StromTableSink.class);
+
+    private final OpenedTable opened;
     private final TopicTable table;
     private final ResolvedSchema schema;
     private final Configuration options;
     private SinkColumns columns;
 
-    StromTableSink(TopicTable table, ResolvedSchema schema, Configuration options) {
-        this.table = table;
-        this.schema = schema;
-        this.options = options;
+    StromTableSink(OpenedTable opened) {
+        this.opened = opened;
+        table = opened.table();
+        schema = opened.schema();
+        options = opened.options();
         columns = SinkColumns.of(Statement.INSERT, table, schema);
+    }
+
+    /** The key of a keyed topic is its primary key, and its headers may name a schema. */
+    @Override
+    public Map<String, DataType> listWritableMetadata() {
+        return new MetadataColumns(schema)
+                .types(table.isKeyed() ? List.of() : MetadataColumns.WRITABLE);
+    }
+
+    @Override
+    public void applyWritableMetadata(List<String> keys, DataType consumed) {
+        columns =
+                SinkColumns.of(Statement.INSERT, table, schema)
+                        .writing(keys, new MetadataColumns(schema));
     }
 
     @Override
@@ -66,7 +103,11 @@ final class StromTableSink
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
         // A topic that refuses deletes still takes a query that might make some, and fails it if it
         // does.
-        return table.isKeyed() ? ChangelogMode.upsert(takesBareKeys()) : ChangelogMode.insertOnly();
+        ChangelogMode.Builder upserts = ChangelogMode.newBuilder();
+        ChangelogMode.upsert().getContainedKinds().forEach(upserts::addContainedKind);
+        return table.isKeyed()
+                ? FlinkLine.RUNNING.withBareDeletes(upserts, takesBareKeys())
+                : ChangelogMode.insertOnly();
     }
 
     /**
@@ -83,47 +124,118 @@ final class StromTableSink
                 .allMatch(each -> each.isNullable() && !each.is(LogicalTypeFamily.TIMESTAMP));
     }
 
+    /** The prefix of the transactional ids; null unless it writes exactly once. */
+    private String prefix() {
+        if (options.get(StromOptions.GUARANTEE) != DeliveryGuarantee.EXACTLY_ONCE) {
+            return null;
+        }
+        return options.getOptional(StromOptions.PREFIX)
+                .filter(prefix -> !prefix.isBlank())
+                .orElseThrow(
+                        () ->
+                                new ValidationException(
+                                        "Writing exactly once needs the option '"
+                                                + StromOptions.PREFIX.key()
+                                                + "', with a name that no other sink has."));
+    }
+
     @Override
     public DataStreamSinkProvider getSinkRuntimeProvider(Context context) {
-        boolean isExact = options.get(StromOptions.GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE;
-        String prefix = isExact ? options.getOptional(StromOptions.PREFIX).orElse("") : null;
-        if (isExact && prefix.isBlank()) {
-            throw new ValidationException(
-                    "Writing exactly once needs the option '"
-                            + StromOptions.PREFIX.key()
-                            + "', with a name that no other sink has.");
+        RowProducer.check(table, prefix() != null, opened.loader());
+        context.getTargetColumns().ifPresent(this::warnOfOtherColumns);
+        return new DataStreamSinkProvider() {
+            @Override
+            public DataStreamSink<?> consumeDataStream(
+                    ProviderContext ids, DataStream<RowData> input) {
+                CheckpointConfig checkpoints =
+                        input.getExecutionEnvironment().getCheckpointConfig();
+                if (prefix() != null
+                        && (context.isBounded() || !checkpoints.isCheckpointingEnabled())) {
+                    throw new ValidationException(
+                            "Writing exactly once needs streaming mode and"
+                                    + " execution.checkpointing.interval.");
+                }
+                return write(input, ids);
+            }
+
+            @Override
+            public Optional<Integer> getParallelism() {
+                return options.getOptional(FactoryUtil.SINK_PARALLELISM);
+            }
+        };
+    }
+
+    /** Those who know Fluss expect the other columns to keep their values. */
+    private void warnOfOtherColumns(int[][] named) {
+        List<String> others = new ArrayList<>(schema.getColumnNames());
+        for (int[] path : named) {
+            others.remove(schema.getColumnNames().get(path[0]));
         }
+        others.retainAll(Definitions.physicalType(schema).getFieldNames());
+        if (columns.statement() == Statement.INSERT && table.isKeyed() && !others.isEmpty()) {
+            LOG.warn(
+                    "The INSERT into {} names only some columns. It replaces whole rows, so {}"
+                            + " become null. UPDATE keeps them.",
+                    table,
+                    others);
+        }
+    }
+
+    private DataStreamSink<Void> write(DataStream<RowData> input, ProviderContext ids) {
+        String prefix = prefix();
+        Replacement replacement = opened.replacement();
+        // The last transactions are committed only after the job's operators have finished.
+        boolean isStaged = replacement != null && prefix == null && ReplacingOperator.ends(input);
+        TopicTable target =
+                replacement == null || isStaged
+                        ? table
+                        : ReplacingOperator.replaceAtOnce(replacement, input);
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(table, columns.fields(), columns.statement()),
+                        new RecordEncoder(target, columns.fields(), columns.statement()),
                         columns.converter(),
                         prefix,
                         options.get(StromOptions.IGNORES_LOST));
-        return (ids, input) -> {
-            CheckpointConfig checkpoints = input.getExecutionEnvironment().getCheckpointConfig();
-            if (isExact && (context.isBounded() || !checkpoints.isCheckpointingEnabled())) {
-                throw new ValidationException(
-                        "Writing exactly once needs streaming mode and"
-                                + " execution.checkpointing.interval.");
-            }
-            SingleOutputStreamOperator<Void> written =
-                    input.transform("Write " + table, Types.VOID, writer);
-            DataStreamSink<Void> end = written.sinkTo(new DiscardingSink<>()).name(table.topic());
-            // Another parallelism would shuffle the changes of a key out of their order.
-            written.getTransformation().setParallelism(input.getParallelism(), false);
-            end.getTransformation().setParallelism(input.getParallelism(), false);
-            // With this id the prepared transactions are found again, also after the query has
-            // changed.
-            (isExact ? Optional.of("strom-sink-" + prefix) : ids.generateUid("strom-sink"))
-                    .ifPresent(written::uid);
-            ids.generateUid("strom-end").ifPresent(end::uid);
-            return end;
-        };
+        Optional<Integer> chosen = options.getOptional(FactoryUtil.SINK_PARALLELISM);
+        int parallelism = chosen.orElse(input.getParallelism());
+        SingleOutputStreamOperator<Void> written =
+                (parallelism == input.getParallelism() ? input : inOrder(input))
+                        .transform("Write " + target, Types.VOID, writer);
+        written.getTransformation().setParallelism(parallelism, chosen.isPresent());
+        ((PhysicalTransformation<?>) written.getTransformation())
+                .setChainingStrategy(ChainingStrategy.ALWAYS);
+        // With this id the prepared transactions are found again, also after the query has changed.
+        (prefix == null ? ids.generateUid("strom-sink") : Optional.of("strom-sink-" + prefix))
+                .ifPresent(written::uid);
+        DataStream<Void> last = isStaged ? ReplacingOperator.behind(written, replacement) : written;
+        DataStreamSink<Void> end = last.sinkTo(new DiscardingSink<>()).name(target.topic());
+        end.getTransformation()
+                .setParallelism(last.getParallelism(), isStaged || chosen.isPresent());
+        ids.generateUid("strom-end").ifPresent(end::uid);
+        return end;
+    }
+
+    /**
+     * The planner keeps the order of a key's updates, but not that of rows that it only inserts.
+     */
+    private DataStream<RowData> inOrder(DataStream<RowData> input) {
+        Converter converter = columns.converter();
+        int[] key = table.key().stream().mapToInt(columns.fields()::indexOf).toArray();
+        if (key.length == 0 || columns.statement() != Statement.INSERT) {
+            return input;
+        }
+        KeySelector<RowData, Integer> hash =
+                row -> {
+                    Object[] values = converter.values(row);
+                    return Arrays.deepHashCode(
+                            Arrays.stream(key).mapToObj(at -> values[at]).toArray());
+                };
+        return input.partitionCustom((code, count) -> Math.floorMod(code, count), hash);
     }
 
     @Override
     public DynamicTableSink copy() {
-        StromTableSink copy = new StromTableSink(table, schema, options);
+        StromTableSink copy = new StromTableSink(opened);
         copy.columns = columns;
         return copy;
     }

@@ -1,14 +1,16 @@
 package strom.flink;
 
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.source.LookupTableSource;
 import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
 import org.apache.flink.table.connector.source.lookup.AsyncLookupFunctionProvider;
+import org.apache.flink.table.connector.source.lookup.PartialCachingAsyncLookupProvider;
+import org.apache.flink.table.connector.source.lookup.cache.DefaultLookupCache;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
@@ -24,10 +26,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -38,19 +38,7 @@ final class StromTableSource extends StromScanSource
                 SupportsProjectionPushDown,
                 SupportsFilterPushDown,
                 SupportsReadingMetadata {
-    private static final Map<String, TableField> METADATA =
-            new TreeMap<>(
-                    Map.of(
-                            "partition",
-                            TableField.PARTITION,
-                            "offset",
-                            TableField.OFFSET,
-                            "timestamp",
-                            TableField.TIMESTAMP,
-                            "key",
-                            TableField.KEY,
-                            "headers",
-                            TableField.HEADERS));
+    private final MetadataColumns metadata;
 
     /** The physical and the metadata columns by their names. */
     private final Map<String, TableField> named = new HashMap<>();
@@ -58,23 +46,18 @@ final class StromTableSource extends StromScanSource
     /** So many of the fields are physical, and those behind them are metadata. */
     private int physicalCount;
 
-    /** Rows that fail a filter must still advance the watermark. */
-    private final boolean needsAllRows;
-
     StromTableSource(TopicTable table, ResolvedSchema schema, Configuration options) {
-        super(table, TableView.ROWS, Definitions.physicalType(schema), options);
+        super(table, TableView.ROWS, schema, options);
+        metadata = new MetadataColumns(schema);
         Iterator<TableField> physical = fields.iterator();
-        for (var column : schema.getColumns()) {
-            if (column instanceof org.apache.flink.table.catalog.Column.MetadataColumn metadata) {
-                named.put(
-                        column.getName(),
-                        METADATA.get(metadata.getMetadataKey().orElse(column.getName())));
+        for (Column column : schema.getColumns()) {
+            if (column instanceof Column.MetadataColumn part) {
+                named.put(column.getName(), metadata.field(MetadataColumns.key(part)));
             } else if (column.isPhysical()) {
                 named.put(column.getName(), physical.next());
             }
         }
         physicalCount = fields.size();
-        needsAllRows = !schema.getWatermarkSpecs().isEmpty() && !options.get(StromOptions.BOUNDED);
     }
 
     @Override
@@ -92,15 +75,7 @@ final class StromTableSource extends StromScanSource
 
     @Override
     public Map<String, DataType> listReadableMetadata() {
-        Map<String, DataType> all = new LinkedHashMap<>();
-        METADATA.forEach(
-                (key, field) ->
-                        all.put(
-                                key,
-                                field == TableField.TIMESTAMP
-                                        ? DataTypes.TIMESTAMP_LTZ(3)
-                                        : FlinkTypes.of(field.column())));
-        return all;
+        return metadata.types(MetadataColumns.READABLE);
     }
 
     @Override
@@ -108,17 +83,12 @@ final class StromTableSource extends StromScanSource
         fields =
                 Stream.concat(
                                 fields.stream().limit(physicalCount),
-                                keys.stream().map(METADATA::get))
+                                keys.stream().map(metadata::field))
                         .toList();
         types =
                 Stream.concat(
                                 types.stream().limit(physicalCount),
-                                keys.stream()
-                                        .map(
-                                                key ->
-                                                        listReadableMetadata()
-                                                                .get(key)
-                                                                .getLogicalType()))
+                                keys.stream().map(key -> metadata.type(key).getLogicalType()))
                         .toList();
     }
 
@@ -129,7 +99,7 @@ final class StromTableSource extends StromScanSource
     @Override
     public Result applyFilters(List<ResolvedExpression> filters) {
         Map<String, TableField> allowed = new HashMap<>(named);
-        if (needsAllRows) {
+        if (needsAllRows()) {
             allowed.clear();
         } else if (!getChangelogMode().containsOnly(RowKind.INSERT)) {
             allowed.values().retainAll(new HashSet<>(table.key()));
@@ -158,8 +128,12 @@ final class StromTableSource extends StromScanSource
                 Converter.ofRows(
                         Arrays.stream(context.getKeys()).map(path -> types.get(path[0])).toList(),
                         compared);
-        return AsyncLookupFunctionProvider.of(
+        var function =
                 new StromLookupFunction(
-                        new RowLookup(scan(List.of()), compared), keys, converter()));
+                        new RowLookup(scan(List.of()), compared), keys, converter());
+        return StromOptions.hasCache(options)
+                ? PartialCachingAsyncLookupProvider.of(
+                        function, DefaultLookupCache.fromConfig(options))
+                : AsyncLookupFunctionProvider.of(function);
     }
 }

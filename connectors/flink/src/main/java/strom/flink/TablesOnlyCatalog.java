@@ -155,11 +155,6 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
     }
 
     @Override
-    public CatalogColumnStatistics getTableColumnStatistics(ObjectPath path) {
-        return CatalogColumnStatistics.UNKNOWN;
-    }
-
-    @Override
     public CatalogTableStatistics getPartitionStatistics(
             ObjectPath path, CatalogPartitionSpec spec) {
         return CatalogTableStatistics.UNKNOWN;

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -54,8 +52,8 @@ final class TransactionPool {
 
     /** Whether an id is this subtask's, or it has inherited it when the parallelism fell. */
     private boolean owns(String id) {
-        Matcher parts = Pattern.compile(Pattern.quote(prefix) + "-(\\d{1,9})-\\d+").matcher(id);
-        return parts.matches() && Integer.parseInt(parts.group(1)) % parallelism == subtask;
+        int task = Transactions.task(prefix, id);
+        return task >= 0 && task % parallelism == subtask;
     }
 
     /**
@@ -64,12 +62,7 @@ final class TransactionPool {
      */
     void restore(Iterable<String> state, boolean ignoresLost) {
         for (String text : state) {
-            Json json = Json.parse(text);
-            Transactions.Transaction each =
-                    new Transactions.Transaction(
-                            json.get("id").text(),
-                            json.get("producerId").number(),
-                            json.get("producerEpoch").number());
+            Transactions.Transaction each = parse(Json.parse(text));
             try {
                 if (owns(each.id())) {
                     commit(each);
@@ -78,20 +71,63 @@ final class TransactionPool {
                 if (error.status() != 410) {
                     throw error;
                 }
-                if (!ignoresLost) {
-                    throw new StromException(
-                            "The rows of the transaction "
-                                    + each.id()
-                                    + " may be lost: it was aborted, or the job has run on after"
-                                    + " this checkpoint. The option '"
-                                    + StromOptions.IGNORES_LOST.key()
-                                    + "' lets the job start all the same.",
-                            error);
-                }
-                LOG.warn("The transaction {} is gone, and its rows may be lost.", each.id());
+                checkGone(each, ignoresLost, error);
             }
         }
-        transactions.listOpen().stream().filter(this::owns).forEach(transactions::abort);
+        transactions.listOpen(prefix).stream().filter(this::owns).forEach(transactions::abort);
+    }
+
+    /** The coordinator forgets a transaction when its id is used again, or after a week. */
+    private void checkGone(Transactions.Transaction gone, boolean ignoresLost, Throwable cause) {
+        Transactions.Fate fate = transactions.fate(gone);
+        if (fate == Transactions.Fate.LOST && !ignoresLost) {
+            throw new StromException(
+                    "The rows of the transaction "
+                            + gone.id()
+                            + " may be lost: its topic does not show that it was committed. The"
+                            + " option '"
+                            + StromOptions.IGNORES_LOST.key()
+                            + "' lets the job start all the same.",
+                    cause);
+        }
+        if (fate == Transactions.Fate.LOST) {
+            LOG.warn("The transaction {} is gone, and its rows may be lost.", gone.id());
+        } else if (fate == Transactions.Fate.FORGOTTEN) {
+            LOG.warn(
+                    "Retention or compaction has passed the transaction {}, so nothing shows"
+                            + " whether it was committed.",
+                    gone.id());
+        }
+    }
+
+    /** The checkpoints of version 0.3.0 have no witnesses. */
+    private static Transactions.Transaction parse(Json json) {
+        return new Transactions.Transaction(
+                json.get("id").text(),
+                json.get("producerId").number(),
+                json.get("producerEpoch").number(),
+                json.has("topic")
+                        ? new Transactions.Witness(
+                                json.get("topic").text(),
+                                json.get("topicId").text(),
+                                (int) json.get("partition").number(),
+                                json.get("offset").number())
+                        : null);
+    }
+
+    private static String text(Transactions.Transaction transaction) {
+        Map<String, Object> members = new HashMap<>();
+        members.put("id", transaction.id());
+        members.put("producerId", transaction.producerId());
+        members.put("producerEpoch", transaction.producerEpoch());
+        Transactions.Witness witness = transaction.witness();
+        if (witness != null) {
+            members.put("topic", witness.topic());
+            members.put("topicId", witness.topicId());
+            members.put("partition", witness.partition());
+            members.put("offset", witness.offset());
+        }
+        return new Json(members).toString();
     }
 
     /** Returns a producer that has begun a transaction with a free id. */
@@ -100,7 +136,7 @@ final class TransactionPool {
         prepared.keySet().forEach(each -> used.add(each.id()));
         String free =
                 IntStream.rangeClosed(0, used.size())
-                        .mapToObj(number -> prefix + "-" + subtask + "-" + number)
+                        .mapToObj(number -> Transactions.id(prefix, subtask, number))
                         .filter(id -> !used.contains(id))
                         .findFirst()
                         .orElseThrow();
@@ -114,28 +150,15 @@ final class TransactionPool {
         return producer;
     }
 
-    void prepare() {
-        transactions.prepare(current);
-        prepared.put(current, NEXT_CHECKPOINT);
+    void prepare(Transactions.Witness witness) {
+        prepared.put(transactions.prepare(current, witness), NEXT_CHECKPOINT);
     }
 
     /** Returns the state for a checkpoint. */
     List<String> snapshot(long checkpoint) {
         prepared.replaceAll((each, first) -> Math.min(first, checkpoint));
         committed.replaceAll((id, first) -> Math.min(first, checkpoint));
-        return prepared.keySet().stream()
-                .map(
-                        each ->
-                                new Json(
-                                                Map.of(
-                                                        "id",
-                                                        each.id(),
-                                                        "producerId",
-                                                        each.producerId(),
-                                                        "producerEpoch",
-                                                        each.producerEpoch()))
-                                        .toString())
-                .toList();
+        return prepared.keySet().stream().map(TransactionPool::text).toList();
     }
 
     void complete(long checkpoint) {

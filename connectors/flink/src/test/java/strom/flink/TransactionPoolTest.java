@@ -26,7 +26,7 @@ public class TransactionPoolTest {
                     coordinator.begin(id);
                     return null;
                 });
-        pool.prepare();
+        pool.prepare(null);
         return pool.snapshot(checkpoint);
     }
 

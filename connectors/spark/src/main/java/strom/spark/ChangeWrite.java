@@ -28,7 +28,7 @@ record ChangeWrite(
         RecordEncoder encoder, StructType type, StructType metadataType, List<String> key)
         implements DeltaWriteBuilder, DeltaWrite, DeltaBatchWrite, DeltaWriterFactory {
     private final class Task implements DeltaWriter<InternalRow> {
-        private final RowProducer producer = new RowProducer(encoder, null);
+        private final RowProducer producer = new RowProducer(encoder);
 
         @Override
         public void delete(InternalRow metadata, InternalRow id) {
@@ -60,7 +60,7 @@ record ChangeWrite(
         @Override
         public WriterCommitMessage commit() {
             producer.flush();
-            return new StromWrite.Done();
+            return new StromWrite.Done(null);
         }
 
         @Override

@@ -30,7 +30,10 @@ final class RangeReader implements PartitionReader<InternalRow> {
         }
     }
 
+    private record Count(String name, long value) implements CustomTaskMetric {}
+
     private final PageReader pages;
+    private final boolean skipsBadRecords;
     private final TopicTable table;
     private final Column type;
 
@@ -44,9 +47,11 @@ final class RangeReader implements PartitionReader<InternalRow> {
     private boolean isLastPage;
     private InternalRow current;
     private long skippedRows;
+    private long missedOffsets;
 
     private RangeReader(RowScan scan, Input input) {
         table = scan.table();
+        skipsBadRecords = scan.options().skipsBadRecords();
         failsAtDelete =
                 table.isKeyed()
                         && scan.mode() == RowScan.Mode.RECORDS
@@ -65,17 +70,32 @@ final class RangeReader implements PartitionReader<InternalRow> {
 
     @Override
     public boolean next() {
-        while (!rows.hasNext() && !isLastPage) {
+        current = null;
+        while (current == null && (rows.hasNext() || !isLastPage)) {
+            if (rows.hasNext()) {
+                current = convert(checked(rows.next()));
+                continue;
+            }
             PageReader.Page page = pages.next(500);
             rows = page.rows().iterator();
             isLastPage = page.rest().isDone();
             skippedRows += page.skippedRows();
+            missedOffsets += page.missedOffsets();
         }
-        current =
-                rows.hasNext()
-                        ? (InternalRow) SparkTypes.toSpark(type, checked(rows.next()))
-                        : null;
         return current != null;
+    }
+
+    /** Returns null for a row that is skipped. */
+    private InternalRow convert(Object[] row) {
+        try {
+            return (InternalRow) SparkTypes.toSpark(type, row);
+        } catch (StromException error) {
+            if (!error.isBadRow() || !skipsBadRecords) {
+                throw error;
+            }
+            skippedRows++;
+            return null;
+        }
     }
 
     private Object[] checked(Object[] row) {
@@ -98,7 +118,9 @@ final class RangeReader implements PartitionReader<InternalRow> {
 
     @Override
     public CustomTaskMetric[] currentMetricsValues() {
-        return new CustomTaskMetric[] {new SkippedRows.OfTask(SkippedRows.NAME, skippedRows)};
+        return new CustomTaskMetric[] {
+            new Count(SkippedRows.NAME, skippedRows), new Count(MissedOffsets.NAME, missedOffsets)
+        };
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.apache.spark.sql.connector.write.SupportsDelta;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.RecordEncoder;
+import strom.client.RowProducer;
 import strom.client.Statement;
 import strom.client.StromException;
 import strom.client.TableField;
@@ -70,12 +71,13 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-        return new StromScanBuilder(table, options);
+        return new StromScanBuilder(table, table.fields(), options);
     }
 
     @Override
     public DeltaWriteBuilder newWriteBuilder(LogicalWriteInfo info) {
         List<TableField> fields = table.fields(List.of(info.schema().fieldNames()));
+        RowProducer.check(table, false, Thread.currentThread().getContextClassLoader());
         return new ChangeWrite(
                 new RecordEncoder(
                         table,

@@ -85,25 +85,19 @@ final class SparkTypes {
                 fields.stream().map(TableField::column).toArray(Column[]::new));
     }
 
+    static List<Column> columns(StructType row) {
+        return Arrays.stream(row.fields())
+                .map(each -> column(each.name(), each.dataType()))
+                .toList();
+    }
+
     /** The column that a new table gets for a type. */
     static Column column(String name, DataType type) {
-        if (!name.matches("[A-Za-z_]\\w*")) {
-            throw new StromException(
-                    "The column "
-                            + name
-                            + " needs a name of ASCII letters, digits and underscores, as fields of"
-                            + " Avro have.");
-        }
         if (type instanceof DecimalType decimal) {
             return Column.decimal(name, decimal.precision(), decimal.scale());
         }
         if (type instanceof StructType struct) {
-            return Column.of(
-                    name,
-                    Column.Kind.STRUCT,
-                    Arrays.stream(struct.fields())
-                            .map(field -> column(field.name(), field.dataType()))
-                            .toArray(Column[]::new));
+            return Column.of(name, Column.Kind.STRUCT).with(columns(struct));
         }
         if (type instanceof ArrayType array) {
             return Column.of(name, Column.Kind.LIST, column(name, array.elementType()));
@@ -137,6 +131,9 @@ final class SparkTypes {
         if (value == null) {
             return null;
         }
+        if (value instanceof StromException unreadable) {
+            throw unreadable;
+        }
         List<Column> parts = column.fields();
         Object[] items = value instanceof Object[] nested ? nested : null;
         return switch (column.kind()) {
@@ -158,7 +155,7 @@ final class SparkTypes {
     /** The column may have grown wider since the query was planned. */
     private static Decimal decimal(Column column, BigDecimal value) {
         if (value.precision() > column.precision()) {
-            throw new StromException(
+            throw StromException.badRow(
                     "The column "
                             + column.name()
                             + " has the value "

@@ -3,16 +3,19 @@ package strom.spark;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
+import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.Identifier;
+import org.apache.spark.sql.connector.catalog.StagedTable;
+import org.apache.spark.sql.connector.catalog.StagingTableCatalog;
 import org.apache.spark.sql.connector.catalog.Table;
-import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.Api;
-import strom.client.Column;
 import strom.client.Connection;
+import strom.client.NewTable;
+import strom.client.Replacement;
 import strom.client.StromException;
 import strom.client.Tables;
 import strom.client.TopicTable;
@@ -21,18 +24,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The topics of a cluster as tables: {@code spark.sql.catalog.NAME=strom.spark.StromCatalog}. */
-public final class StromCatalog implements TableCatalog {
+public final class StromCatalog implements StagingTableCatalog {
     private static final String KEY = "primary.key";
 
     private String name;
     private Connection connection;
+    private Tables tables;
 
     @Override
     public void initialize(String name, CaseInsensitiveStringMap options) {
         this.name = name;
         connection = new Connection(options);
+        tables = new Tables(connection);
         Api.of(connection).check();
     }
 
@@ -51,10 +58,9 @@ public final class StromCatalog implements TableCatalog {
         if (!exists(namespace)) {
             throw new NoSuchNamespaceException(namespace);
         }
-        return new Tables(connection)
-                .list().stream()
-                        .map(topic -> Identifier.of(namespace, topic))
-                        .toArray(Identifier[]::new);
+        return tables.list().stream()
+                .map(topic -> Identifier.of(namespace, topic))
+                .toArray(Identifier[]::new);
     }
 
     private Optional<TopicTable> find(Identifier identifier) {
@@ -69,15 +75,76 @@ public final class StromCatalog implements TableCatalog {
                 find(identifier).orElseThrow(() -> new NoSuchTableException(identifier)));
     }
 
-    /** Spark 4.1 has a newer form of this method, which calls this one. */
+    /** Spark 4.1 has newer forms of this method and the next three, which call these. */
     @Override
     @SuppressWarnings("deprecation")
     public Table createTable(
             Identifier identifier,
-            org.apache.spark.sql.connector.catalog.Column[] columns,
+            Column[] columns,
             Transform[] partitioning,
             Map<String, String> properties)
             throws TableAlreadyExistsException, NoSuchNamespaceException {
+        return stageCreate(identifier, columns, partitioning, properties);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public StagedTable stageCreate(
+            Identifier identifier,
+            Column[] columns,
+            Transform[] partitioning,
+            Map<String, String> properties)
+            throws TableAlreadyExistsException, NoSuchNamespaceException {
+        if (!tables.create(
+                identifier.name(), checked(identifier, columns, partitioning, properties))) {
+            throw new TableAlreadyExistsException(identifier);
+        }
+        return created(identifier);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public StagedTable stageReplace(
+            Identifier identifier,
+            Column[] columns,
+            Transform[] partitioning,
+            Map<String, String> properties)
+            throws NoSuchTableException, NoSuchNamespaceException {
+        loadTable(identifier);
+        return stageCreateOrReplace(identifier, columns, partitioning, properties);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public StagedTable stageCreateOrReplace(
+            Identifier identifier,
+            Column[] columns,
+            Transform[] partitioning,
+            Map<String, String> properties)
+            throws NoSuchNamespaceException {
+        NewTable table = checked(identifier, columns, partitioning, properties);
+        Replacement replacement =
+                find(identifier).flatMap(old -> Replacement.begin(old, table)).orElse(null);
+        if (replacement != null) {
+            return new StagedTopic(
+                    replacement.stage(), replacement::commit, replacement::dropStage);
+        }
+        tables.drop(identifier.name());
+        tables.create(identifier.name(), table);
+        return created(identifier);
+    }
+
+    private StagedTable created(Identifier identifier) {
+        return new StagedTopic(
+                find(identifier).orElseThrow(), () -> {}, () -> tables.drop(identifier.name()));
+    }
+
+    private static NewTable checked(
+            Identifier identifier,
+            Column[] columns,
+            Transform[] partitioning,
+            Map<String, String> properties)
+            throws NoSuchNamespaceException {
         if (!exists(identifier.namespace())) {
             throw new NoSuchNamespaceException(identifier.namespace());
         }
@@ -105,21 +172,33 @@ public final class StromCatalog implements TableCatalog {
                                 + ".");
             }
         }
-        List<Column> mapped =
+        var mapped =
                 Arrays.stream(columns)
                         .map(column -> SparkTypes.column(column.name(), column.dataType()))
                         .toList();
-        if (!new Tables(connection)
-                .create(identifier.name(), mapped, Tables.names(properties.get(KEY)), properties)) {
-            throw new TableAlreadyExistsException(identifier);
+        mapped.forEach(StromCatalog::checkNames);
+        Set<String> required =
+                Arrays.stream(columns)
+                        .filter(column -> !column.nullable())
+                        .map(Column::name)
+                        .collect(Collectors.toSet());
+        return new NewTable(mapped, required, Tables.names(properties.get(KEY)), properties);
+    }
+
+    private static void checkNames(strom.client.Column column) {
+        if (!column.name().matches("[A-Za-z_]\\w*")) {
+            throw new StromException(
+                    "The column "
+                            + column.name()
+                            + " needs a name of ASCII letters, digits and underscores, as fields of"
+                            + " Avro have.");
         }
-        // Spark loads the table itself then.
-        return null;
+        column.fields().forEach(StromCatalog::checkNames);
     }
 
     @Override
     public boolean dropTable(Identifier identifier) {
-        return exists(identifier.namespace()) && new Tables(connection).drop(identifier.name());
+        return exists(identifier.namespace()) && tables.drop(identifier.name());
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.Condition;
 import strom.client.RowScan;
+import strom.client.ScanOptions;
 import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
@@ -32,7 +33,11 @@ final class StromScanBuilder
                 SupportsPushDownV2Filters,
                 SupportsPushDownLimit {
     private static final List<String> OPTIONS =
-            List.of("scan.start", "scan.bad-records", "scan.max-offsets-per-trigger");
+            List.of(
+                    "scan.start",
+                    "scan.bad-records",
+                    "scan.lost-offsets",
+                    "scan.max-offsets-per-trigger");
 
     /**
      * Users know these options from Kafka's source, and would not notice that they have no effect.
@@ -48,10 +53,10 @@ final class StromScanBuilder
     private Condition condition = Condition.ALWAYS;
     private long limit = Long.MAX_VALUE;
 
-    StromScanBuilder(TopicTable table, CaseInsensitiveStringMap options) {
+    StromScanBuilder(TopicTable table, List<TableField> fields, CaseInsensitiveStringMap options) {
         this.table = table;
         this.options = options;
-        fields = table.fields();
+        this.fields = fields;
         Stream.concat(StromTable.metadata(table), fields.stream())
                 .forEach(field -> named.put(field.name(), field));
         for (String name : options.keySet()) {
@@ -139,15 +144,22 @@ final class StromScanBuilder
         return true;
     }
 
+    private boolean skips(String option) {
+        String reaction = options.getOrDefault(option, "fail").toLowerCase(Locale.ROOT);
+        if (!reaction.matches("fail|skip")) {
+            throw new StromException("The option " + option + " must be fail or skip.");
+        }
+        return reaction.equals("skip");
+    }
+
     @Override
     public Scan build() {
-        String policy = options.getOrDefault("scan.bad-records", "fail").toLowerCase(Locale.ROOT);
         String most = options.getOrDefault("scan.max-offsets-per-trigger", "1000000");
-        if (!policy.matches("fail|skip") || !most.matches("[1-9]\\d{0,17}")) {
+        if (!most.matches("[1-9]\\d{0,17}")) {
             throw new StromException(
-                    "The option scan.bad-records must be fail or skip, and "
-                            + "scan.max-offsets-per-trigger a positive number.");
+                    "The option scan.max-offsets-per-trigger must be a positive number.");
         }
+        String group = options.getOrDefault("group.id", "");
         RowScan scan =
                 new RowScan(
                         table,
@@ -155,10 +167,14 @@ final class StromScanBuilder
                         fields,
                         condition,
                         limit,
-                        policy.equals("skip"));
+                        new ScanOptions(
+                                skips("scan.bad-records"),
+                                skips("scan.lost-offsets"),
+                                group,
+                                false));
         return new StromScan(
                 scan,
-                RowScan.start(options.getOrDefault("scan.start", "earliest")),
+                RowScan.start(options.getOrDefault("scan.start", "earliest"), group),
                 Long.parseLong(most));
     }
 }

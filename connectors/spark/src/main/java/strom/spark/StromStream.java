@@ -11,6 +11,7 @@ import org.apache.spark.sql.connector.read.streaming.ReadLimit;
 import org.apache.spark.sql.connector.read.streaming.ReadMaxRows;
 import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
 
+import strom.client.OffsetCommitter;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
@@ -20,7 +21,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -32,6 +35,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     private final long start;
     private final long maxOffsets;
     private final String checkpoint;
+    private final OffsetCommitter committer;
 
     /** The ends of the partitions when they were last asked for. */
     private Position ends;
@@ -43,6 +47,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
         this.start = start;
         this.maxOffsets = maxOffsets;
         this.checkpoint = checkpoint;
+        committer = new OffsetCommitter(scan);
     }
 
     /**
@@ -108,36 +113,33 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     public Offset latestOffset(Offset after, ReadLimit limit) {
         Position from = (Position) after;
         Position end = (Position) latestOffset();
-        long[] lags =
-                IntStream.range(0, Math.max(from.partitionCount(), end.partitionCount()))
-                        .mapToLong(index -> end.of(index) - from.of(index))
-                        .toArray();
-        for (int index = 0; index < lags.length; index++) {
-            if (lags[index] < 0) {
-                // The broker refuses this if the partition has lost records, and not only changed
-                // its leader.
-                new PageReader(
-                                scan,
-                                new RowRange(index, from.of(index), from.of(index), -1, ""),
-                                from.origin(index))
-                        .next(0);
-                lags[index] = 0;
-            }
-        }
+        int count = Math.max(from.partitionCount(), end.partitionCount());
+        long total =
+                IntStream.range(0, count)
+                        .mapToLong(index -> Math.max(0, end.of(index) - from.of(index)))
+                        .sum();
         double share =
                 limit instanceof ReadMaxRows most
-                        ? (double) most.maxRows() / Math.max(1, Arrays.stream(lags).sum())
+                        ? (double) most.maxRows() / Math.max(1, total)
                         : 1;
-        return from.at(
-                IntStream.range(0, lags.length)
-                        .mapToObj(
-                                index ->
-                                        from.of(index)
-                                                + Math.min(
-                                                        lags[index],
-                                                        Math.max(1, (long) (share * lags[index]))))
-                        .toList(),
-                end);
+        List<Long> next = new ArrayList<>();
+        for (int index = 0; index < count; index++) {
+            long lag = end.of(index) - from.of(index);
+            next.add(
+                    lag < 0
+                            ? beyondEnd(index, from)
+                            : from.of(index) + Math.min(lag, Math.max(1, (long) (share * lag))));
+        }
+        return from.at(next, end);
+    }
+
+    /**
+     * A partition seems shorter after a change of its leader. If it has lost records, the broker
+     * refuses the offset, or with scan.lost-offsets names the one at which to go on.
+     */
+    private long beyondEnd(int partition, Position from) {
+        RowRange none = new RowRange(partition, from.of(partition), from.of(partition), -1, "");
+        return new PageReader(scan, none, from.origin(partition)).next(0).rest().from();
     }
 
     @Override
@@ -160,8 +162,16 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     }
 
     @Override
-    public void commit(Offset end) {}
+    public void commit(Offset end) {
+        Position position = (Position) end;
+        committer.commit(
+                IntStream.range(0, position.partitionCount())
+                        .boxed()
+                        .collect(Collectors.toMap(index -> index, position::of)));
+    }
 
     @Override
-    public void stop() {}
+    public void stop() {
+        committer.close();
+    }
 }

@@ -23,14 +23,15 @@ import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A topic as a table of Spark. */
-record StromTable(TopicTable table)
+class StromTable
         implements SupportsRead,
                 SupportsWrite,
                 SupportsMetadataColumns,
@@ -47,6 +48,32 @@ record StromTable(TopicTable table)
     private record Metadata(String name, DataType dataType, boolean isNullable)
             implements MetadataColumn {}
 
+    private final TopicTable table;
+
+    private final List<TableField> fields;
+
+    StromTable(TopicTable table) {
+        this.table = table;
+        fields = table.fields();
+    }
+
+    /** A table with the columns that a user has declared, or that the rows to be written have. */
+    StromTable(TopicTable topic, StructType declared) {
+        table = topic.declaring(() -> SparkTypes.columns(declared));
+        fields = fields(declared, METADATA);
+    }
+
+    /** The fields of a row, which may have these metadata columns too. */
+    private List<TableField> fields(StructType row, List<TableField> metadata) {
+        List<String> names = List.of(row.fieldNames());
+        Map<String, TableField> found = new HashMap<>();
+        metadata.forEach(field -> found.put(field.name(), field));
+        List<String> others = names.stream().filter(name -> !found.containsKey(name)).toList();
+        Iterator<TableField> physical = table.fields(others).iterator();
+        others.forEach(name -> found.put(name, physical.next()));
+        return names.stream().map(found::get).toList();
+    }
+
     /** The columns that a query gets only by their names. */
     static Stream<TableField> metadata(TopicTable table) {
         return Stream.concat(METADATA.stream(), RowChange.oldKey(table).stream());
@@ -61,7 +88,7 @@ record StromTable(TopicTable table)
     @Override
     @SuppressWarnings("deprecation")
     public StructType schema() {
-        return (StructType) SparkTypes.of(SparkTypes.row(table.fields()));
+        return (StructType) SparkTypes.of(SparkTypes.row(fields));
     }
 
     @Override
@@ -88,7 +115,7 @@ record StromTable(TopicTable table)
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-        return new StromScanBuilder(table, options);
+        return new StromScanBuilder(table, fields, options);
     }
 
     @Override
@@ -98,18 +125,10 @@ record StromTable(TopicTable table)
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-        List<String> names = List.of(info.schema().fieldNames());
-        int change = table.isKeyed() ? names.indexOf(TableField.CHANGE.name()) : -1;
         List<TableField> fields =
-                new ArrayList<>(
-                        table.fields(
-                                IntStream.range(0, names.size())
-                                        .filter(index -> index != change)
-                                        .mapToObj(names::get)
-                                        .toList()));
-        if (change >= 0) {
-            fields.add(change, TableField.CHANGE);
-        }
+                fields(
+                        info.schema(),
+                        table.isKeyed() ? List.of(TableField.CHANGE) : RecordEncoder.OWN);
         for (int index = 0; index < fields.size(); index++) {
             // Spark casts the rows of a batch to the table's types, but not those of a stream.
             DataType given = info.schema().fields()[index].dataType();
@@ -129,6 +148,8 @@ record StromTable(TopicTable table)
             }
         }
         return new StromWrite(
-                new RecordEncoder(table, fields, Statement.INSERT), info.schema(), change);
+                new RecordEncoder(table, fields, Statement.INSERT),
+                info,
+                fields.indexOf(TableField.CHANGE));
     }
 }

@@ -1,61 +1,82 @@
 package strom.spark;
 
-import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.BatchWrite;
-import org.apache.spark.sql.connector.write.DataWriter;
-import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
-import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.internal.connector.SupportsStreamingUpdateAsAppend;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.slf4j.LoggerFactory;
 
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
-import strom.client.TableField;
+import strom.client.Transactions;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
 /**
- * Writes batches and streams at least once: a task's rows are in the topic when it ends, and stay
- * if the job fails.
- *
- * @param change the position of __change in rows for a keyed topic, or -1
+ * Writes batches and streams. By default that is at least once: a task's rows are in the topic when
+ * it ends, and stay if the job fails.
  */
-record StromWrite(RecordEncoder encoder, StructType type, int change)
+final class StromWrite
         implements SupportsStreamingUpdateAsAppend,
                 SupportsTruncate,
                 Write,
                 BatchWrite,
-                StreamingWrite,
-                DataWriterFactory,
-                StreamingDataWriterFactory {
-    record Done() implements WriterCommitMessage {}
+                StreamingWrite {
+    /** The transaction that a task has prepared, or null. */
+    record Done(Transactions.Transaction transaction) implements WriterCommitMessage {}
 
-    private record Task(RowProducer producer, StructType type, int change)
-            implements DataWriter<InternalRow> {
-        @Override
-        public void write(InternalRow row) {
-            Object[] values = (Object[]) SparkTypes.toStrom(type, row);
-            producer.send(values, change >= 0 && TableField.isDelete(values[change]));
+    private static final String GUARANTEE = "sink.delivery-guarantee";
+    private static final String PREFIX = "sink.transactional-id-prefix";
+
+    private final RecordEncoder encoder;
+    private final StructType type;
+    private final int change;
+
+    /** Both are null unless it writes exactly once. */
+    private final String prefix;
+
+    private final TwoPhaseCommit commits;
+
+    /** `change` is that of {@link TaskWriter.Factory}. */
+    StromWrite(RecordEncoder encoder, LogicalWriteInfo info, int change) {
+        this.encoder = encoder;
+        this.change = change;
+        type = info.schema();
+        prefix = prefix(info.options());
+        commits =
+                prefix == null ? null : new TwoPhaseCommit(encoder.table(), prefix, info.queryId());
+        RowProducer.check(
+                encoder.table(), prefix != null, Thread.currentThread().getContextClassLoader());
+    }
+
+    private static String prefix(CaseInsensitiveStringMap options) {
+        for (String name : options.keySet()) {
+            if (name.startsWith("sink.") && !List.of(GUARANTEE, PREFIX).contains(name)) {
+                LoggerFactory.getLogger(StromWrite.class)
+                        .warn("The option '{}' is not known.", name);
+            }
         }
-
-        @Override
-        public WriterCommitMessage commit() {
-            producer.flush();
-            return new Done();
+        String guarantee = options.getOrDefault(GUARANTEE, "at-least-once");
+        if (guarantee.equalsIgnoreCase("at-least-once")) {
+            return null;
         }
-
-        @Override
-        public void abort() {}
-
-        @Override
-        public void close() {
-            producer.close();
+        if (!guarantee.equalsIgnoreCase("exactly-once")
+                || options.getOrDefault(PREFIX, "").isBlank()) {
+            throw new StromException(
+                    "The option '%s' must be at-least-once, or exactly-once together with a '%s' that no other job has."
+                            .formatted(GUARANTEE, PREFIX));
         }
+        return options.get(PREFIX);
     }
 
     /** REPLACE TABLE overwrites the topic that it has just made. */
@@ -83,40 +104,49 @@ record StromWrite(RecordEncoder encoder, StructType type, int change)
         return this;
     }
 
+    /** Only one attempt of a task may prepare its transaction. */
     @Override
     public boolean useCommitCoordinator() {
-        return false;
+        return commits != null;
     }
 
     @Override
-    public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-        return this;
+    public TaskWriter.Factory createBatchWriterFactory(PhysicalWriteInfo info) {
+        long written = commits == null ? TwoPhaseCommit.NO_EPOCH : commits.settle();
+        return new TaskWriter.Factory(encoder, type, change, prefix, written);
     }
 
     @Override
-    public StreamingDataWriterFactory createStreamingWriterFactory(PhysicalWriteInfo info) {
-        return this;
+    public TaskWriter.Factory createStreamingWriterFactory(PhysicalWriteInfo info) {
+        return createBatchWriterFactory(info);
     }
 
     @Override
-    public DataWriter<InternalRow> createWriter(int partition, long task) {
-        return new Task(new RowProducer(encoder, null), type, change);
+    public void commit(WriterCommitMessage[] messages) {
+        commit(TwoPhaseCommit.NO_EPOCH, messages);
     }
 
     @Override
-    public DataWriter<InternalRow> createWriter(int partition, long task, long epoch) {
-        return createWriter(partition, task);
+    public void commit(long epoch, WriterCommitMessage[] messages) {
+        if (commits != null) {
+            commits.commit(
+                    epoch,
+                    Arrays.stream(messages)
+                            .map(message -> ((Done) message).transaction)
+                            .filter(Objects::nonNull)
+                            .toList());
+        }
     }
 
     @Override
-    public void commit(WriterCommitMessage[] messages) {}
+    public void abort(WriterCommitMessage[] messages) {
+        if (commits != null) {
+            commits.settle();
+        }
+    }
 
     @Override
-    public void abort(WriterCommitMessage[] messages) {}
-
-    @Override
-    public void commit(long epoch, WriterCommitMessage[] messages) {}
-
-    @Override
-    public void abort(long epoch, WriterCommitMessage[] messages) {}
+    public void abort(long epoch, WriterCommitMessage[] messages) {
+        abort(messages);
+    }
 }

@@ -1,0 +1,37 @@
+"""The tables that statements of both engines make and replace."""
+
+import json
+
+import pytest
+from api.record_cases import stored
+from api.row_cases import read, tuples
+
+from .shells import Flink, failure
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
+
+
+def options(engine):
+    return "WITH" if isinstance(engine, Flink) else "TBLPROPERTIES"
+
+
+def test_a_table_is_replaced_only_when_its_query_has_succeeded(engine):
+    # With one partition, no other task is still writing when the first fails.
+    engine.batch(f"CREATE OR REPLACE TABLE report {options(engine)} ('partitions' = '1') AS SELECT '1' AS word")
+    engine.batch("INSERT INTO report VALUES ('x')")
+    failing = "CAST(word AS INT)" if isinstance(engine, Flink) else "IF(word = 'x', raise_error('no number'), 1)"
+    failure(engine.batch, f"REPLACE TABLE report AS SELECT {failing} AS n FROM report")
+    assert sorted(tuples(read(engine.api, "report", "word"))) == [("1",), ("x",)]
+    engine.batch("CREATE OR REPLACE TABLE report AS SELECT CHAR_LENGTH(word) AS n, word FROM report WHERE word = 'x'")
+    assert engine.batch("SELECT * FROM report") == [[1, "x"]]
+    # Flink tells a connector nothing of a job's failure, so the stage of the first query stays.
+    stages = [each["topic"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("report__new_")]
+    assert len(stages) == isinstance(engine, Flink)
+
+
+def test_a_new_table_can_have_plain_json_and_required_columns(engine):
+    engine.batch(f"CREATE TABLE bare (id INT NOT NULL, word STRING) {options(engine)} ('format' = 'plain-json', 'partitions' = '1')", "INSERT INTO bare VALUES (1, 'a')")
+    assert [json.loads(each[3]) for each in stored(engine.api, "bare")] == [{"id": 1, "word": "a"}]
+    assert engine.batch("SELECT * FROM bare") == [[1, "a"]]
+    failure(engine.batch, "INSERT INTO bare SELECT NULLIF(id, 1), word FROM bare")
+    assert len(stored(engine.api, "bare")) == 1

@@ -1,0 +1,41 @@
+package strom.flink;
+
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.catalog.CatalogPropertiesUtil;
+import org.apache.flink.table.catalog.ResolvedCatalogMaterializedTable;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.expressions.DefaultSqlFactory;
+import org.apache.flink.table.types.DataType;
+import org.apache.flink.types.variant.BinaryVariant;
+
+import java.util.Map;
+
+/** The interfaces that Flink 2.1 has changed or added. */
+final class FlinkLine21 extends FlinkLine {
+    @Override
+    Map<String, String> serialize(ResolvedCatalogTable table) {
+        return CatalogPropertiesUtil.serializeCatalogTable(table, DefaultSqlFactory.INSTANCE);
+    }
+
+    @Override
+    Map<String, String> serialize(ResolvedCatalogMaterializedTable table) {
+        return CatalogPropertiesUtil.serializeCatalogMaterializedTable(
+                table, DefaultSqlFactory.INSTANCE);
+    }
+
+    @Override
+    ChangelogMode withBareDeletes(ChangelogMode.Builder kinds, boolean areBare) {
+        return kinds.keyOnlyDeletes(areBare).build();
+    }
+
+    @Override
+    DataType variantType() {
+        return DataTypes.VARIANT();
+    }
+
+    @Override
+    Object variant(byte[] metadata, byte[] value) {
+        return new BinaryVariant(value, metadata);
+    }
+}

@@ -1,0 +1,92 @@
+package strom.spark;
+
+import org.apache.spark.TaskContext;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.write.DataWriter;
+import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
+import org.apache.spark.sql.types.StructType;
+
+import strom.client.RecordEncoder;
+import strom.client.RowProducer;
+import strom.client.TableField;
+import strom.client.Transactions;
+
+/** Writes the rows of one task; with a prefix, in a transaction that it leaves prepared. */
+final class TaskWriter implements DataWriter<InternalRow> {
+    /**
+     * @param change the position of __change in rows for a keyed topic, or -1
+     * @param prefix that of the transactional ids, or null
+     * @param writtenEpoch a micro-batch whose rows are in the topic already
+     */
+    record Factory(
+            RecordEncoder encoder, StructType type, int change, String prefix, long writtenEpoch)
+            implements DataWriterFactory, StreamingDataWriterFactory {
+        @Override
+        public DataWriter<InternalRow> createWriter(int partition, long task) {
+            return new TaskWriter(this, partition, false);
+        }
+
+        @Override
+        public DataWriter<InternalRow> createWriter(int partition, long task, long epoch) {
+            return new TaskWriter(this, partition, epoch == writtenEpoch);
+        }
+    }
+
+    private final Factory job;
+    private final Transactions transactions;
+    private final String id;
+    private final boolean discards;
+
+    /** Both are null until the first row. */
+    private RowProducer producer;
+
+    private Transactions.Transaction transaction;
+
+    private TaskWriter(Factory job, int partition, boolean discards) {
+        this.job = job;
+        this.discards = discards;
+        transactions = new Transactions(job.encoder.table().api());
+        // Attempts may run side by side, and one with the same id would fence the other.
+        id =
+                job.prefix == null
+                        ? null
+                        : Transactions.id(job.prefix, partition, TaskContext.get().attemptNumber());
+    }
+
+    @Override
+    public void write(InternalRow row) {
+        if (discards) {
+            return;
+        }
+        if (producer == null) {
+            producer = new RowProducer(job.encoder, id, new RowProducer.Listener() {});
+            transaction = id == null ? null : transactions.identify(id);
+        }
+        Object[] values = (Object[]) SparkTypes.toStrom(job.type, row);
+        producer.send(values, job.change >= 0 && TableField.isDelete(values[job.change]));
+    }
+
+    @Override
+    public WriterCommitMessage commit() {
+        if (producer != null) {
+            producer.flush();
+        }
+        if (transaction != null) {
+            transactions.prepare(transaction, null);
+            producer.detach();
+        }
+        return new StromWrite.Done(transaction);
+    }
+
+    @Override
+    public void abort() {}
+
+    @Override
+    public void close() {
+        if (producer != null) {
+            producer.close();
+        }
+    }
+}
