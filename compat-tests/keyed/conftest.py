@@ -7,5 +7,5 @@ from api.row_cases import EAGER
 
 @pytest.fixture(scope="module")
 def api():
-    with served(*EAGER) as api:
+    with served(*EAGER, "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=0", "log.retention.ms=-1") as api:
         yield api

@@ -1,14 +1,17 @@
 """`strom topic repair-keys` leaves each key its newest row, and nothing that hides a later one."""
 
 import json
+from pathlib import Path
 
 import pytest
 from api.record_cases import base64_of, create, stored, write
 from api.row_cases import COMPACTING, INDEXED, Topic, arrow, record, tuples
 from confluent_kafka import Producer
 from engines.producers import encoder
-from lib.cluster import until
+from lib.api import SERVED, Api
+from lib.cluster import Cluster, Node, until
 from lib.commands import run
+from lib.programs import passes
 
 from . import alerts, connect_json, repair, rows, trim
 
@@ -140,3 +143,52 @@ def test_no_tombstone_with_the_brokers_time_outranks_a_row_that_only_the_lake_ha
     done = run(api.broker, "topic", "repair-keys", "stamped")
     assert (b"v1",) in rows(api, "stamped", "__value")[0]
     assert done.returncode == 1 and "Write these keys again" in done.stderr
+
+
+def test_a_record_that_fits_its_topic_only_compressed_is_copied(api):
+    create(api, "zipped", 2, COMPACT)
+    write(api, "zipped", [{"key": "k", "value": "old", "partition": 0, "timestamp": 1000}])
+    write(api, "zipped", [{"key": "k", "value": (large := b"abc " * 400_000), "partition": 1}], compression_type="zstd")
+    assert repair(api, "zipped")["repairedKeys"] == 1
+    assert rows(api, "zipped", "__value")[0] == [(large,)]
+
+
+def test_retention_keeps_a_delete_in_another_partition_until_the_repair(api):
+    def is_empty(topic):
+        run(api.broker, "lake", "flush", topic)
+        return all(each["first"] == each["end"] for each in api.get(f"/topics/{topic}")["partitions"])
+
+    for topic, last in ("held", 1), ("released", 0):
+        create(api, topic, 2, *RETAINED)
+        write(api, topic, [{"key": "k", "value": "secret", "partition": 0, "timestamp": 1000}, {"key": "k", "partition": last, "timestamp": 2000}])
+    until(lambda: rows(api, "held", "__key") and any("topic held " in line for line in alerts(api)), "the alert")
+    for topic in "held", "released":
+        until(lambda: run(api.broker, "lake", "flush", topic).returncode == 0, "a flush")
+        api.patch(f"/topics/{topic}/configs", {"configs": {"retention.ms": "1"}})
+    until(lambda: is_empty("released"), "retention", 120, 0.2)
+    assert not is_empty("held") and looked_up(api, "held", b"k") == []
+    repair(api, "held")
+    until(lambda: is_empty("held"), "retention after the repair", 120, 0.2)
+    assert rows(api, "held", "__key")[0] == looked_up(api, "held", b"k") == []
+
+
+def test_a_leader_whose_clock_is_ahead_does_not_make_a_tombstone_win(enter, tmp_path):
+    passes("cc", "-shared", "-fPIC", "-o", library := tmp_path / "ahead.so", Path(__file__).with_name("ahead.c"))
+    cluster = enter(Cluster.joined(1, SERVED))
+    ahead = Node(SERVED, ["--join", cluster.bootstrap])
+    command = ahead.command
+    ahead.command = lambda: ["env", f"LD_PRELOAD={library}", *command()]
+    ahead.start()
+    cluster.nodes.append(ahead)
+    api = Api(cluster.nodes[0])
+    api.post("/topics", {"topic": "skewed", "partitions": 2, "replicas": 1, "configs": {"cleanup.policy": "compact", "message.timestamp.type": "LogAppendTime"}}, 201)
+    first, second = (each["partition"] for each in sorted(api.get("/topics/skewed")["partitions"], key=lambda each: each["leader"] != ahead.node))
+    write(api, "skewed", [{"key": "k", "value": "old", "partition": first}])
+
+    def is_newest():
+        write(api, "skewed", [{"key": "k", "value": "new", "partition": second}])
+        return max(rows(api, "skewed", "__timestamp", "__value")[0])[1] == b"new"
+
+    until(is_newest, "a later record", pause=0.5)
+    assert repair(api, "skewed")["repairedKeys"] == 1
+    assert rows(api, "skewed", "__value")[0] == [(b"new",)]

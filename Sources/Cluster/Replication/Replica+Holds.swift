@@ -53,8 +53,15 @@ extension Replica.State {
     fileprivate var holdsRecords: Bool { configuration.table != nil }
 
     /// Retention and compaction leave the records from this offset on alone.
+    ///
+    /// An upsert table keeps a row whose delete is in another partition. Only the log has that delete, so retention must
+    /// also wait for the repair of such keys.
     var heldStart: Offset {
-        isShortOfRoom && !configuration.copiesToTier ? Offset(rawValue: .max) : unreadStart
+        if isShortOfRoom, !configuration.copiesToTier { return Offset(rawValue: .max) }
+        let awaitsRepair: Bool =
+            holdsRecords && configuration.divergedKeys.splitCount > 0
+            && configuration.cleanupPolicy.contains(.delete)
+        return awaitsRepair ? .zero : unreadStart
     }
 
     /// The first offset that the holder of records lacks.

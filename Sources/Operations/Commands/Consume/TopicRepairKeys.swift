@@ -20,7 +20,8 @@ struct TopicRepairKeys: ParsableCommand {
         discussion: """
             Stop the topic's producers first. A key gets tombstones for its old places,
             and a copy of its newest record in the spelling and the partition that
-            producers use now. Consumers get these records too.
+            producers use now. Consumers get these records too. For a large topic, the
+            alert divergedTable may stay for up to an hour afterwards.
 
             EXAMPLES
               strom topic repair-keys customers --dry-run

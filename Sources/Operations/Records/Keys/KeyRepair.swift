@@ -102,7 +102,8 @@ package final class KeyRepair {
     /// Writes the records, or with `isDry` only counts the keys; it fails if somebody else writes to the topic.
     package func run(isDry: Bool) throws {
         var writer: RepairWriter = RepairWriter(
-            census.leaders, ends: census.ranges.map(\.upperBound))
+            census.leaders, ends: census.ranges.map(\.upperBound),
+            hasAppendTimes: configuration.messageTimestampType == .logAppendTime)
         for pile in 0..<due.count {
             let numbers: [Int64] = try due.numbers(in: pile)
             let keys: [IdentityPlaces] = stride(

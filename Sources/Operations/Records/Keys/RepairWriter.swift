@@ -1,6 +1,8 @@
 import Bytes
 package import KafkaClient
 import KafkaProtocol
+import RecordScanning
+import RecordText
 import SchemaFormats
 import Syscalls
 
@@ -18,10 +20,15 @@ package struct RepairWriter {
     private let leaders: TopicLeaders
     /// Where the logs end if nobody else writes.
     private var ends: [Offset]
+    /// Whether each leader gives the records the time of its own clock.
+    private let hasAppendTimes: Bool
 
     private static let batchBytes: Int = 16 << 10
+    /// It waits so long for a leader whose clock is behind, well within the timeout of its transaction.
+    private static let maxSkewMs: Int64 = 60_000
 
-    init(_ leaders: TopicLeaders, ends: [Offset]) {
+    init(_ leaders: TopicLeaders, ends: [Offset], hasAppendTimes: Bool) {
+        self.hasAppendTimes = hasAppendTimes
         self.leaders = leaders
         self.ends = ends
     }
@@ -51,14 +58,28 @@ package struct RepairWriter {
         var transaction: ProducerTransaction = try ProducerTransaction(
             prefix: Self.prefix(for: leaders), by: leaders.client)
         let partitions: Set<Int32> = Set(moves.map(\.partition))
+        let tombstones: [Move] = moves.filter { $0.value == nil }
         do {
             try transaction.add(partitions, of: leaders.name, by: leaders.client)
-            try send(moves.filter { $0.value == nil }, in: &transaction)
-            // A topic with LogAppendTime must also give the copies a later time than the tombstones.
-            Thread.sleep(milliseconds: 2)
-            try send(moves.filter { $0.value != nil }, in: &transaction)
-            for move in moves {
-                ends[Int(move.partition)] = ends[Int(move.partition)].advanced(by: 1)
+            try send(tombstones, in: &transaction)
+            let newest: Int64 =
+                try times(of: tombstones, at: ends.map { $0.advanced(by: -1) }).values.max() ?? .min
+            // Between partitions the later record wins, so a copy is sent again until it is later than the tombstones.
+            var copies: [Move] = moves.filter { $0.value != nil }
+            while !copies.isEmpty {
+                let firsts: [Offset] = ends
+                try send(copies, in: &transaction)
+                let early: [Int32: Int64] = try times(of: copies, at: firsts).filter {
+                    $1 <= newest
+                }
+                copies.removeAll { early[$0.partition] == nil }
+                guard let oldest = early.values.min() else { break }
+                guard newest - oldest < Self.maxSkewMs else {
+                    throw Failure(
+                        "the clocks of the leaders of topic \(leaders.name) differ by over a minute",
+                        advice: "Set them right, and repeat the command.")
+                }
+                Thread.sleep(milliseconds: Int(newest - oldest) + 1)
             }
             let found = leaders.ranges(of: Array(leaders.partitions), .readUncommitted)
             guard try leaders.partitions.map({ try found[$0]?.get().upperBound }) == ends else {
@@ -73,11 +94,32 @@ package struct RepairWriter {
         try awaitMarkers()
     }
 
-    private func send(_ moves: [Move], in transaction: inout ProducerTransaction) throws {
+    /// For the partitions of some moves, the times of the records at these offsets; none unless the leaders choose them.
+    private func times(of moves: [Move], at offsets: [Offset]) throws -> [Int32: Int64] {
+        var found: [Int32: Int64] = [:]
+        for partition in Set(moves.map(\.partition)) where hasAppendTimes {
+            let offset: Offset = offsets[Int(partition)]
+            try leaders.client.fetch(
+                topic: leaders.name, partition: partition, from: offset, maxWaitMs: 5000,
+                maxBytes: 1, isolation: .readUncommitted
+            ).read(offset..<offset.advanced(by: 1), reserving: ReservedMemory { _ in }) {
+                place, _ in
+                found[partition] = place.timestamp
+                return false
+            }
+            guard found[partition] != nil else { throw Self.changed(leaders.name) }
+        }
+        return found
+    }
+
+    private mutating func send(_ moves: [Move], in transaction: inout ProducerTransaction) throws {
         for (partition, all) in Dictionary(grouping: moves, by: \.partition) {
             var rest: ArraySlice<Move> = all[...]
             while !rest.isEmpty {
-                var builder: RecordBatchBuilder = RecordBatchBuilder()
+                // The topic may have taken a large record only because it was compressed.
+                let isLarge: Bool = rest.first?.value?.count ?? 0 > Self.batchBytes
+                var builder: RecordBatchBuilder = RecordBatchBuilder(
+                    compression: Compression(isLarge ? .zstd : .none))
                 var count: Int = 0
                 while let move = rest.first,
                     count == 0
@@ -98,7 +140,14 @@ package struct RepairWriter {
                 let results = try leaders.client.produce(
                     batch, topic: leaders.name, [(partition, batch.count)],
                     transactionalID: transaction.id)
-                for result in results.values { _ = try result.get() }
+                for case .failure(let error) in results.values {
+                    throw Failure(
+                        "partition \(partition) of \(leaders.name) refuses the repair: \(error.message)",
+                        advice:
+                            "No row is lost. Repeat the command when its replicas are in sync, or when the topic's settings allow its old records again."
+                    )
+                }
+                ends[Int(partition)] = ends[Int(partition)].advanced(by: count)
                 transaction.count(count, in: partition)
             }
         }
