@@ -11,8 +11,8 @@ from ..record_cases import create, write
 from . import read
 
 RECORDS = [
-    {"n": 1, "price": 2, "day": "2026-12-01", "at": "2026-12-01T10:00:00.5+01:00", "spot": {"x": 1}, "tags": [], "any": 1, "none": None, "wall": "2026-12-01 10:00"},
-    {"n": None, "price": 2.5, "spot": {"y": True}, "tags": ["a"], "any": "one", "by id": {str(n): n for n in range(300)}, "\x1b[2J": 1},
+    {"n": 1, "price": 2, "day": "2026-12-01", "at": "2026-12-01T10:00:00.5+01:00", "spot": {"x": 1}, "tags": [], "any": 1, "none": None, "by id": {"a": 0.5}, "wall": "2026-12-01 10:00"},
+    {"n": None, "price": 2.5, "spot": {"y": True}, "tags": ["a"], "any": "one", "by id": {str(n): n for n in range(300)}, "large": 2**64 - 1, "\x1b[2J": 1},
 ]
 
 
@@ -26,8 +26,9 @@ def test_the_printed_commands_give_a_topic_columns_for_all_its_records(api, tmp_
         strom(*shlex.split(command.replace("FILE", str(file))))
     first, second = read(api, "clicks", "n", "price", "day", "at", "spot", "tags", "any", "wall", "by id").to_pylist()
     assert first == {"n": 1, "price": 2.0, "day": date(2026, 12, 1), "at": datetime(2026, 12, 1, 9, 0, 0, 500000, UTC), "spot": {"x": 1, "y": None, "__extra": None},
-                     "tags": [], "any": "1", "wall": "2026-12-01 10:00", "by id": None}
+                     "tags": [], "any": "1", "wall": "2026-12-01 10:00", "by id": [("a", 0.5)]}
     assert (second["price"], second["spot"]["y"], second["any"], dict(second["by id"])) == (2.5, True, '"one"', RECORDS[1]["by id"])
+    assert read(api, "clicks", "large")[0].to_pylist() == [None, str(2**64 - 1)]
 
 
 def test_the_sample_has_the_oldest_and_the_newest_records_and_names_what_is_no_json(api):

@@ -18,32 +18,25 @@ struct JSONShape {
     /// A table has no more columns.
     private static let maxNames: Int = 2000
 
-    mutating func add(_ value: JSON, isInner: Bool = false) {
-        switch value {
-        case .null: return
-        case .bool: types.insert("boolean")
-        case .int: types.insert("integer")
-        case .double, .decimal: types.insert("number")
-        case .string(let text):
-            types.insert("string")
-            formats.insert(Self.format(of: text))
-        case .array(let items):
-            types.insert("array")
-            add(elements: items)
-        case .object(let given):
-            types.insert("object")
-            names += given.map(\.0).filter { !isMap && members[$0] == nil }
-            isMap = isMap || names.count > (isInner ? Self.maxInnerNames : Self.maxNames)
-            guard !isMap else { return add(elements: given.map(\.1)) }
-            for (name, member) in given {
-                members[name, default: JSONShape()].add(member, isInner: true)
-            }
+    mutating func add(_ value: JSON) { merge(JSONShape(value), maxNames: Self.maxNames) }
+
+    private mutating func merge(_ other: JSONShape, maxNames: Int = maxInnerNames) {
+        types.formUnion(other.types)
+        formats.formUnion(other.formats)
+        for name in other.names {
+            if members[name] == nil { names.append(name) }
+            members[name, default: JSONShape()].merge(other.members[name] ?? JSONShape())
         }
+        other.element.forEach { merge(element: $0) }
+        isMap = isMap || other.isMap || names.count > maxNames
+        guard isMap else { return }
+        for member in members.values { merge(element: member) }
+        (names, members) = ([], [:])
     }
 
-    private mutating func add(elements: [JSON]) {
+    private mutating func merge(element other: JSONShape) {
         if element.isEmpty { element = [JSONShape()] }
-        for each in elements { element[0].add(each, isInner: true) }
+        element[0].merge(other)
     }
 
     /// Only the spellings of RFC 3339 count, because any other becomes null in a column of dates.
@@ -67,12 +60,35 @@ struct JSONShape {
         if let each = element.first {
             keywords.append((isMap ? "additionalProperties" : "items", each.schema))
         } else if type == "object" {
-            var rest: [String: JSONShape] = members
-            let properties: [(String, JSON)] = names.compactMap { name in
-                rest.removeValue(forKey: name).map { (name, $0.schema) }
-            }
+            let properties: [(String, JSON)] = names.map { ($0, members[$0]?.schema ?? .null) }
             keywords.append(("properties", .object(properties)))
         }
         return .object(keywords)
+    }
+}
+
+extension JSONShape {
+    /// The shape of one value, whose numbers were read exactly.
+    fileprivate init(_ value: JSON) {
+        switch value {
+        case .null: break
+        case .bool: types = ["boolean"]
+        case .int: types = ["integer"]
+        // Neither a long nor a double holds such an id, but an open type keeps its digits.
+        case .decimal(let digits)
+        where digits.count > 2 && digits.dropFirst().allSatisfy(\.isNumber):
+            types = ["integer", "string"]
+        case .double, .decimal: types = ["number"]
+        case .string(let text): (types, formats) = (["string"], [Self.format(of: text)])
+        case .array(let items):
+            (types, element) = (["array"], [JSONShape()])
+            for item in items { merge(element: JSONShape(item)) }
+        case .object(let given):
+            types = ["object"]
+            for (name, member) in given
+            where members.updateValue(JSONShape(member), forKey: name) == nil {
+                names.append(name)
+            }
+        }
     }
 }

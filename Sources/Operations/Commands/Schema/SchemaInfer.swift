@@ -46,7 +46,9 @@ struct SchemaInfer: ParsableCommand {
         var shape: JSONShape = JSONShape()
         var counts: (json: Int, other: Int) = (0, 0)
         try forEachSampled(part) { bytes in
-            guard let value = JSON(reading: bytes) else { return counts.other += 1 }
+            guard let value = try? JSON.read(bytes, numbers: .exact) else {
+                return counts.other += 1
+            }
             shape.add(value)
             counts.json += 1
         }
