@@ -29,6 +29,8 @@ def test_a_range_of_offsets_or_of_times_is_read(api):
     later = NOON.astimezone(timezone(timedelta(hours=2))) + timedelta(seconds=3)
     assert found(start=later, end=later + timedelta(seconds=3)) == [2, 5, 9]
     assert found(start=later, end=later + timedelta(seconds=3), filter="n = 2 or n = 0") == [2]
+    with pytest.raises(ValueError, match="partitions 0 to 1"):
+        found(start={"0": 3})
     api.post("/topics/ranged/delete-records", {"before": "offset", "value": 2})
     with pytest.raises(strom.ApiError, match="no longer has offset 1"):
         found(start=1)

@@ -109,6 +109,10 @@ class _Reader:
         if only_current and not (self.table.get("snapshots") or self.table["changes"]):
             raise ApiError(409, "the current rows of a topic without strom.changes=true need brokers of version 0.4.0")
         query: Dict[str, object] = {"filter": condition} if columns is None else {"filter": condition, "columns": self._listed(columns)}
+        numbers = [each["partition"] for each in self.table["partitions"]]
+        for bound in self._start, end:
+            if isinstance(bound, Mapping) and not all(number in numbers for number in bound):
+                raise ValueError(f"the keys of {bound!r} must be among the partitions 0 to {numbers[-1]}")
         skipped = 0
         for partition in self.table["partitions"]:
             number = partition["partition"]
