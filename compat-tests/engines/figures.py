@@ -1,6 +1,6 @@
-"""What rows cost: the broker's CPU for Arrow beside Parquet, the bytes after pushdown, and the state of a delta join.
+"""What rows cost: the broker's CPU for Arrow beside Parquet and for a keyed table, the bytes after pushdown, and the state of a delta join.
 
-    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|bytes|checkpoint]
+    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|keyed|bytes|checkpoint]
 
 It fails if a size misses its goal. CPU times are only printed, and need an idle machine.
 """
@@ -57,6 +57,20 @@ def measure_cpu(orders):
     print("CPU seconds: {:.2f} as Arrow, {:.2f} as Parquet, {:.2f} ×".format(*map(statistics.median, zip(*rounds))))
 
 
+def measure_keyed(orders):
+    def place():
+        for first in range(0, len(some), 1000):
+            assert api.send("POST", "/topics/orders/places", {"by": ["__key_decoded.id"], "values": some[first:first + 1000]})[0] == 200
+
+    rounds, some = [], [[each.id] for each in orders[:100_000]]
+    for _ in range(3):
+        with served() as api:
+            fill(api, "orders", orders, "cleanup.policy=compact", "strom.keys.partitioner=murmur2")
+            records, snapshot = (cpu_seconds(api, lambda: sum(map(len, read(api, "orders", stream=True, all_records=way)))) for way in (True, False))
+            rounds.append((records, snapshot, snapshot / records, cpu_seconds(api, place) / len(some) * 1e6))
+    print("CPU seconds: {:.2f} for all records, {:.2f} for the current rows, {:.2f} ×; {:.1f} µs to place a key".format(*map(statistics.median, zip(*rounds))))
+
+
 def measure_bytes(orders):
     with served() as api:
         fill(api, "wide", orders, more=12)
@@ -103,7 +117,7 @@ def measure_checkpoint(orders):
 
 
 def main():
-    figures = {"cpu": measure_cpu, "bytes": measure_bytes, "checkpoint": measure_checkpoint}
+    figures = {"cpu": measure_cpu, "keyed": measure_keyed, "bytes": measure_bytes, "checkpoint": measure_checkpoint}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--only", choices=figures, action="append")

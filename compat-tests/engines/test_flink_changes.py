@@ -50,6 +50,8 @@ def test_a_single_row_and_a_delete_are_written_without_a_checkpoint(flink):
         for n in IDS[:3]:
             source.write([{"id": n, "n": 1}])
             job.until(lambda: (n, 1) in rows(flink.api, "follower"), "the row")
+        # Before 2.1, Flink drops the delete of a key that it has not seen.
+        source.write({"id": n, "n": 1} for n in IDS[3:] if flink.version < "2.1")
         source.write({"id": n, "deleted": True} for n in IDS[1:])
         job.until(lambda: rows(flink.api, "follower") == [(0, 1)], "the deletes")
 

@@ -61,6 +61,11 @@ def test_not_null_reaches_the_schema_and_leaves_it_again(flink):
     for name in "avro", "json":
         flink.sql(f"CREATE TABLE strict_{name} (a INT NOT NULL, b INT NOT NULL, c INT) WITH ('format' = '{name}')")
         assert required(f"strict_{name}") == ["a", "b"]
+        definition = flink.api.get(f"/topics/strict_{name}/table")["definition"]
+        flink.api.patch(f"/topics/strict_{name}/configs", {"configs": {"strom.table.definition": None}})
+        flink.sql(f"ALTER TABLE strict_{name} SET ('scan.start' = 'latest')")
+        assert required(f"strict_{name}") == ["a", "b"], "a table that Spark has made has no definition"
+        flink.api.patch(f"/topics/strict_{name}/configs", {"configs": {"strom.table.definition": definition}})
         flink.sql(f"ALTER TABLE strict_{name} MODIFY c INT NOT NULL", f"ALTER TABLE strict_{name} ADD d INT")
         assert required(f"strict_{name}") == ["a", "b"], "older records may lack c"
         flink.batch(f"ALTER TABLE strict_{name} MODIFY a INT", f"INSERT INTO strict_{name} (b, c) VALUES (1, 2)")

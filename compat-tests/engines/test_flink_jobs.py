@@ -249,7 +249,7 @@ def test_watermarks_wait_for_each_partition_and_new_partitions_are_read_from_the
     flink.sql("ALTER TABLE ticks ADD (t AS TO_TIMESTAMP_LTZ(ms, 3), WATERMARK FOR t AS t)", "CREATE TABLE seconds_ (n BIGINT)", "CREATE TABLE later (ms BIGINT)",
               "ALTER TABLE ticks SET ('scan.watermark.emit.strategy' = 'on-event', 'scan.watermark.alignment.group' = 'g',"
               " 'scan.watermark.alignment.max-drift' = '5s', 'scan.partition-discovery.interval' = '1s')")
-    windows = "INSERT INTO seconds_ SELECT COUNT(*) FROM TUMBLE(TABLE ticks, DESCRIPTOR(t), INTERVAL '1' SECOND) GROUP BY window_start, window_end"
+    windows = "INSERT INTO seconds_ SELECT COUNT(*) FROM TABLE(TUMBLE(TABLE ticks, DESCRIPTOR(t), INTERVAL '1' SECOND)) GROUP BY window_start, window_end"
     for runs, parallelism in enumerate("13", 1):
         with flink.start(windows, settings={"parallelism.default": parallelism}) as job:
             job.until(lambda: len(rows(flink, "seconds_", "n")) >= 10 * runs, "the windows")

@@ -24,9 +24,9 @@ def test_a_job_has_the_standard_metrics_and_shows_its_lag(flink):
     with flink.start(f"INSERT INTO metered_copy SELECT held(n, '{gate}') FROM metered", has_checkpoints=False) as job:
         job.until(lambda: job.metric("pendingRecords") == 3000, "the lag of a job that is held up")
         gate.unlink()
-        wanted = {"pendingRecords": 0, "Source__metered.numRecordsIn": 3000, "Write_metered_copy.numRecordsSend": 3000, "numRecordsSendErrors": 0}
+        wanted = {"pendingRecords": 0, "Source__metered[^.]*.numRecordsIn": 3000, "Write_metered_copy.numRecordsSend": 3000, "numRecordsSendErrors": 0}
         job.until(lambda: {name: job.metric(name) for name in wanted} == wanted, "the counts")
-        assert all(job.metric(name) > 3000 for name in ("Source__metered.numBytesIn", "Write_metered_copy.numBytesSend"))
+        assert all(job.metric(name) > 3000 for name in ("Source__metered[^.]*.numBytesIn", "Write_metered_copy.numBytesSend"))
         assert job.metric("currentFetchEventTimeLag") > 0 and job.metric("Write_metered_copy.currentSendTime") > 0
 
 
@@ -50,6 +50,8 @@ def test_a_table_without_a_primary_key_writes_keys_headers_and_timestamps(flink)
                 "INSERT INTO stamped VALUES (1, x'61', TO_TIMESTAMP_LTZ(1790000000123, 3), MAP['h', x'62'])")
     assert flink.batch("SELECT k, headers['h'] FROM stamped") == [["61", "62"]]
     flink.batch("ALTER TABLE stamped MODIFY headers ARRAY<ROW<`key` STRING, `value` BYTES>> METADATA", "INSERT INTO stamped SELECT * FROM stamped")
+    if flink.version >= "2.1":
+        flink.batch(f"REPLACE TABLE stamped ({parts}, headers ARRAY<ROW<`key` STRING, `value` BYTES>> METADATA) WITH ('partitions' = '1') AS SELECT * FROM stamped")
     assert [(time, key, headers) for _, time, key, _, headers in stored(flink.api, "stamped")] == [(1790000000123, b"a", [("h", b"b")])] * 2
 
 

@@ -41,6 +41,8 @@ def test_flink_reads_and_writes_declared_columns(flink):
     flink.sql("ALTER TABLE clicks ADD (id INT, other BOOLEAN)")
     assert "not an object in JSON" in failure(flink.batch, "SELECT id FROM clicks")
     assert flink.batch("SELECT id FROM clicks /*+ OPTIONS('scan.bad-records' = 'skip') */ WHERE other") == [[1]]
+    flink.batch("ALTER TABLE clicks_copy ADD (id INT, __op STRING)", "INSERT INTO clicks_copy SELECT __key, __value, id + 10, 'u' FROM clicks_copy")
+    assert values(flink.api, "clicks_copy")[1:] == [WRITTEN[0] | {"id": 11, "__op": "u"}]
 
 
 def test_spark_reads_and_writes_declared_columns(spark):

@@ -1,10 +1,13 @@
 """The tables that statements of both engines make and replace."""
 
 import json
+import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from api.record_cases import stored
 from api.row_cases import read, tuples
+from confluent_kafka import Producer
 
 from .shells import Flink, failure
 
@@ -27,6 +30,32 @@ def test_a_table_is_replaced_only_when_its_query_has_succeeded(engine):
     # Flink tells a connector nothing of a job's failure, so the stage of the first query stays.
     stages = [each["topic"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("report__new_")]
     assert len(stages) == isinstance(engine, Flink)
+
+
+def test_a_table_is_replaced_while_a_client_keeps_creating_its_topic(engine):
+    engine.batch("CREATE TABLE busy (n INT)")
+    client, done = Producer({"bootstrap.servers": engine.api.broker.bootstrap, "log_level": 0}), threading.Event()
+
+    def ask():
+        while not done.wait(0.05):
+            client.list_topics("busy", 30)
+
+    with ThreadPoolExecutor() as pool:
+        asking = pool.submit(ask)
+        try:
+            for n in range(4):
+                engine.batch(f"REPLACE TABLE busy AS SELECT {n} AS n")
+                assert tuples(read(engine.api, "busy", "n")) == [(n,)]
+        finally:
+            done.set()
+        asking.result()
+
+
+def test_a_replacement_with_a_wrong_setting_leaves_even_an_empty_table(engine):
+    engine.batch("CREATE TABLE vacant (n INT)")
+    before = engine.api.get("/topics/vacant")["id"]
+    assert "icebreg" in failure(engine.batch, f"REPLACE TABLE vacant {options(engine)} ('strom.lake' = 'icebreg') AS SELECT 1 AS n")
+    assert [each["id"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("vacant")] == [before]
 
 
 def test_a_new_table_can_have_plain_json_and_required_columns(engine):

@@ -8,6 +8,7 @@ import threading
 
 import pytest
 from api.row_cases import Topic, read, tuples
+from lib.commands import strom
 
 from .shells import failure
 
@@ -74,6 +75,29 @@ def test_the_next_run_ends_what_a_dead_driver_has_left(spark, call, count, survi
     assert numbers(spark, name) == [*range(survivors), 99] and not open_ids(spark)
 
 
+@pytest.mark.parametrize("count", [1, 2])
+def test_rows_that_an_operator_aborts_after_the_decision_are_not_taken_for_written(spark, count):
+    """The driver dies before its first or its second commit."""
+    name = f"aborted{count}"
+    Topic(spark.api, name, {"n": "long"}, partitions=2).write({"n": n, "partition": n % 2} for n in range(4))
+    Topic(spark.api, f"{name}_once", {"n": "long"})
+
+    def copy(url):
+        for option, value in (spark.access | {"url": url}).items():
+            spark.sql(f"SET spark.sql.catalog.other.{option} = `{value}`")
+        spark.sql("SET spark.sql.catalog.other = strom.spark.StromCatalog")
+        spark.stream(f"strom.{name}", ["n"], f"other.{name}_once", {}, exactly_once(name))
+
+    spark.kill()
+    with killing(spark, "commit?", count) as url, pytest.raises(ValueError):
+        copy(url)
+    strom(spark.api.broker, "txn", "abort", "--prefix", name)
+    if count == 2:
+        assert "their rows are lost" in failure(copy, spark.access["url"])
+    copy(spark.access["url"])
+    assert len(numbers(spark, f"{name}_once")) == 4 // count
+
+
 def test_a_micro_batch_that_runs_again_is_not_written_again(spark):
     source = Topic(spark.api, "ticks", {"n": "long"}, partitions=2)
     Topic(spark.api, "ticks_once", {"n": "long"})
@@ -103,8 +127,7 @@ def test_a_stream_goes_on_behind_lost_offsets_and_commits_to_its_group(spark):
     spark.stream("strom.fleeting", ["n"], "strom.kept", {"scan.max-offsets-per-trigger": "10", "scan.lost-offsets": "skip", "group.id": "keeper"})
     assert numbers(spark, "kept") == [*range(5), *range(20, 30)]
     assert [line for line in spark.warnings() if "no longer has offset 5" in line]
-    # Spark tells a source of a micro-batch's end when it plans the next one.
-    assert [each["offset"] for each in spark.api.get("/groups/keeper/offsets")["offsets"]] in ([25], [30])
+    assert [each["offset"] for each in spark.api.get("/groups/keeper/offsets")["offsets"]] == [30]
 
 
 def test_the_cost_based_optimizer_gets_the_number_of_values(spark):

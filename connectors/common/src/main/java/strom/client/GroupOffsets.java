@@ -1,48 +1,35 @@
 package strom.client;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The offsets that a consumer group without members has for a topic. */
-public record GroupOffsets(TopicTable table, String group) {
+/** The offsets of a consumer group without members. */
+public record GroupOffsets(Api api, String group) {
+    /** The next offset of a partition, and any text that is kept with it. */
+    public record Entry(String topic, int partition, long offset, String note) {
+        private static Entry of(Json json) {
+            return new Entry(
+                    json.get("topic").text(),
+                    (int) json.get("partition").number(),
+                    json.get("offset").number(),
+                    json.get("metadata").text());
+        }
+
+        private Object json() {
+            return Map.of(
+                    "topic", topic, "partition", partition, "offset", offset, "metadata", note);
+        }
+    }
+
     private Json call(String method, Object body) {
-        return table.api().call(method, "/api/v1/groups/-/offsets?name=" + Api.escape(group), body);
+        return api.call(method, "/api/v1/groups/-/offsets?name=" + Api.escape(group), body);
     }
 
-    private List<Json> entries() {
-        return call("GET", null).get("offsets").items().stream()
-                .filter(each -> each.get("topic").text().equals(table.topic()))
-                .toList();
+    public List<Entry> read() {
+        return call("GET", null).get("offsets").items().stream().map(Entry::of).toList();
     }
 
-    /** The next offset of each partition that has one. */
-    Map<Integer, Long> read() {
-        Map<Integer, Long> offsets = new HashMap<>();
-        for (Json each : entries()) {
-            offsets.put((int) each.get("partition").number(), each.get("offset").number());
-        }
-        return offsets;
-    }
-
-    /** The text that was committed with them; empty if there is none. */
-    public String note() {
-        return entries().stream().map(each -> each.get("metadata").text()).findFirst().orElse("");
-    }
-
-    public void commit(Map<Integer, Long> offsets, String note) {
-        List<?> entries =
-                offsets.entrySet().stream()
-                        .map(
-                                each ->
-                                        Map.of(
-                                                "topic", table.topic(),
-                                                "partition", each.getKey(),
-                                                "offset", each.getValue(),
-                                                "metadata", note))
-                        .toList();
-        if (!entries.isEmpty()) {
-            call("POST", Map.of("offsets", entries));
-        }
+    public void commit(List<Entry> entries) {
+        call("POST", Map.of("offsets", entries.stream().map(Entry::json).toList()));
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * slow or refused commit does not hold it up, and newer offsets replace those that wait.
  */
 public final class OffsetCommitter implements AutoCloseable {
+    private final TopicTable table;
     private final GroupOffsets group;
     private final AtomicReference<Map<Integer, Long>> waiting = new AtomicReference<>();
     private final AtomicLong succeeded = new AtomicLong();
@@ -25,7 +26,8 @@ public final class OffsetCommitter implements AutoCloseable {
                     });
 
     public OffsetCommitter(RowScan scan) {
-        group = new GroupOffsets(scan.table(), scan.options().group());
+        table = scan.table();
+        group = new GroupOffsets(table.api(), scan.options().group());
     }
 
     /** Does nothing for a scan without a group. */
@@ -37,12 +39,20 @@ public final class OffsetCommitter implements AutoCloseable {
 
     private void send() {
         try {
-            group.commit(waiting.getAndSet(null), "");
+            group.commit(
+                    waiting.getAndSet(null).entrySet().stream()
+                            .map(
+                                    each ->
+                                            new GroupOffsets.Entry(
+                                                    table.topic(),
+                                                    each.getKey(),
+                                                    each.getValue(),
+                                                    ""))
+                            .toList());
             succeeded.incrementAndGet();
         } catch (StromException error) {
             failed.incrementAndGet();
-            group.table()
-                    .warn("the group " + group.group() + " gets no offsets. " + error.getMessage());
+            table.warn("the group " + group.group() + " gets no offsets. " + error.getMessage());
         }
     }
 

@@ -1,12 +1,15 @@
 package strom.client;
 
 import java.io.Serializable;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Carries out REPLACE TABLE so that a query which fails leaves the old rows.
@@ -16,60 +19,82 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record Replacement(TopicTable old, NewTable table, TopicTable stage)
         implements Serializable {
+    /** The stage gets no lake table, so the value of this setting is only checked. */
+    private static final String LAKE = "strom.lake";
+
     /**
-     * Creates the stage. It returns nothing if the topic has no rows to keep, or the user may not
-     * create another one; the caller then drops and creates the table.
+     * Creates the stage. It returns nothing if the user may not create or read that; the caller
+     * then replaces the table at once.
      */
     public static Optional<Replacement> begin(TopicTable old, NewTable table) {
-        if (old.partitions().stream().allMatch(each -> each.start() == each.end())) {
-            return Optional.empty();
-        }
         String name =
                 old.topic().substring(0, Math.min(old.topic().length(), 200))
                         + "__new_"
                         + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Map<String, String> options = new HashMap<>(table.options());
-        options.keySet().removeAll(List.of("strom.lake", "topic.strom.lake"));
+        options.remove(LAKE);
+        options.remove("topic." + LAKE);
+        // The copy would miss a row that only the leader has yet.
+        Map<String, String> access = new HashMap<>(old.connection().options());
+        access.remove(Connection.KAFKA_PREFIX + "acks");
+        Connection connection = new Connection(access);
+        Replacement replacement = null;
         try {
-            new Tables(old.connection()).create(name, table.with(options));
+            new Tables(connection).create(name, table.with(options));
+            replacement =
+                    new Replacement(old, table, TopicTable.find(connection, name).orElseThrow());
+            replacement.check();
+            return Optional.of(replacement);
         } catch (StromException error) {
+            if (replacement != null) {
+                replacement.dropStage();
+            }
             if (error.status() != 403) {
                 throw error;
             }
             old.warn("REPLACE TABLE deletes it before its query runs. " + error.getMessage());
             return Optional.empty();
         }
-        TopicTable stage = TopicTable.find(old.connection(), name).orElseThrow();
-        return Optional.of(new Replacement(old, table, stage));
+    }
+
+    /** Throws now what would otherwise stop the commit when the old rows are gone. */
+    private void check() {
+        String lake = table.options().getOrDefault(LAKE, table.options().get("topic." + LAKE));
+        if (lake != null) {
+            stage.api()
+                    .call(
+                            "POST",
+                            Api.topicPath(stage.topic()) + "/configs/preview",
+                            Map.of("configs", Map.of(LAKE, lake)));
+        }
+        new PageReader(scan(stage), new RowRange(0, 0, 0, -1, "")).next(0);
+    }
+
+    private static RowScan scan(TopicTable source) {
+        List<TableField> fields = new ArrayList<>(source.fields());
+        if (!source.isKeyed()) {
+            RecordEncoder.OWN.stream().filter(each -> !fields.contains(each)).forEach(fields::add);
+        }
+        RowScan.Mode mode = source.isKeyed() ? RowScan.Mode.CURRENT : RowScan.Mode.RECORDS;
+        return new RowScan(
+                source, mode, fields, Condition.ALWAYS, Long.MAX_VALUE, ScanOptions.STRICT);
     }
 
     /** Makes the table anew with the rows of the stage. It can be repeated after a failure. */
     public void commit() {
-        TopicTable source = stage.reload(0);
-        try {
-            TopicTable target = recreate();
-            RowScan.Mode mode = source.isKeyed() ? RowScan.Mode.CURRENT : RowScan.Mode.RECORDS;
-            List<TableField> fields = source.fields();
-            RowScan scan =
-                    new RowScan(
-                            source,
-                            mode,
-                            fields,
-                            Condition.ALWAYS,
-                            Long.MAX_VALUE,
-                            ScanOptions.STRICT);
-            try (var producer =
-                    new RowProducer(new RecordEncoder(target, fields, Statement.INSERT))) {
-                for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
-                    PageReader reader = new PageReader(scan, range);
-                    for (RowRange rest = range; !rest.isDone(); ) {
-                        PageReader.Page page = reader.next(500);
-                        page.rows().forEach(row -> producer.send(row, false));
-                        rest = page.rest();
-                    }
+        TopicTable source = settledStage();
+        RowScan scan = scan(source);
+        try (var producer =
+                new RowProducer(new RecordEncoder(recreate(), scan.fields(), Statement.INSERT))) {
+            for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
+                PageReader reader = new PageReader(scan, range);
+                for (RowRange rest = range; !rest.isDone(); ) {
+                    PageReader.Page page = reader.next(500);
+                    page.rows().forEach(row -> producer.send(row, false));
+                    rest = page.rest();
                 }
-                producer.flush();
             }
+            producer.flush();
         } catch (RuntimeException error) {
             throw new StromException(
                     "Cannot fill %s, whose new rows stay in the topic %s: %s"
@@ -79,15 +104,44 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
         dropStage();
     }
 
+    /** A transaction's rows can be read only a moment after its commit. */
+    private TopicTable settledStage() {
+        Instant deadline = Instant.now().plus(stage.connection().retryTimeout());
+        while (Instant.now().isBefore(deadline) && !Thread.currentThread().isInterrupted()) {
+            List<Object> ends =
+                    stage
+                            .api()
+                            .call("GET", Api.topicPath(stage.topic()), null)
+                            .get("partitions")
+                            .items()
+                            .stream()
+                            .<Object>map(
+                                    each ->
+                                            each.get("end").value() == null
+                                                    ? -1L
+                                                    : each.get("end").number())
+                            .toList();
+            TopicTable now = stage.reload(0);
+            if (ends.equals(now.partitions().stream().map(TopicTable.Partition::end).toList())) {
+                return now;
+            }
+            LockSupport.parkNanos(100_000_000);
+        }
+        throw new StromException(
+                "%s is not replaced, because its new rows in %s cannot all be read."
+                        .formatted(old, stage));
+    }
+
     /** Deletes the old rows, and returns the new and empty table. */
     public TopicTable recreate() {
-        Tables tables = new Tables(old.connection());
-        tables.drop(old.topic());
-        tables.create(old.topic(), table);
-        return TopicTable.find(old.connection(), old.topic()).orElseThrow();
+        return new Tables(old.connection()).replace(old.topic(), table);
     }
 
     public void dropStage() {
-        new Tables(old.connection()).drop(stage.topic());
+        try {
+            new Tables(old.connection()).drop(stage.topic());
+        } catch (StromException error) {
+            stage.warn("it is no longer needed, but cannot be deleted. " + error.getMessage());
+        }
     }
 }

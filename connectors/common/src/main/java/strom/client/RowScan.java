@@ -80,7 +80,7 @@ public record RowScan(
         } catch (DateTimeParseException error) {
             throw new StromException(
                     "The option scan.start must be earliest, latest, group-offsets, milliseconds"
-                        + " since 1970, or a time with a zone, such as 2026-12-01T10:00Z.",
+                            + " since 1970, or a time with a zone, such as 2026-12-01T10:00Z.",
                     error);
         }
     }
@@ -114,8 +114,7 @@ public record RowScan(
             located.requireSnapshots("Reading the current rows of");
         }
         Condition bounds = bounds();
-        Map<Integer, Long> committed =
-                start == GROUP ? new GroupOffsets(table, options.group()).read() : Map.of();
+        Map<Integer, Long> committed = start == GROUP ? committedOffsets() : Map.of();
         List<RowRange> ranges = new ArrayList<>();
         for (TopicTable.Partition each : located.partitions()) {
             boolean isWhole =
@@ -140,6 +139,15 @@ public record RowScan(
                             ""));
         }
         return ranges;
+    }
+
+    private Map<Integer, Long> committedOffsets() {
+        return new GroupOffsets(table.api(), options.group())
+                .read().stream()
+                        .filter(each -> each.topic().equals(table.topic()))
+                        .collect(
+                                Collectors.toMap(
+                                        GroupOffsets.Entry::partition, GroupOffsets.Entry::offset));
     }
 
     /**

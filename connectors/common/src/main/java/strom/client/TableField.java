@@ -43,6 +43,11 @@ public record TableField(String path, Column column) implements Serializable {
         return new TableField(name, Column.of(name, kind, parts));
     }
 
+    /** Whether a name is that of a column which every table has, or of a decoded key. */
+    static boolean isOfRecord(String name) {
+        return name.matches("__(partition|offset|timestamp|key|key_.*|value|headers|change)");
+    }
+
     /** Whether a value of {@link #CHANGE} is that of a delete. */
     public static boolean isDelete(Object change) {
         return Arrays.equals((byte[]) change, new byte[] {'-', 'D'});

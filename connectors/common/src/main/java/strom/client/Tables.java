@@ -23,6 +23,8 @@ public final class Tables {
 
     public static final List<String> SETTING_PREFIXES = List.of("strom.", "topic.");
 
+    private static final int MAX_REPLACEMENTS = 50;
+
     private final Connection connection;
     private final Api api;
 
@@ -52,6 +54,46 @@ public final class Tables {
 
     /** Returns false if the topic exists already. */
     public boolean create(String topic, NewTable table) {
+        if (TopicTable.find(connection, topic).isPresent()) {
+            return false;
+        }
+        for (String part : List.of("key", "value")) {
+            if (api.find("GET", subjectPath(topic, part) + "/versions").isPresent()) {
+                throw new StromException(
+                        "The subject "
+                                + topic
+                                + "-"
+                                + part
+                                + " exists without its topic. Delete it, or create the topic with"
+                                + " `strom topic create`.");
+            }
+        }
+        return create(topic, table, () -> {});
+    }
+
+    /**
+     * Deletes a topic with its subjects if there is one, and creates it. A client that uses it can
+     * have a broker create it in between, without any columns, so that is deleted again.
+     */
+    public TopicTable replace(String topic, NewTable table) {
+        Runnable deletion =
+                () -> {
+                    dropSubjects(topic);
+                    api.find("DELETE", Api.topicPath(topic));
+                };
+        for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {
+            if (create(topic, table, deletion)) {
+                return TopicTable.find(connection, topic).orElseThrow();
+            }
+        }
+        throw new StromException(
+                "The clients of "
+                        + topic
+                        + " keep creating it. Stop them, or set auto.create.topics.enable=false.");
+    }
+
+    /** Runs `first` once the table has proved to have schemas, right before it makes the topic. */
+    private boolean create(String topic, NewTable table, Runnable first) {
         Map<String, String> options = table.options();
         String format = options.getOrDefault("format", "avro").toLowerCase(Locale.ROOT);
         if (!format.matches("avro|json|plain-json")) {
@@ -83,21 +125,15 @@ public final class Tables {
                                                     ? (Object) Long.valueOf(text)
                                                     : text));
         }
-        if (TopicTable.find(connection, topic).isPresent()) {
+        first.run();
+        try {
+            api.call("POST", "/api/v1/topics", body);
+        } catch (StromException error) {
+            if (error.status() != 409) {
+                throw error;
+            }
             return false;
         }
-        for (String part : List.of("key", "value")) {
-            if (api.find("GET", subjectPath(topic, part) + "/versions").isPresent()) {
-                throw new StromException(
-                        "The subject "
-                                + topic
-                                + "-"
-                                + part
-                                + " exists without its topic. Delete it, or create the topic with"
-                                + " `strom topic create`.");
-            }
-        }
-        api.call("POST", "/api/v1/topics", body);
         try {
             schemas.forEach(
                     (part, schema) ->
@@ -105,6 +141,7 @@ public final class Tables {
         } catch (StromException error) {
             StromException failure =
                     new StromException(
+                            error.status(),
                             "Cannot register the schemas of "
                                     + topic
                                     + ", for which strom.admin.services must have registry: "
@@ -146,7 +183,11 @@ public final class Tables {
      * Adds the columns that a table lacks, and changes the settings in which its options differ
      * from those before. If one of the two is refused, neither happens.
      */
-    public void alter(TopicTable table, NewTable changed, Map<String, String> before) {
+    public void alter(
+            TopicTable table,
+            NewTable changed,
+            Map<String, String> before,
+            Set<String> wereRequired) {
         Map<String, String> after = changed.options();
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {
@@ -163,7 +204,7 @@ public final class Tables {
                                         name, name.equals("strom.index") ? "key" : null));
         changes.entrySet().removeAll(old.entrySet());
         String configs = Api.topicPath(table.topic()) + "/configs";
-        Optional<Object> schema = nextSchema(table, changed);
+        Optional<Object> schema = nextSchema(table, changed, wereRequired);
         if (schema.isPresent()) {
             // A version of a schema cannot be taken back, since a producer may use it at once.
             if (!changes.isEmpty()) {
@@ -180,7 +221,8 @@ public final class Tables {
      * The schema that a changed table needs for new columns, or for nulls in old ones. No field
      * becomes required, because older records may lack it.
      */
-    private Optional<Object> nextSchema(TopicTable table, NewTable changed) {
+    private Optional<Object> nextSchema(
+            TopicTable table, NewTable changed, Set<String> wereRequired) {
         List<Column> known = table.fields().stream().map(TableField::column).toList();
         boolean grows =
                 changed.columns().stream().anyMatch(each -> Column.find(known, each.name()) < 0);
@@ -205,8 +247,17 @@ public final class Tables {
             return Optional.empty();
         }
         Set<String> required = NewSchema.requiredFields(Json.parse(latest.get("schema").text()));
+        // An engine may show a column as nullable only because it does not know better.
         boolean relaxes =
-                required.retainAll(changed.required().stream().map(Column::avroName).toList());
+                required.retainAll(
+                        changed.columns().stream()
+                                .map(Column::name)
+                                .filter(
+                                        name ->
+                                                changed.required().contains(name)
+                                                        || !wereRequired.contains(name))
+                                .map(Column::avroName)
+                                .toList());
         return grows || relaxes
                 ? Optional.of(
                         NewSchema.ofValue(
@@ -221,8 +272,12 @@ public final class Tables {
         if (api.find("DELETE", Api.topicPath(topic)).isEmpty()) {
             return false;
         }
+        dropSubjects(topic);
+        return true;
+    }
+
+    private void dropSubjects(String topic) {
         api.find("DELETE", subjectPath(topic, "key"));
         api.find("DELETE", subjectPath(topic, "value"));
-        return true;
     }
 }

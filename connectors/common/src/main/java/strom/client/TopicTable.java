@@ -70,7 +70,7 @@ public final class TopicTable implements Serializable {
         TopicTable table = new TopicTable(connection, new Json(description));
         List<Column> key = key().stream().map(TableField::column).toList();
         List<Column> members =
-                columns.get().stream().filter(each -> !each.name().startsWith("__")).toList();
+                columns.get().stream().filter(each -> !TableField.isOfRecord(each.name())).toList();
         if (members.stream().anyMatch(each -> Column.find(key, each.name()) < 0) && !hasSubject()) {
             table.declared.addAll(members);
         }
@@ -279,7 +279,12 @@ public final class TopicTable implements Serializable {
                                 + name
                                 + ". It has "
                                 + columns.stream().map(Column::name).toList()
-                                + ".");
+                                + (definition().isEmpty()
+                                        ? "."
+                                        : ". Its table gets these when you delete the topic's"
+                                              + " setting "
+                                                + Tables.DEFINITION
+                                                + "."));
             }
             found.add(all.get(position));
         }

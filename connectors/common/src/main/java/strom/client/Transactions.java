@@ -75,6 +75,13 @@ public final class Transactions {
         call(transaction.id(), "commit", transaction.producer());
     }
 
+    /** Whether the last transaction of an id has ended with a commit. */
+    public boolean isCommitted(String id) {
+        return api.find("GET", "/api/v1/transactions/-?name=" + Api.escape(id))
+                .filter(answer -> answer.get("state").text().endsWith("Commit"))
+                .isPresent();
+    }
+
     /** Finds out about a transaction whose commit got the status 410. */
     public Fate fate(Transaction transaction) {
         Witness witness = transaction.witness();

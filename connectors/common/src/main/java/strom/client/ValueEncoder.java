@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** Turns rows into the values of a topic's records, with the newest schema of its subject. */
@@ -36,6 +37,8 @@ final class ValueEncoder implements Serializable {
         columns.addAll(table.declared());
         List<String> given = fields.stream().map(TableField::name).toList();
         positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
+        // It throws for a field that the topic has lost, whose values would not be written.
+        table.fields(given.stream().filter(name -> !TableField.isOfRecord(name)).toList());
         String mode = table.get("valueMode").text();
         hasEnvelope = mode.equals("debezium");
         hasFrame = !mode.equals("latest");
@@ -105,15 +108,29 @@ final class ValueEncoder implements Serializable {
         };
     }
 
-    /** The bytes that a row has, or else the JSON of its declared columns, which follow those. */
+    /**
+     * The bytes that a row has, with the declared columns that follow those as members of their
+     * JSON. A null leaves such a member as it is.
+     */
     private byte[] withoutSchema(Object[] row) {
         Object[] own = pick(row);
-        if (own[0] != null || own.length == 1) {
+        if (own.length == 1) {
             return (byte[]) own[0];
         }
-        Column members = Column.of("", Column.Kind.STRUCT).with(columns.subList(1, own.length));
-        Object json = PlainJson.write(members, Arrays.copyOfRange(own, 1, own.length));
-        return new Json(json).toString().getBytes(UTF_8);
+        Json given = own[0] == null ? new Json(Map.of()) : PlainJson.parse((byte[]) own[0]);
+        Map<Object, Object> members = new LinkedHashMap<>((Map<?, ?>) given.value());
+        for (int index = 1; index < own.length; index++) {
+            Column column = columns.get(index);
+            if (own[0] == null
+                    || own[index] != null
+                            && !Objects.deepEquals(
+                                    own[index], PlainJson.read(column, given.get(column.name())))) {
+                members.put(column.name(), PlainJson.write(column, own[index]));
+            }
+        }
+        return members.equals(given.value())
+                ? (byte[]) own[0]
+                : new Json(members).toString().getBytes(UTF_8);
     }
 
     private Object[] pick(Object[] row) {

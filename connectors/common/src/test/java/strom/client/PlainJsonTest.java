@@ -1,10 +1,10 @@
 package strom.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.Test;
 
@@ -17,7 +17,8 @@ public class PlainJsonTest {
     }
 
     private static String again(Column column, String json) {
-        return new Json(PlainJson.write(column, PlainJson.read(column, Json.parse(json)))).toString();
+        return new Json(PlainJson.write(column, PlainJson.read(column, Json.parse(json))))
+                .toString();
     }
 
     @Test
@@ -59,9 +60,12 @@ public class PlainJsonTest {
                 .forEach(
                         (json, column) ->
                                 assertTrue(
-                                        assertThrows(StromException.class, () -> again(column, json))
+                                        assertThrows(
+                                                        StromException.class,
+                                                        () -> again(column, json))
                                                 .isBadRow()));
-        for (String text : List.of("", "[]", "{\"a\":1e999999999}", "{\"a\":" + "[".repeat(99_999))) {
+        for (String text :
+                List.of("", "[]", "{\"a\":1e999999999}", "{\"a\":" + "[".repeat(99_999))) {
             assertTrue(
                     assertThrows(StromException.class, () -> PlainJson.parse(text.getBytes(UTF_8)))
                             .isBadRow());

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Turns Flink's tables into the text of strom.table.definition, and topics with or without that
@@ -97,10 +98,7 @@ final class Definitions {
 
     /** Returns the table with some more options. */
     static CatalogBaseTable read(TopicTable table, Map<String, String> more) {
-        Map<String, String> text =
-                table.definition().isEmpty()
-                        ? derive(table)
-                        : DefinitionText.read(table.definition());
+        Map<String, String> text = properties(table);
         text.putAll(more);
         // A compiled plan finds the factory of its sink by this.
         text.put(FactoryUtil.CONNECTOR.key(), StromTableFactory.IDENTIFIER);
@@ -111,6 +109,21 @@ final class Definitions {
         return text.remove(MATERIALIZED) != null
                 ? CatalogPropertiesUtil.deserializeCatalogMaterializedTable(text)
                 : CatalogPropertiesUtil.deserializeCatalogTable(text);
+    }
+
+    private static Map<String, String> properties(TopicTable table) {
+        return table.definition().isEmpty()
+                ? derive(table)
+                : DefinitionText.read(table.definition());
+    }
+
+    /** The names of the columns that a table declares as NOT NULL. */
+    static Set<String> required(TopicTable table) {
+        Map<String, String> text = properties(table);
+        return text.keySet().stream()
+                .filter(name -> name.endsWith(".data-type") && text.get(name).endsWith(" NOT NULL"))
+                .map(name -> text.get(name.replace(".data-type", ".name")))
+                .collect(Collectors.toSet());
     }
 
     /** The properties of a topic without a definition. */

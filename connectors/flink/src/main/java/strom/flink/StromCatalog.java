@@ -207,8 +207,9 @@ final class StromCatalog extends TablesOnlyCatalog {
             begun.set(replacement);
             return;
         }
-        old.ifPresent(each -> tables.drop(topic));
-        if (!tables.create(topic, wanted)) {
+        if (old.isPresent()) {
+            tables.replace(topic, wanted);
+        } else if (!tables.create(topic, wanted)) {
             if (!ifAbsent) {
                 throw new TableAlreadyExistException(getName(), path);
             }
@@ -259,7 +260,8 @@ final class StromCatalog extends TablesOnlyCatalog {
                                 + " is null in older rows, so it cannot be NOT NULL.");
             }
         }
-        tables.alter(table, wanted, Definitions.read(table).getOptions());
+        tables.alter(
+                table, wanted, Definitions.read(table).getOptions(), Definitions.required(table));
     }
 
     @Override

@@ -11,13 +11,21 @@ import java.util.Map;
 public class DefinitionTextTest {
     @Test
     public void aShortDefinitionIsPlainAsReleasedJarsReadIt() {
-        assertEquals("{\"schema.0.name\":\"a\"}", DefinitionText.write(Map.of("schema.0.name", "a")));
+        assertEquals(
+                "{\"schema.0.name\":\"a\"}", DefinitionText.write(Map.of("schema.0.name", "a")));
     }
 
     @Test
     public void aWideDefinitionFitsIntoASettingAndComesBackWhole() {
         Map<String, String> properties =
-                new HashMap<>(Map.of("comment", "\"é", "schema.7.comment", "", "schema.index.0.name", "i"));
+                new HashMap<>(
+                        Map.of(
+                                "comment",
+                                "\"é",
+                                "schema.7.comment",
+                                "",
+                                "schema.index.0.name",
+                                "i"));
         for (int position = 0; position < 2000; position++) {
             properties.put("schema." + position + ".name", "feature_" + position * 7919);
             properties.put("schema." + position + ".data-type", "DECIMAL(9, " + position % 7 + ")");

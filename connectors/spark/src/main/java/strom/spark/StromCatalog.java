@@ -129,8 +129,7 @@ public final class StromCatalog implements StagingTableCatalog {
             return new StagedTopic(
                     replacement.stage(), replacement::commit, replacement::dropStage);
         }
-        tables.drop(identifier.name());
-        tables.create(identifier.name(), table);
+        tables.replace(identifier.name(), table);
         return created(identifier);
     }
 

@@ -41,6 +41,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     private Position ends;
 
     private boolean areEndsFixed;
+    private Position committed;
 
     StromStream(RowScan scan, long start, long maxOffsets, String checkpoint) {
         this.scan = scan;
@@ -112,6 +113,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     @Override
     public Offset latestOffset(Offset after, ReadLimit limit) {
         Position from = (Position) after;
+        commitToGroup(from);
         Position end = (Position) latestOffset();
         int count = Math.max(from.partitionCount(), end.partitionCount());
         long total =
@@ -131,6 +133,20 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
                             : from.of(index) + Math.min(lag, Math.max(1, (long) (share * lag))));
         }
         return from.at(next, end);
+    }
+
+    /**
+     * Spark plans a micro-batch when the last one is done. It tells that to {@link #commit} only
+     * when there are new records, so an idle stream would always show a lag.
+     */
+    private void commitToGroup(Position done) {
+        if (!done.equals(committed)) {
+            committed = done;
+            committer.commit(
+                    IntStream.range(0, done.partitionCount())
+                            .boxed()
+                            .collect(Collectors.toMap(index -> index, done::of)));
+        }
     }
 
     /**
@@ -162,13 +178,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     }
 
     @Override
-    public void commit(Offset end) {
-        Position position = (Position) end;
-        committer.commit(
-                IntStream.range(0, position.partitionCount())
-                        .boxed()
-                        .collect(Collectors.toMap(index -> index, position::of)));
-    }
+    public void commit(Offset end) {}
 
     @Override
     public void stop() {

@@ -4,12 +4,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import strom.client.GroupOffsets;
-import strom.client.Json;
+import strom.client.StromException;
 import strom.client.TopicTable;
 import strom.client.Transactions;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The driver's part in writing exactly once. Each task prepares a transaction, and the driver
@@ -37,51 +37,78 @@ final class TwoPhaseCommit {
         this.prefix = prefix;
         this.query = query;
         transactions = new Transactions(table.api());
-        decisions = new GroupOffsets(table, prefix + "-commits");
+        decisions = new GroupOffsets(table.api(), prefix + "-commits");
     }
 
     /** Ends the open transactions of the prefix, and returns this query's last committed epoch. */
     long settle() {
-        String note = decisions.note();
-        Json last = note.isEmpty() ? new Json(null) : Json.parse(note);
-        List<String> open = transactions.listOpen(prefix);
-        boolean isDecided = last.get("committing").isTrue();
-        if (!open.isEmpty()) {
-            LOG.warn(
-                    "The last write to {} has left the transactions {}, which are now {}.",
-                    table,
-                    open,
-                    isDecided ? "committed" : "aborted");
+        List<String> open = new ArrayList<>(transactions.listOpen(prefix));
+        long written = NO_EPOCH;
+        // A job may write to several topics in turn with one prefix.
+        for (GroupOffsets.Entry entry : decisions.read()) {
+            Decision last = Decision.parse(entry.note(), prefix);
+            if (!last.pending().isEmpty()) {
+                last = finish(last, entry, open);
+            }
+            if (entry.topic().equals(table.topic()) && last.query().equals(query)) {
+                written = last.epoch();
+            }
         }
-        if (isDecided) {
-            open.forEach(id -> transactions.commit(transactions.identify(id)));
-            store(last.get("query").text(), last.get("epoch").number(), false);
-        } else {
+        if (!open.isEmpty()) {
+            LOG.warn("The transactions {} of a write that has failed are aborted.", open);
             open.forEach(transactions::abort);
         }
-        return last.get("query").text().equals(query) ? last.get("epoch").number() : NO_EPOCH;
+        return written;
+    }
+
+    /** Commits what is left of a decision, and takes that out of `open`. */
+    private Decision finish(Decision decision, GroupOffsets.Entry entry, List<String> open) {
+        List<String> lost = new ArrayList<>();
+        for (String id : decision.pending()) {
+            if (open.remove(id)) {
+                transactions.commit(transactions.identify(id));
+            } else if (!transactions.isCommitted(id)) {
+                lost.add(id);
+            }
+        }
+        // If somebody has aborted all, the write has not happened, and a micro-batch can run again.
+        boolean isVoid = lost.equals(decision.pending());
+        Decision done =
+                new Decision(decision.query(), isVoid ? NO_EPOCH : decision.epoch(), List.of());
+        store(done, entry.topic(), entry.offset());
+        if (!isVoid && !lost.isEmpty()) {
+            throw new StromException(
+                    "Of the last write to %s, the transactions %s were aborted and the others committed, so their rows are lost. A new run goes on without them."
+                            .formatted(entry.topic(), lost));
+        }
+        LOG.warn(
+                "The last write to {} was interrupted, and {}.",
+                entry.topic(),
+                isVoid ? "has left no rows" : "is now complete");
+        return done;
     }
 
     void commit(long epoch, List<Transactions.Transaction> prepared) {
         List<String> ids = prepared.stream().map(Transactions.Transaction::id).toList();
-        List<String> open = transactions.listOpen(prefix);
-        // What failed attempts have left must be gone before the decision counts for all that is
-        // open.
-        open.stream().filter(id -> !ids.contains(id)).forEach(transactions::abort);
+        // Failed attempts may have left some.
+        transactions.listOpen(prefix).stream()
+                .filter(id -> !ids.contains(id))
+                .forEach(transactions::abort);
         if (prepared.isEmpty()) {
             return;
         }
         // This fails for one that somebody has aborted, while the others can still be aborted too.
         prepared.forEach(each -> transactions.prepare(each, null));
-        store(query, epoch, true);
+        store(new Decision(query, epoch, ids), table.topic(), 0);
         prepared.forEach(transactions::commit);
-        store(query, epoch, false);
+        // The offset means nothing; at the partition's end, the group shows no lag.
+        store(
+                new Decision(query, epoch, List.of()),
+                table.topic(),
+                table.reload(0).partitions().get(0).end());
     }
 
-    /** The offset means nothing; at the partition's end, the group shows no lag. */
-    private void store(String owner, long epoch, boolean isCommitting) {
-        Object note = Map.of("query", owner, "epoch", epoch, "committing", isCommitting);
-        decisions.commit(
-                Map.of(0, table.reload(0).partitions().get(0).end()), new Json(note).toString());
+    private void store(Decision decision, String topic, long offset) {
+        decisions.commit(List.of(new GroupOffsets.Entry(topic, 0, offset, decision.text(prefix))));
     }
 }
