@@ -90,7 +90,8 @@ def compile_connector(engine: str, classes: Path) -> None:
     source = HERE / engine / "src/main"
     compile_java([HERE / "common/src/main", source], classes, [kafka(), *(flink() if engine == "flink" else spark())])
     if engine == "flink":
-        compile_java([HERE / "flink-2.1/src/main"], classes, [classes, *flink(FLINK_21)])
+        for line, version in ("1.20", FLINK_VERSIONS[0]), ("2.1", FLINK_21):
+            compile_java([HERE / f"flink-{line}/src/main"], classes, [classes, *flink(version)])
     shutil.copytree(source / "resources", classes, dirs_exist_ok=True)
     shutil.copy(kafka(), classes / "strom/kafka/kafka-clients.jar")
 

@@ -9,6 +9,7 @@
   <modules>
     <module>common</module>
     <module>flink</module>
+    <module>flink-1.20</module>
     <module>flink-2.1</module>
     <module>spark</module>
   </modules>

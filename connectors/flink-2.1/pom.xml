@@ -1,4 +1,4 @@
-<!-- This module adds what Flink 2.1 has changed, and makes the one jar for all versions. -->
+<!-- This module has what Flink 2.1 has changed, and makes the one jar with the modules of all lines. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>strom</groupId>
-      <artifactId>strom-flink-shared</artifactId>
+      <artifactId>strom-flink-1.20</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

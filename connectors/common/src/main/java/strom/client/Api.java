@@ -96,7 +96,12 @@ public final class Api {
 
     /** Throws soon if no broker answers, so that a wrong address is not retried for minutes. */
     public void check() {
-        send("GET", "/api/v1/topics?limit=1", null, "", Duration.ZERO);
+        getOnce("/api/v1/topics?limit=1");
+    }
+
+    /** Asks each broker at most once. */
+    Json getOnce(String path) {
+        return Json.parse(new String(send("GET", path, null, "", Duration.ZERO).body(), UTF_8));
     }
 
     Json call(String method, String path, Object body) {

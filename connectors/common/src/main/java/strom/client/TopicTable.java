@@ -94,12 +94,18 @@ public final class TopicTable implements Serializable {
         return declared;
     }
 
-    /** Asks for estimates of the plain fields, by their paths; older brokers have none. */
+    /**
+     * Asks for estimates of the plain fields, by their paths. A query works without them, so a
+     * broker that is older or too busy gives none.
+     */
     public Map<String, Statistics> statistics() {
         Map<String, Statistics> found = new HashMap<>();
-        if (new Json(description).has("statistics")) {
+        if (!new Json(description).has("statistics")) {
+            return found;
+        }
+        try {
             String path = Api.topicPath(topic()) + "/table?statistics=true";
-            for (Json each : api().call("GET", path, null).get("statistics").items()) {
+            for (Json each : api().getOnce(path).get("statistics").items()) {
                 found.put(
                         each.get("column").text(),
                         new Statistics(
@@ -108,6 +114,8 @@ public final class TopicTable implements Serializable {
                                 each.get("averageBytes").number(),
                                 each.get("maxBytes").number()));
             }
+        } catch (StromException error) {
+            warn("the optimizer gets no statistics of its columns. " + error.getMessage());
         }
         return found;
     }
@@ -282,7 +290,7 @@ public final class TopicTable implements Serializable {
                                 + (definition().isEmpty()
                                         ? "."
                                         : ". Its table gets these when you delete the topic's"
-                                              + " setting "
+                                                + " setting "
                                                 + Tables.DEFINITION
                                                 + "."));
             }

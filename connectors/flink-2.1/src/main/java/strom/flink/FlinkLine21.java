@@ -11,31 +11,31 @@ import org.apache.flink.types.variant.BinaryVariant;
 
 import java.util.Map;
 
-/** The interfaces that Flink 2.1 has changed or added. */
-final class FlinkLine21 extends FlinkLine {
+/** The interfaces of Flink 2.1 and later. */
+final class FlinkLine21 implements FlinkLine {
     @Override
-    Map<String, String> serialize(ResolvedCatalogTable table) {
+    public Map<String, String> serialize(ResolvedCatalogTable table) {
         return CatalogPropertiesUtil.serializeCatalogTable(table, DefaultSqlFactory.INSTANCE);
     }
 
     @Override
-    Map<String, String> serialize(ResolvedCatalogMaterializedTable table) {
+    public Map<String, String> serialize(ResolvedCatalogMaterializedTable table) {
         return CatalogPropertiesUtil.serializeCatalogMaterializedTable(
                 table, DefaultSqlFactory.INSTANCE);
     }
 
     @Override
-    ChangelogMode withBareDeletes(ChangelogMode.Builder kinds, boolean areBare) {
+    public ChangelogMode withBareDeletes(ChangelogMode.Builder kinds, boolean areBare) {
         return kinds.keyOnlyDeletes(areBare).build();
     }
 
     @Override
-    DataType variantType() {
+    public DataType variantType() {
         return DataTypes.VARIANT();
     }
 
     @Override
-    Object variant(byte[] metadata, byte[] value) {
+    public Object variant(byte[] metadata, byte[] value) {
         return new BinaryVariant(value, metadata);
     }
 }
