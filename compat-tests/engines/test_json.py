@@ -60,8 +60,7 @@ def test_an_inferred_schema_gives_columns_to_json_that_stays_plain(engine, tmp_p
     create(engine.api, "visits")
     write(engine.api, "visits", ['{"page": "a", "n": 1}'])
     (file := tmp_path / "visits.json").write_text(strom(engine.api.broker, "schema", "infer", "visits"))
-    registry = f"http://{engine.api.login.replace('=', '%3D').replace(';', '%3B')}@{engine.api.broker.admin}"
-    strom(engine.api.broker, "schema", "add", "visits-value", str(file), "--type", "json", "--registry", registry)
+    strom(engine.api.broker, "schema", "add", "visits-value", str(file), "--type", "json", "--registry", engine.api.url)
     strom(engine.api.broker, "config", "set", "--topic", "visits", "strom.lake.value=latest")
     engine.batch("INSERT INTO visits SELECT page, n + 1, __extra FROM visits")
     assert values(engine.api, "visits") == [{"page": "a", "n": 1}, {"page": "a", "n": 2}]

@@ -32,7 +32,7 @@ def alerts(api):
 
 
 def repair(api, topic, *options):
-    done = run(api.broker, "topic", "repair-keys", topic, "--registry", f"http://{api.broker.admin}", "--json", *options, code=0, seconds=120)
+    done = run(api.broker, "topic", "repair-keys", topic, "--registry", api.url, "--json", *options, code=0, seconds=120)
     return json.loads(done.stdout)
 
 

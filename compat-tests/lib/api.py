@@ -25,6 +25,11 @@ class Api:
         self.broker, self.login = broker, login
         self.headers = {"Authorization": "Basic " + base64.b64encode(login.encode()).decode()} if login else {}
 
+    @property
+    def url(self):
+        """The broker's address with the login, as `--registry` takes it."""
+        return f"http://{urllib.parse.quote(self.login, safe=':') + '@' if self.login else ''}{self.broker.admin}"
+
     def send(self, method, path, body=None, **query):
         """The status and the JSON of an answer, unchecked. A body of bytes is sent as it is."""
         words = {name: value if isinstance(value, str) else json.dumps(value) for name, value in query.items()}
