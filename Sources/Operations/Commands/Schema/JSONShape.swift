@@ -49,7 +49,7 @@ struct JSONShape {
         return ["Z", "+00:00", "-00:00"].contains(zone) ? "date-time" : ""
     }
 
-    /// The schema. It lets every value be null or missing, since a sample cannot rule that out, and leaves mixed types open.
+    /// The schema, which leaves mixed types open and lets every value be null or missing, since a sample cannot rule that out.
     var schema: JSON {
         let found: Set<String> = types == ["integer", "number"] ? ["number"] : types
         guard found.count == 1, let type = found.first else { return .object([]) }
