@@ -11,7 +11,7 @@ final class AclWatch: Sendable {
         var hasWarnedOfAuthorizer: Bool = false
         /// What the alerts were made of.
         var edition: AclTable.Edition?
-        var knowsNetworks: Bool = false
+        var enforcesAllAcls: Bool = false
     }
 
     private let broker: LocalBroker
@@ -32,13 +32,13 @@ final class AclWatch: Sendable {
         let hasChanged: Bool = state.withLock { state in
             defer {
                 state.edition = image.acls.edition
-                state.knowsNetworks = image.knowsNetworks
+                state.enforcesAllAcls = image.enforcesAllAcls
             }
             return state.edition !== image.acls.edition
-                || state.knowsNetworks != image.knowsNetworks
+                || state.enforcesAllAcls != image.enforcesAllAcls
         }
         guard hasChanged else { return }
-        let alerts: [NodeAlert] = Self.alerts(in: image)
+        let alerts: [NodeAlert] = Self.alerts(in: image) + alertsOfGroups(in: image)
         for old in broker.alerts.all(of: .ineffectiveAcl)
         where !alerts.contains(where: { $0.subject == old.subject }) {
             broker.alerts.clear(.ineffectiveAcl, subject: old.subject)
@@ -50,7 +50,7 @@ final class AclWatch: Sendable {
 
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {
         let acls: [Acl] = image.acls.matching(AclFilter())
-            .map { $0.acl.inCluster(knowingNetworks: image.knowsNetworks) }
+            .map { $0.acl.inCluster(enforcingIt: image.enforcesAllAcls) }
             .filter { $0.warning != nil }.inOrder
         let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in
             acl.warning.map {
@@ -65,6 +65,22 @@ final class AclWatch: Sendable {
                 .ineffectiveAcl, subject: "others",
                 problem: "\(acls.count) ACLs in all do not do what they say",
                 advice: "`strom acl list` warns of each.")
+        ]
+    }
+
+    /// Tells if ACLs name groups, although this broker puts nobody into one.
+    private func alertsOfGroups(in image: MetadataImage) -> [NodeAlert] {
+        let settings: BrokerConfiguration = broker.configuration
+        guard settings.roles.isBroker,
+            settings.logins.values.allSatisfy({ $0.bearer?.rules.groupsClaim == nil }),
+            image.acls.matching(AclFilter()).contains(where: \.acl.namesGroup)
+        else { return [] }
+        return [
+            NodeAlert(
+                .ineffectiveAcl, subject: "groups",
+                problem: "the ACLs for groups match nobody at node \(broker.nodeID), "
+                    + "because none of its listeners reads groups from tokens",
+                advice: "Set \(BearerConfiguration.groupsClaim), and restart the node.")
         ]
     }
 

@@ -4,6 +4,7 @@ import Configuration
 import HttpListener
 import KafkaGateway
 import KafkaProtocol
+import OAuth
 import Security
 import Syscalls
 import Telemetry
@@ -96,12 +97,13 @@ final class HttpAuthenticator: Sendable {
             guard !logins.hasEnded(login) else { return Self.unknown }
             let principal = login.principal
             let user = UserPasswords(of: principal, by: rules, in: image)
-            let granted = rights.rights(of: principal, at: client.address, request: name) {
+            var granted = rights.rights(of: principal, at: client.address, request: name) {
                 [self] in
                 let image = broker.image
                 return user.hold(by: self.policy(in: image).rules, in: image)
                     && !logins.hasEnded(login)
             }
+            granted.end = login.providerEnd
             return .granted(principal, granted)
         }
         let header = rules.isRequired ? authorization(of: request, route) : ""
@@ -143,6 +145,10 @@ final class HttpAuthenticator: Sendable {
             return .pending { [self] in
                 guard let login = check(header, client, by: rules), !logins.hasEnded(login) else {
                     return Self.unknown
+                }
+                let groups = ConsoleGroups(SettingValues(broker.configuration.layers))
+                guard login.providerEnd == nil || groups.admit(login.principal) else {
+                    return .refused(status: 403, reason: ConsoleGroups.refusal)
                 }
                 return .traded(
                     token: String(header.split(separator: " ").last ?? ""),

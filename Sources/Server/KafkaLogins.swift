@@ -89,11 +89,12 @@ struct KafkaLogins: Sendable {
             let owner = try tokens.verifier(of: listener, settings)
                 .verify(String(words[1]), at: time, now: .now())
             return LoginCache.Login(
-                principal: Principal(name: owner.user),
+                principal: owner.principal,
                 remainingMs: max(owner.endMs, time.rawValue) - time.rawValue,
                 token: Logouts.Token(
                     signed: try BearerToken(String(words[1])).message,
-                    endMs: owner.endMs + settings.rules.skewMs))
+                    endMs: owner.endMs + settings.rules.skewMs),
+                providerEnd: Timestamp(rawValue: owner.endMs))
         } catch {
             throw SaslRefusal(error.reason)
         }

@@ -13,6 +13,8 @@ final class LoginCache: Sendable {
         var remainingMs = Int64.max
         /// The token, if a logout can end the login.
         var token: Logouts.Token?
+        /// When the token ends, if it is that of an identity provider.
+        var providerEnd: Timestamp?
     }
 
     /// Finds the credential that a user has now.

@@ -105,6 +105,16 @@ def test_an_answer_to_another_login_is_refused(site: Site, tab: Tab) -> None:
         assert not tab.context.cookies(site.url)
 
 
+def test_a_user_outside_the_groups_of_the_console_gets_no_token(site: Site, tab: Tab) -> None:
+    limit = ["strom.sso.scope=kafka", "strom.sasl.oauthbearer.groups.claim.name=sub"]
+    for group, text in ("operators", "only for the groups of strom.sso.groups"), ("ann", "Log out"):
+        with Broker([*site.settings, *site.client, *limit, f"strom.sso.groups={group}"]) as broker:
+            begin(tab, f"http://{broker.admin}")
+            if group == "operators":
+                identify(tab)
+            tab.sees(text)
+
+
 def test_an_id_token_counts_only_if_the_listener_takes_it(site: Site, tab: Tab) -> None:
     with Broker([*site.settings, *site.client]) as broker:
         begin(tab, f"http://{broker.admin}")

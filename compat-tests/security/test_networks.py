@@ -81,7 +81,7 @@ def test_an_earlier_allow_grants_only_when_it_is_added_again():
 
 def test_a_rule_that_matches_nobody_gets_a_warning(broker_with):
     broker = broker_with(OPEN)
-    for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Group:staff"):
+    for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Team:staff"):
         assert "matches nobody" in add(broker, "deny", host, user=user)
     until(lambda: len(named(broker)) == 4, "the warnings")
     assert broker.says("from example.org")

@@ -42,15 +42,15 @@ package struct ResourcePattern: Hashable, Sendable {
 /// An access control list entry: allows or denies a principal an operation on resources.
 package struct Acl: Hashable, Sendable {
     package let pattern: ResourcePattern
-    /// Such as `User:alice`; `User:*` stands for everybody.
+    /// Such as `User:alice`; `User:*` stands for everybody, and `Group:staff` for the members of a group.
     @ExactName package var principal: String
     /// The address of the client, or its network (KIP-1276); `*` stands for every address.
     package let host: String
     package let operation: AclOperation
     package let permission: Permission
-    /// Whether its host is one that brokers may ignore, because older ones do; ACLs that differ only in this are equal.
+    /// Whether brokers may ignore its host or its group, because older ones do; ACLs that differ only in this are equal.
     ///
-    /// An ALLOW for a network stays so until it is added to a cluster whose brokers all know networks. It would
+    /// An ALLOW for a network or a group stays so until it is added to a cluster whose brokers all know these. It would
     /// otherwise begin to grant at an upgrade, although nobody has ever seen it work.
     package var isDormant: Bool = false
 

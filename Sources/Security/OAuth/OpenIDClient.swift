@@ -30,6 +30,7 @@ package struct OpenIDClient: Sendable {
     private let secret: String
     private let scope: String
     private let audience: String
+    private let groups: ConsoleGroups
 
     /// Reads `strom.sso.*`; nil without a client id.
     package init?(_ values: SettingValues) {
@@ -38,6 +39,7 @@ package struct OpenIDClient: Sendable {
         audience = values.text("strom.sso.audience") ?? ""
         let scopes = (values.text("strom.sso.scope") ?? "").split(separator: " ")
         scope = (["openid"] + scopes.filter { $0 != "openid" }).joined(separator: " ")
+        groups = ConsoleGroups(values)
         guard !id.isEmpty else { return nil }
     }
 
@@ -55,7 +57,7 @@ package struct OpenIDClient: Sendable {
 
     /// Trades the code that the browser has brought back for a token that the verifier's listener accepts.
     ///
-    /// That is the access token, or else the ID token, since some providers' access tokens are opaque.
+    /// That is the access token, or else the ID token, since some providers' access tokens are opaque or lack the groups.
     package func finish(
         _ attempt: Attempt, code: String, state: String, at provider: OpenIDProvider,
         _ verifier: TokenVerifier
@@ -80,16 +82,25 @@ package struct OpenIDClient: Sendable {
             throw WebError("the ID token is refused: \(error.reason)", isFinal: true)
         }
         var reasons: [String] = []
+        var accepted: [(token: String, user: Principal)] = []
         for name in ["access_token", "id_token"] {
             let token = answer[name]?.string ?? ""
             do throws(TokenError) {
-                _ = try verifier.verify(token, at: .now(), now: .now())
-                return token
+                accepted.append(
+                    (token, try verifier.verify(token, at: .now(), now: .now()).principal))
             } catch {
                 reasons.append("the \(name) (\(error.reason))")
             }
         }
-        throw WebError("OAUTHBEARER refuses " + reasons.joined(separator: " and "), isFinal: true)
+        guard let first = accepted.first else {
+            throw WebError(
+                "OAUTHBEARER refuses " + reasons.joined(separator: " and "), isFinal: true)
+        }
+        let chosen = accepted.first { $0.user == first.user && !$0.user.groups.isEmpty } ?? first
+        guard groups.admit(chosen.user) else {
+            throw WebError(ConsoleGroups.refusal, isFinal: true)
+        }
+        return chosen.token
     }
 
     /// Checks the claims of an ID token (OpenID Connect Core, section 3.1.3.7).

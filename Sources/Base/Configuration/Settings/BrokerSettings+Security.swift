@@ -250,6 +250,10 @@ extension BrokerSettings {
             "sasl.oauthbearer.sub.claim.name", .string, "sub",
             "Name of the claim with the subject of a token."),
         Setting(
+            BearerConfiguration.groupsClaim, .string, nil,
+            "Name of the claim with a user's groups, such as groups or realm_access.roles. ACLs name them as Group:NAME."
+        ),
+        Setting(
             "sasl.oauthbearer.token.endpoint.url", .string, nil,
             "URL at which brokers request tokens."),
         Setting(

@@ -70,6 +70,10 @@ extension BrokerSettings {
             "Listener whose identity provider and principals single sign-on uses. An empty value means the first one that takes signed tokens."
         ),
         Setting(
+            "strom.sso.groups", .list, "",
+            "Groups whose members may log in to the console with a token of the identity provider. An empty value means everybody."
+        ),
+        Setting(
             "strom.admin.hosts", .string, "",
             "Host names by which clients without a login may call strom.admin.services. IP addresses, names without a dot and advertised names need no entry."
         ),

@@ -26,6 +26,8 @@ package struct BearerConfiguration: Equatable, Sendable {
 }
 
 extension BearerConfiguration {
+    /// The setting that names the claim with a user's groups.
+    package static let groupsClaim: String = "strom.sasl.oauthbearer.groups.claim.name"
     private static let handler = "sasl.server.callback.handler.class"
     private static let url = "sasl.oauthbearer.jwks.endpoint.url"
 
@@ -45,6 +47,7 @@ extension BearerConfiguration {
                 [settings.name(of: Self.handler)],
                 "\(Self.handler) has the Java class \(name ?? ""), which Strom cannot load")
         }
+        rules.groupsClaim = settings[Self.groupsClaim]
     }
 
     private static func secured(_ settings: MechanismSettings) throws(SettingError) -> TokenRules {

@@ -166,6 +166,7 @@ extension EnvelopeRequest {
         var principal = DefaultPrincipalData()
         principal.type = request.principal.type
         principal.name = request.principal.name
+        principal.groups = request.principal.groups.map(\.wrappedValue)
         principal.tokenAuthenticated = request.usesToken
         var writer = ByteWriter(capacity: 64)
         writer.write(0 as Int16)

@@ -1,4 +1,5 @@
 package import Security
+package import Syscalls
 
 /// What the principal of a request over HTTP may do, by the ACLs of the moment; any thread may ask.
 package struct RouteRights: Sendable {
@@ -11,6 +12,8 @@ package struct RouteRights: Sendable {
     /// The rights of a client that has not logged in where that is required.
     package static let none = RouteRights { _, _, _ in false }
 
+    /// When the identity provider's token ends with which the client has logged in; nil for other logins.
+    package var end: Timestamp?
     private let decide: Decision
 
     package init(_ decide: @escaping Decision) {

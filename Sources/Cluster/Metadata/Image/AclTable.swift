@@ -7,6 +7,8 @@ import Telemetry
 package struct AclSubject: Hashable, Sendable {
     /// Such as `User:alice`.
     @ExactName package var principal: String
+    /// Such as `Group:staff`.
+    let groups: [ExactName]
     /// Only the ACLs for all of it apply; with nil, only those for every host.
     let network: IPNetwork?
 
@@ -17,13 +19,14 @@ package struct AclSubject: Hashable, Sendable {
     /// A principal anywhere in a network, or anywhere at all.
     package init(_ principal: Principal, in network: IPNetwork?) {
         _principal = ExactName(principal.description)
+        groups = principal.groups.map { ExactName("\(Principal.groupType):\($0.wrappedValue)") }
         self.network = network
     }
 }
 
 /// The ACLs of the cluster, in an order that makes decisions cheap.
 ///
-/// A decision looks at the ACLs of the client's principal and of `User:*`, whose patterns apply to the
+/// A decision looks at the ACLs of the client's principal, of its groups and of `User:*`, whose patterns apply to the
 /// resource. Its cost does not grow with the number of other users and resources.
 package struct AclTable: Sendable {
     private var acls = ShardedTable<Uuid, Acl>()
@@ -55,16 +58,16 @@ package struct AclTable: Sendable {
         enum Origin {
             case anywhere
             case network(IPNetwork)
-            /// Text that is no address, or the host of a dormant ALLOW.
+            /// Text that is no address, or any host of a dormant ALLOW.
             case nowhere
         }
 
         init(_ id: Uuid, _ acl: Acl) {
             self.id = id
             self.acl = acl
-            let network: IPNetwork? = acl.isDormant ? nil : IPNetwork(acl.host)
-            origin =
-                acl.host == Acl.everywhere ? .anywhere : network.map(Origin.network) ?? .nowhere
+            let named: Origin? =
+                acl.host == Acl.everywhere ? .anywhere : IPNetwork(acl.host).map(Origin.network)
+            origin = acl.isDormant ? .nowhere : named ?? .nowhere
         }
 
         func matches(_ network: IPNetwork?) -> Bool {
@@ -199,7 +202,8 @@ extension AclTable {
     private func decisive(
         at pattern: ResourcePattern, about operation: AclOperation, for subject: AclSubject
     ) -> [Acl] {
-        [subject.principal, Acl.everybody].flatMap { principal in
+        ([subject.principal, Acl.everybody] + subject.groups.map(\.wrappedValue)).flatMap {
+            principal in
             (places[Place(pattern: pattern, principal: principal)] ?? [])
                 .filter { $0.matches(subject.network) && $0.acl.decides(about: operation) }
                 .map(\.acl)

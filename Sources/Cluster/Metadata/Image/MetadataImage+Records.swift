@@ -148,7 +148,7 @@ extension AccessControlEntryRecord {
         host = acl.host
         operation = acl.operation.rawValue
         permissionType = acl.permission.rawValue
-        grantsNetwork = acl.permission == .allow && acl.needsNetworks && !acl.isDormant
+        isAwake = acl.permission == .allow && acl.canBeDormant && !acl.isDormant
     }
 }
 
@@ -163,7 +163,7 @@ extension Acl {
         self.init(
             ResourcePattern(type, record.resourceName, kind), principal: record.principal,
             host: record.host, operation, permission)
-        isDormant = permission == .allow && needsNetworks && !record.grantsNetwork
+        isDormant = permission == .allow && canBeDormant && !record.isAwake
     }
 }
 

@@ -40,8 +40,10 @@ enum AclCalls {
         let acls = try call.client.acls(matching: AclFilter())
         try call.hold(rows: acls.count)
         let settings = call.broker.configuration.authorization ?? AuthorizationConfiguration()
-        return try UserRights(of: principal, by: call.broker.image.acls, settings).json(among: acls)
-        {
+        // Only a login tells the groups of a user.
+        let user: Principal =
+            principal == call.request.principal ? call.request.principal : principal
+        return try UserRights(of: user, by: call.broker.image.acls, settings).json(among: acls) {
             try call.proceed()
             try call.hold(rows: $0)
         }

@@ -13,6 +13,12 @@ import TLS
 struct Caller: Equatable {
     let principal: Principal
     let address: IPAddress
+
+    /// Whether both have the same rights, which two logins of a user can differ in.
+    static func == (one: Caller, other: Caller) -> Bool {
+        one.principal == other.principal && one.principal.groups == other.principal.groups
+            && one.address == other.address
+    }
 }
 
 /// Makes connections that have the caller's principal and address.
@@ -84,6 +90,7 @@ struct CallerDialer: BrokerDialer {
         var request = ActForClientRequest()
         request.principalType = caller.principal.type
         request.principalName = caller.principal.name
+        request.groups = caller.principal.groups.map(\.wrappedValue)
         request.clientHostAddress = caller.address.bytes
         let code = ErrorCode(rawValue: try connection.ask(request).errorCode)
         guard code != .none else { return }

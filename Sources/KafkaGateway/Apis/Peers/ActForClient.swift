@@ -24,7 +24,9 @@ package enum ActForClient: Api {
             let address = IPAddress(bytes: request.clientHostAddress)
         else { return .reply(context.reply(ActForClientResponse(.invalidRequest))) }
         connection.act(
-            for: Principal(type: request.principalType, name: request.principalName), at: address)
+            for: Principal(
+                type: request.principalType, name: request.principalName, groups: request.groups),
+            at: address)
         return .reply(context.reply(ActForClientResponse()))
     }
 }

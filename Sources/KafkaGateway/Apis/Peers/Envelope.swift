@@ -52,7 +52,7 @@ package enum Envelope: Api {
         guard DefaultPrincipalData.versions.contains(version),
             let data = try? DefaultPrincipalData(from: &reader, version: version)
         else { return nil }
-        info.principal = Principal(type: data.type, name: data.name)
+        info.principal = Principal(type: data.type, name: data.name, groups: data.groups)
         info.usesToken = data.tokenAuthenticated
         return info
     }

@@ -28,8 +28,10 @@ package enum CreateDelegationToken: Api {
         var refusal = response(owner, requester)
         refusal.errorCode =
             (context.tokenRefusal
-            ?? (([owner] + renewers).allSatisfy { $0.type == "User" }
-                ? .none : .invalidPrincipalType))
+            // A delegation token has no groups, so a DENY for one of them would not hold for its bearer.
+            ?? (requester.groups.isEmpty ? nil : .delegationTokenRequestNotAllowed)
+                ?? (([owner] + renewers).allSatisfy { $0.type == "User" }
+                    ? .none : .invalidPrincipalType))
             .rawValue
         guard refusal.errorCode == 0 else { return .reply(context.reply(refusal)) }
         do throws(ClusterError) {

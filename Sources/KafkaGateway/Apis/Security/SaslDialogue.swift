@@ -117,7 +117,7 @@ enum SaslDialogue {
             return .complete(
                 [],
                 SaslIdentity(
-                    mechanism: .oauthBearer, principal: Principal(name: owner.user),
+                    mechanism: .oauthBearer, principal: owner.principal,
                     end: Timestamp(rawValue: owner.endMs)))
         } catch {
             let refusal = SaslRefusal(error.status, reason: error.reason)

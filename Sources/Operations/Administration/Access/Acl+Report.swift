@@ -36,14 +36,17 @@ extension Acl {
 extension KafkaClient {
     /// Marks those of the cluster's ACLs as dormant that some of its brokers ignore.
     package func markingDormant(_ acls: [Acl]) throws(ClientError) -> [Acl] {
-        guard acls.contains(where: \.needsNetworks) else { return acls }
+        guard acls.contains(where: \.canBeDormant) else { return acls }
         let features: [ClusterFeature] = try features()
-        let knowsNetworks: Bool =
+        let enforcesAll: Bool =
             features.level(of: SupportedFeature.clusterVersion)
             >= SupportedFeature.clusterVersionWithNetworks
-            || features.level(of: SupportedFeature.metadataVersion)
-                >= SupportedFeature.metadataVersionWithNetworks
-        return acls.map { $0.inCluster(knowingNetworks: knowsNetworks) }
+        let isKafkaWithNetworks: Bool =
+            features.level(of: SupportedFeature.metadataVersion)
+            >= SupportedFeature.metadataVersionWithNetworks
+        return acls.map {
+            $0.inCluster(enforcingIt: enforcesAll || isKafkaWithNetworks && !$0.namesGroup)
+        }
     }
 }
 

@@ -34,7 +34,10 @@ package struct UserRights {
     /// `reserve` is told the number of new rows after each pattern, and may throw.
     package func json(among acls: [Acl], reserve: (Int) throws -> Void) rethrows -> JSON {
         let isSuperUser = settings.superUsers.contains(ExactName(principal.description))
-        let own = acls.filter { [principal.description, "User:*"].contains($0.principal) }
+        let names: [String] =
+            [principal.description, Acl.everybody]
+            + principal.groups.map { "\(Principal.groupType):\($0.wrappedValue)" }
+        let own = acls.filter { names.contains($0.principal) }
         let hosts: [Host] = Self.hosts(of: own)
         // Where all is open without an ACL, the ACL of another user closes a resource.
         let relevant = isSuperUser ? [] : settings.allowsEveryoneWithoutAcl ? acls : own

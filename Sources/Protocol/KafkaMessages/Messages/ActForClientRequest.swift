@@ -12,6 +12,7 @@ package struct ActForClientRequest: RequestMessage {
     package var principalType: String = ""
     package var principalName: String = ""
     package var clientHostAddress: [UInt8] = []
+    package var groups: [String] = []
 
     package init() {}
 
@@ -19,13 +20,24 @@ package struct ActForClientRequest: RequestMessage {
         principalType = reader.string(true)
         principalName = reader.string(true)
         clientHostAddress = reader.bytes(true)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10000: groups = reader.strings(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.string(principalType, true)
         writer.string(principalName, true)
         writer.bytes(clientHostAddress, true)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !groups.isEmpty {
+            writer.begin(10000, &tags)
+            writer.strings(groups, true)
+            writer.end(&tags)
+        }
     }
 }

@@ -8,6 +8,8 @@ package struct TokenRules: Equatable, Sendable {
     package var audiences: [String] = []
     /// The claim with the name of the user.
     package var userClaim = "sub"
+    /// The claim with the user's groups; nil if tokens put nobody into a group.
+    package var groupsClaim: String?
     package var scopeClaim = "scope"
     package var requiredScope: [String] = []
     /// How much the provider's clock may differ.
@@ -22,7 +24,14 @@ package struct TokenRules: Equatable, Sendable {
         package let user: String
         /// In milliseconds since 1970.
         package let endMs: Int64
+        package var groups: [String] = []
+
+        /// The user with these groups.
+        package var principal: Principal { Principal(name: user, groups: groups) }
     }
+
+    /// Bounds the work of a decision, which looks at the ACLs of each group.
+    private static let maxGroups: Int = 1000
 
     /// Checks claims at a time in milliseconds since 1970.
     package func check(_ claims: JSON, at now: Int64) throws(TokenError) -> Login {
@@ -34,7 +43,27 @@ package struct TokenRules: Equatable, Sendable {
             throw TokenError("the token has no user in the claim \(userClaim)")
         }
         try checkVerification(claims)
-        return Login(user: user, endMs: endMs)
+        return Login(user: user, endMs: endMs, groups: try groups(in: claims))
+    }
+
+    /// Reads a list of groups or a single one; a name with dots can be a path, as Keycloak's `realm_access.roles` is.
+    ///
+    /// Groups that cannot be read refuse the token, because a DENY for one of them would otherwise not apply.
+    private func groups(in claims: JSON) throws(TokenError) -> [String] {
+        guard let name = groupsClaim else { return [] }
+        let nested: JSON? = name.split(separator: ".").reduce(claims) { $0?[String($1)] }
+        guard let claim = claims[name] ?? nested, claim != .null else {
+            // Entra ID refers to a server in the place of a long list (OpenID Connect Core, section 5.6.2).
+            guard claims["_claim_names"]?[name] != nil || claims["has\(name)"]?.boolean == true
+            else { return [] }
+            throw TokenError("the provider has left the claim \(name) out of the token")
+        }
+        let items: [JSON] = claim.items ?? [claim]
+        let groups: [String] = items.compactMap { $0.string ?? $0.integer.map { String($0) } }
+        guard groups.count == items.count, groups.count <= Self.maxGroups else {
+            throw TokenError("the claim \(name) is no list of up to \(Self.maxGroups) groups")
+        }
+        return groups
     }
 
     /// Refuses a user's name that the provider has not verified, since its users may enter anybody's address or number.

@@ -133,8 +133,8 @@ package struct ClusterRestorer {
                         ConfigRecord(
                             .topic(SchemasTopic.name), name: "remote.storage.enable",
                             value: config.value)))
-            case .accessControlEntry(var entry) where !broker.image.knowsNetworks:
-                entry.grantsNetwork = false
+            case .accessControlEntry(var entry) where !broker.image.enforcesAllAcls:
+                entry.isAwake = false
                 records.append(.accessControlEntry(entry))
             default: records.append(record)
             }

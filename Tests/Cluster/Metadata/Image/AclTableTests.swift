@@ -73,13 +73,28 @@ import Testing
         for isOld in [false, true] {
             let id = Uuid(high: 1, low: 1)
             var record = AccessControlEntryRecord(acl, id: id)
-            if isOld { record.grantsNetwork = false }
+            if isOld { record.isAwake = false }
             var image = MetadataImage(clusterID: "c")
             var copy = image
             image.apply(.accessControlEntry(record))
             image.forEachRecord { copy.apply($0) }
             #expect(copy.acls[id]?.isDormant == isOld)
         }
+    }
+
+    @Test func `an ACL for a group applies to its members, unless it is dormant`() {
+        let topic = ResourcePattern(.topic, "t")
+        var allow = Acl(topic, principal: "Group:staff", .read)
+        let deny = Acl(topic, principal: "Group:guests", .read, .deny)
+        func ruling(_ user: String, _ groups: String...) -> AclTable.Ruling {
+            let subject = AclSubject(Principal(name: user, groups: groups), at: .any4)
+            return table([allow, deny]).ruling(on: .read, .topic, "t", for: subject)
+        }
+        #expect(ruling("a", "other", "staff") == .allowed)
+        #expect(ruling("staff") == .denied)
+        #expect(ruling("a", "staff", "guests") == .denied)
+        allow = allow.inCluster(enforcingIt: false)
+        #expect(ruling("a", "staff") == .denied)
     }
 
     @Test func `a resource without any ACL is open, whoever other resources are for`() throws {

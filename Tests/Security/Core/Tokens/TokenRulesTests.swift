@@ -36,6 +36,21 @@ struct TokenRulesTests {
                 == login)
     }
 
+    @Test func `groups come from the named claim, and ones that cannot be read refuse the token`() {
+        func groups(_ claims: [String: JSON], in name: String? = "groups") -> [String]? {
+            try? check(claims) { $0.groupsClaim = name }.groups
+        }
+        #expect(groups(["groups": .array(["a b", .int(7)])]) == ["a b", "7"])
+        #expect(groups(["groups": "cn=a,ou=b"]) == ["cn=a,ou=b"])
+        #expect(groups(["groups": .array(["a"])], in: nil) == [])
+        #expect(groups([:]) == [])
+        #expect(groups(["realm": .object([("roles", .array(["r"]))])], in: "realm.roles") == ["r"])
+        #expect(groups(["https://a.example/g": .array(["u"])], in: "https://a.example/g") == ["u"])
+        #expect(groups(["groups": .array([.object([])])]) == nil)
+        #expect(groups(["groups": .array(Array(repeating: "a", count: 1001))]) == nil)
+        #expect(groups(["_claim_names": .object([("groups", "src1")])]) == nil)
+    }
+
     @Test(arguments: ["email", "phone_number"])
     func `a name that the provider has not verified is refused`(claim: String) throws {
         func user(_ answer: JSON, by userClaim: String) -> String? {

@@ -102,7 +102,11 @@ export function addAcls(view, user) {
         body: (values) => [
             row(
                 choice("For", "purpose", PURPOSES),
-                field("Principal", "principal", { required: true, placeholder: "User:billing", value: user }),
+                field("Principal", "principal", {
+                    required: true,
+                    placeholder: "User:billing or Group:staff",
+                    value: user,
+                }),
                 field("From host", "host", { required: true, value: "*", hint: "Or an address, or 10.0.0.0/8" }),
             ),
             fieldsOf(values),

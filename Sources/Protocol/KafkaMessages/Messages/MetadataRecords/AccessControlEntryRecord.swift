@@ -16,7 +16,7 @@ package struct AccessControlEntryRecord: TypedMessage {
     package var host: String = ""
     package var operation: Int8 = 0
     package var permissionType: Int8 = 0
-    package var grantsNetwork: Bool = false
+    package var isAwake: Bool = false
 
     package init() {}
 
@@ -32,7 +32,7 @@ package struct AccessControlEntryRecord: TypedMessage {
         var tags = reader.tags()
         while let tag = reader.next(&tags) {
             switch tag {
-            case 10000: grantsNetwork = reader.bool()
+            case 10000: isAwake = reader.bool()
             default: break
             }
         }
@@ -48,9 +48,9 @@ package struct AccessControlEntryRecord: TypedMessage {
         writer.int8(operation)
         writer.int8(permissionType)
         var tags = writer.tags()
-        if grantsNetwork {
+        if isAwake {
             writer.begin(10000, &tags)
-            writer.bool(grantsNetwork)
+            writer.bool(isAwake)
             writer.end(&tags)
         }
     }

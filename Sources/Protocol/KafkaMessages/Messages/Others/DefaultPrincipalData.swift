@@ -10,6 +10,7 @@ package struct DefaultPrincipalData: Message {
     package var type: String = ""
     package var name: String = ""
     package var tokenAuthenticated: Bool = false
+    package var groups: [String] = []
 
     package init() {}
 
@@ -17,13 +18,24 @@ package struct DefaultPrincipalData: Message {
         type = reader.string(true)
         name = reader.string(true)
         tokenAuthenticated = reader.bool()
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10000: groups = reader.strings(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.string(type, true)
         writer.string(name, true)
         writer.bool(tokenAuthenticated)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !groups.isEmpty {
+            writer.begin(10000, &tags)
+            writer.strings(groups, true)
+            writer.end(&tags)
+        }
     }
 }

@@ -5,15 +5,21 @@ extension Acl {
     /// Whether its host matches clients only at brokers that know networks.
     ///
     /// Older brokers compare whole addresses. No connection has an IPv4-mapped one, or a link-local one without an interface.
-    package var needsNetworks: Bool {
+    private var needsNetworks: Bool {
         guard let address = IPAddress(host) else { return IPNetwork(host) != nil }
         return address.isMapped || address.isLinkLocal
     }
 
-    /// The ACL as a cluster has it whose brokers all know networks, or not.
-    package func inCluster(knowingNetworks: Bool) -> Acl {
+    /// Whether it is for the members of a group.
+    package var namesGroup: Bool { Principal(principal)?.type == Principal.groupType }
+
+    /// Whether older brokers match no client with it.
+    package var canBeDormant: Bool { needsNetworks || namesGroup }
+
+    /// The ACL as a cluster has it whose brokers all enforce ACLs of its kind, or not.
+    package func inCluster(enforcingIt: Bool) -> Acl {
         var acl: Acl = self
-        if !knowingNetworks { acl.isDormant = needsNetworks }
+        if !enforcingIt { acl.isDormant = canBeDormant }
         return acl
     }
 
@@ -26,36 +32,40 @@ extension Acl {
                 "\(replace) for an IP address, for a network such as 10.0.0.0/8, or for *."
             )
         }
-        if Principal(principal)?.type != Principal.anonymous.type {
+        if Principal(principal)?.type != Principal.anonymous.type, !namesGroup {
             return (
-                "matches nobody, because every client's principal begins with User:",
-                "\(replace) for each user."
+                "matches nobody, because its principal begins with neither User: nor Group:",
+                "\(replace) for a user or a group."
             )
         }
+        guard principal != "\(Principal.groupType):*" else {
+            return ("matches only a group whose name is *", "\(replace) for User:*.")
+        }
         guard isDormant else { return nil }
+        let kind: String = namesGroup ? "groups" : "networks"
         guard permission == .allow else {
             return (
-                "denies nobody at brokers that know no networks",
+                "denies nobody at brokers that know no \(kind)",
                 "Upgrade all nodes, and run `strom cluster upgrade`."
             )
         }
         return (
-            "grants nothing, because it was stored when not all brokers knew networks",
+            "grants nothing, because it was stored when not all brokers knew \(kind)",
             "If it should, add it again once `strom cluster upgrade` has nothing left to raise. Otherwise delete it."
         )
     }
 }
 
 extension SupportedFeature {
-    /// The level of ``clusterVersion`` from which all brokers enforce ACLs for networks.
+    /// The level of ``clusterVersion`` from which all brokers enforce ACLs for networks and groups.
     package static let clusterVersionWithNetworks: Int16 = 3
-    /// The same for Apache Kafka's ``metadataVersion``: 4.4-IV1.
+    /// The same for networks and Apache Kafka's ``metadataVersion``: 4.4-IV1.
     package static let metadataVersionWithNetworks: Int16 = 32
 }
 
 extension MetadataImage {
-    /// Whether all brokers enforce ACLs for networks.
-    package var knowsNetworks: Bool {
+    /// Whether all brokers enforce ACLs for networks and groups.
+    package var enforcesAllAcls: Bool {
         clusterVersion >= SupportedFeature.clusterVersionWithNetworks
     }
 }
