@@ -1,5 +1,6 @@
 """Real S3 servers on this machine: moto, and Ceph's radosgw with the smallest cluster behind it."""
 
+import fcntl
 import os
 import shutil
 import subprocess
@@ -10,13 +11,15 @@ import urllib.error
 import urllib.request
 import uuid
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 import boto3
 from botocore.config import Config
 
+from . import conda
 from .certificates import Certificates
-from .cluster import free_ports
+from .cluster import free_ports, until
 from .programs import install
 
 KEY, SECRET, BUCKET = "test:tester", "testing", "strom-test"
@@ -26,6 +29,7 @@ class Server:
     """A server whose files lie in a folder of its own. It ends with the block that uses it."""
 
     scheme = "http"
+    key, secret = KEY, SECRET
 
     def __init__(self) -> None:
         self.home = tempfile.mkdtemp(prefix="strom-s3-")
@@ -65,14 +69,14 @@ class Server:
     def client(self) -> Any:
         """Amazon's own client."""
         return boto3.client(
-            "s3", endpoint_url=self.url, aws_access_key_id=KEY, aws_secret_access_key=SECRET, region_name="us-east-1",
+            "s3", endpoint_url=self.url, aws_access_key_id=self.key, aws_secret_access_key=self.secret, region_name="us-east-1",
             verify=f"{self.home}/ca.pem" if self.scheme == "https" else None,
             config=Config(s3={"addressing_style": "path"}))
 
     def settings(self) -> list[str]:
         """The settings with which a broker uses the server."""
         return [f"strom.tier=s3://{BUCKET}/some where", f"strom.tier.endpoint={self.url}",
-                f"strom.tier.access.key={KEY}", f"strom.tier.secret.key={SECRET}"]
+                f"strom.tier.access.key={self.key}", f"strom.tier.secret.key={self.secret}"]
 
     def run(self, name: str, *words: str) -> None:
         with open(f"{self.home}/{name}.log", "ab") as log:
@@ -116,6 +120,22 @@ class SecureMoto(Moto):
 
     def settings(self) -> list[str]:
         return [*super().settings(), f"strom.tier.ca.location={self.home}/ca.pem"]
+
+
+class Minio(Server):
+    """MinIO from conda-forge. It checks signatures and policies, and is its own token service."""
+
+    key, secret = "tester", "testing-minio"
+
+    def start(self) -> None:
+        place = Path(__file__).resolve().parents[1] / "out/minio"
+        with open(__file__, "rb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not (place / "bin/minio").exists():
+                conda.create(place, "minio-server")
+        self.run("minio", "env", f"MINIO_ROOT_USER={self.key}", f"MINIO_ROOT_PASSWORD={self.secret}", "MINIO_BROWSER=off", "MINIO_UPDATE=off",
+                 str(place / "bin/minio"), "server", "--address", f"127.0.0.1:{self.port}", f"{self.home}/data")
+        until(lambda: urllib.request.urlopen(f"{self.url}/minio/health/cluster", timeout=5).status == 200, "MinIO is ready", 120)
 
 
 class Ceph(Server):

@@ -49,6 +49,8 @@ class Cloud:
         self.objects, self.uploads, self.secrets, self.tokens = {}, {}, {}, set()
         # The headers of the requests that have created objects, and the paths at which credentials were handed out.
         self.creations, self.issued = [], []
+        # What downscoped tokens were limited to.
+        self.boundaries = []
         self.workload_token, self.google_key = "the pod's token", None
         self.folder = tempfile.TemporaryDirectory(prefix="strom-cloud-")
         self.home = self.folder.name
@@ -147,11 +149,20 @@ class Cloud:
         message, _, signature = request.form["assertion"].rpartition(".")
         header, claims = (json.loads(base64.urlsafe_b64decode(part + "==")) for part in message.split("."))
         assert header == {"alg": "RS256", "typ": "JWT", "kid": "1"}
-        assert (claims["iss"], claims["aud"], claims["scope"]) == (ACCOUNT, f"{self.url}/token", STORAGE)
+        assert (claims["iss"], claims["aud"]) == (ACCOUNT, f"{self.url}/token")
         assert claims["iat"] <= time.time() < claims["exp"] <= claims["iat"] + 3600
         if signature != text(self.google_key.sign(message.encode(), "RS256")):
             return 400, {"error": "invalid_grant", "error_description": "Invalid JWT Signature."}
-        return 200, self.new_token()
+        return 200, self.new_token({STORAGE: "storage", PLATFORM: "platform"}[claims["scope"]])
+
+    def downscoped_token(self, request):
+        """The answer has no time of expiry, so the token ends with the one that was traded for it."""
+        kind, subject = "urn:ietf:params:oauth:token-type:access_token", request.form.pop("subject_token")
+        self.boundaries.append(json.loads(request.form.pop("options")))
+        assert subject in self.tokens and subject.startswith("platform")
+        assert request.form == {
+            "grant_type": "urn:ietf:params:oauth:grant-type:token-exchange", "requested_token_type": kind, "subject_token_type": kind}
+        return 200, {"access_token": self.new_token("downscoped")["access_token"], "token_type": "Bearer"}
 
     def exchanged_token(self, request):
         scope = request.form.pop("scope")
@@ -186,7 +197,7 @@ class Cloud:
     def answer(self, request):
         services = {
             "/": self.role, "/v1/credentials": self.agent, "/token": self.signed_token, "/other": self.other_provider,
-            "/exchange": self.exchanged_token, "/impersonate": self.impersonated_token,
+            "/exchange": self.exchanged_token, "/impersonate": self.impersonated_token, "/v1/token": self.downscoped_token,
             "/computeMetadata/v1/instance/service-accounts/default/token": self.metadata_token}
         if request.path in services:
             self.issued.append(request.path)

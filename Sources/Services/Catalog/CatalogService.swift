@@ -56,12 +56,12 @@ package final class CatalogService: Service {
     package func routes(of broker: BrokerCore) -> [HttpRoute] {
         guard let lake = broker.service(LakeService.self) else { return [] }
         let settings = broker.configuration
-        let keys = TableKeys()
+        let files = FileAccess(broker)
         let catalog = RestCatalog(
-            broker: broker, lake: lake, keys: keys,
+            broker: broker, lake: lake, files: files,
             masks: Self.refusesMasked(settings) ? settings.admin.masks : [], queue: queue,
             quickQueue: quickQueue)
-        let bucket = ServedBucket(broker: broker, lake: lake, keys: keys)
+        let bucket = ServedBucket(broker: broker, lake: lake, keys: files.served)
         return [
             HttpRoute(
                 of: .catalog, below: "/iceberg/v1/oauth/tokens", login: .tradedForToken,

@@ -16,7 +16,7 @@ import Syscalls
 struct RestCatalog: Sendable {
     let broker: BrokerCore
     let lake: LakeService
-    let keys: TableKeys
+    let files: FileAccess
     /// The masks whose topics' tables are refused (`strom.api.masked.tables`).
     let masks: [FieldMask]
     /// The queues for loading tables, and for answers that need no store.
@@ -28,6 +28,7 @@ struct RestCatalog: Sendable {
         ("GET", ""), ("GET", "/{namespace}"), ("HEAD", "/{namespace}"),
         ("GET", "/{namespace}/tables"), ("GET", "/{namespace}/tables/{table}"),
         ("HEAD", "/{namespace}/tables/{table}"),
+        ("GET", "/{namespace}/tables/{table}/credentials"),
     ]
     /// The time limit of a request, which is shorter than the time for which clients wait.
     private static let timeoutMs: Int32 = 20_000
@@ -40,12 +41,12 @@ struct RestCatalog: Sendable {
         let reply = HttpReply(
             to: broker.reply(withinMs: Int64(Self.timeoutMs), orElse: Self.late.answer, client.send)
         )
-        let loads = request.segments.count == 4 && !request.isHead
+        let loads = request.segments.count >= 4 && !request.isHead
         enqueue(on: loads ? queue : quickQueue, for: reply) { () throws(CatalogError) in
             guard let name = try tableName(in: request) else {
                 return reply.send(try answerAboutNamespaces(request))
             }
-            if let topic = try topicToFlush(for: name, request),
+            if request.segments.count == 4, let topic = try topicToFlush(for: name, request),
                 isLive(request) || broker.image.awaitsColumns(topic)
             {
                 return flush(topic, andLoad: name, request, reply)
@@ -79,7 +80,8 @@ struct RestCatalog: Sendable {
         }
         let path = request.segments
         guard path.first == "namespaces" else { return nil }
-        let isOfTable: Bool = path.count == 4 && path[2] == "tables"
+        let isOfTable: Bool =
+            path.count >= 4 && path[2] == "tables" && [[], ["credentials"]].contains(path[4...])
         let parent = request.query.first { $0.name == "parent" && !$0.value.isEmpty }?.value
         if let name = path.dropFirst().first ?? parent, !Self.namespaces.contains(name.lowercased())
         {
@@ -221,18 +223,23 @@ struct RestCatalog: Sendable {
         }
         precondition(!isMasked(table), "a table with masked fields is handed out")
         if request.isHead { return HttpAnswer(204, []) }
-        let store: LakeStore
-        let metadata: (url: String, bytes: [UInt8])
-        do throws(LakeError) {
-            store = try lake.store(on: broker)
-            metadata = try store.metadataFile(of: table)
-        } catch {
-            throw CatalogError(503, "the table \(name) cannot be read: \(error.reason)")
+        let store: LakeStore = try reading(name) { () throws(LakeError) in
+            try lake.store(on: broker)
         }
-        let members: [(String, JSON)] = [
-            ("metadata-location", .string(metadata.url)),
-            ("config", .object(store.isServed ? access(to: table, for: request) : [])),
+        let grant: FileAccess.Grant? = try files.grant(to: table, in: store, for: request)
+        guard request.segments.count == 4 else {
+            var answer = HttpAnswer(json: [
+                grant?.credentials ?? ("storage-credentials", .array([]))
+            ])
+            answer.headers = [("Cache-Control", "no-store")]
+            return answer
+        }
+        let metadata = try reading(name) { () throws(LakeError) in try store.metadataFile(of: table)
+        }
+        var members: [(String, JSON)] = [
+            ("metadata-location", .string(metadata.url)), ("config", .object(grant?.config ?? [])),
         ]
+        if let grant, !store.isServed { members.append(grant.credentials) }
         // The file is not parsed: with a thousand snapshots, that would cost more than all else.
         let start = JSON.object(members).text.utf8.dropLast()
         var file: [UInt8] = metadata.bytes.backdated(
@@ -244,26 +251,20 @@ struct RestCatalog: Sendable {
         return answer
     }
 
-    /// Returns the settings with which the client fetches files, at the address where it has reached the catalog.
-    private func access(to table: LakeTable, for request: RouteRequest) -> [(String, JSON)] {
-        // Each proxy may append its own scheme, and the first is the client's.
-        let schemes = request.header("x-forwarded-proto") ?? ""
-        let isSecure: Bool = request.usesTLS || schemes.lowercased().hasPrefix("https")
-        let (accessKey, secretKey) = keys.pair(for: table.id, request, at: .now()) {
-            $0.shows(table, in: broker.image)
+    private func reading<Value>(_ name: String, _ read: () throws(LakeError) -> Value)
+        throws(CatalogError) -> Value
+    {
+        do throws(LakeError) {
+            return try read()
+        } catch {
+            throw CatalogError(503, "the table \(name) cannot be read: \(error.reason)")
         }
-        return [
-            ("s3.endpoint", "\(isSecure ? "https" : "http")://\(request.header("host") ?? "")"),
-            ("s3.path-style-access", "true"), ("s3.region", "us-east-1"),
-            ("client.region", "us-east-1"), ("s3.access-key-id", .string(accessKey)),
-            ("s3.secret-access-key", .string(secretKey)),
-        ]
     }
 }
 
 extension RouteRights {
     /// Whether the table may be read; nothing is logged.
-    fileprivate func shows(_ table: LakeTable, in image: MetadataImage) -> Bool {
+    func shows(_ table: LakeTable, in image: MetadataImage) -> Bool {
         table.resourceNames(in: image).allSatisfy { shows(.read, onTopic: $0) }
     }
 }

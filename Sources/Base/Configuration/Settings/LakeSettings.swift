@@ -137,6 +137,18 @@ extension BrokerSettings {
             "Where the tables of topics with strom.lake lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER, with the endpoint and keys of strom.tier.*. An empty value means lake/ in strom.tier, or else in the data directory."
         ),
         Setting(
+            "strom.lake.reader.role", .string, "",
+            "Role with which the catalog gets keys for the readers of a table in a bucket: the ARN of a role that the broker may assume, or for gs:// roles/storage.objectViewer. An empty value means that readers need their own keys."
+        ),
+        Setting(
+            "strom.lake.reader.sts.endpoint", .string, "",
+            "Address of the service that gives these keys. An empty value means AWS_ENDPOINT_URL_STS, or else the server of the bucket if that is not Amazon's or Google's, or else their token service."
+        ),
+        Setting(
+            "strom.lake.reader.keys.outlast.token", .boolean, "true",
+            "If false, the keys that a reader gets with the token of an identity provider end with that token. Keys for a bucket of S3 still last 15 minutes, and those for gs:// an hour."
+        ),
+        Setting(
             "strom.lake.threads", .int, "1", in: .between(1, 64),
             "Number of threads that write tables. They run at a low priority."),
         Setting(

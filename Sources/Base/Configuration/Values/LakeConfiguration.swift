@@ -4,6 +4,10 @@ package struct LakeConfiguration: Sendable, Equatable {
     package var store: TierConfiguration?
     /// The external catalog for new tables; nil if they are committed only by their pointer in the metadata log.
     package var catalog: CatalogConfiguration?
+    /// The role with which the catalog gets keys for the readers of a bucket; nil if it gets none.
+    package var readerRole: ReaderRole?
+    /// Whether a reader's keys may last longer than the identity provider's token that got them.
+    package var keysOutlastToken: Bool = true
 
     package init() {}
 
@@ -15,6 +19,10 @@ package struct LakeConfiguration: Sendable, Equatable {
                 name, value: url, allowed: "a URL without ? and #, at which readers cut it")
         }
         catalog = try CatalogConfiguration(values)
+        let tier: TierConfiguration? = try TierConfiguration(values)
+        readerRole = try ReaderRole(values, for: store ?? tier)
+        keysOutlastToken =
+            values.text("strom.lake.reader.keys.outlast.token").flatMap(boolean) ?? true
     }
 }
 

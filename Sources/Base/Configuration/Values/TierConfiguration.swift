@@ -99,7 +99,7 @@ package struct TierConfiguration: Sendable, Equatable {
         throw .conflict([kind, key], problem)
     }
 
-    private static func address(
+    static func address(
         _ name: String, _ text: (String) -> String?
     ) throws(SettingError) -> String? {
         guard let value = text(name) else { return nil }

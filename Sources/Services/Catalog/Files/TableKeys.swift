@@ -31,8 +31,9 @@ struct TableKeys: Sendable {
 
     /// Makes keys for a client that may read the table; `opens` tells whether other rights allow that too.
     func pair(
-        for table: Uuid, _ request: RouteRequest, at now: Timestamp, opens: (RouteRights) -> Bool
-    ) -> (accessKey: String, secretKey: String) {
+        for table: Uuid, _ request: RouteRequest, at now: Timestamp, until limit: Timestamp? = nil,
+        opens: (RouteRights) -> Bool
+    ) -> (accessKey: String, secretKey: String, endMs: Int64) {
         let end: Int64 = (now.rawValue / Self.stepMs + 1) * Self.stepMs + Self.lifetimeMs
         let hash = HashFunction.sha256.code(
             for: Array("\(request.principal)".utf8), key: Array("\(request.address)".utf8))
@@ -50,8 +51,9 @@ struct TableKeys: Sendable {
             readers[name] = reader
             return reader
         }
-        let accessKey = "strom.\(table).\(end).\(name)"
-        return (accessKey, reader.secretKey(of: accessKey))
+        let endMs: Int64 = min(end, limit?.rawValue ?? end)
+        let accessKey = "strom.\(table).\(endMs).\(name)"
+        return (accessKey, reader.secretKey(of: accessKey), endMs)
     }
 
     /// The table whose keys have signed the request, and the rights of the reader who has got them.

@@ -5,7 +5,7 @@ import Syscalls
 /// One caller renews them, outside the lock, while the others continue with the old ones. If the
 /// renewal fails, the old credentials are used for as long as they are valid.
 final class CredentialCache: Sendable {
-    private let source: CredentialSource
+    let source: CredentialSource
     private let state = Lock(State())
 
     private struct State {

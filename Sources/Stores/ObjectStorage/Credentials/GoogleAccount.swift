@@ -11,10 +11,12 @@ import Syscalls
 struct GoogleAccount: Sendable {
     let http: HttpClient
     let path: String
+    /// What its tokens are good for.
+    var scope: String = Self.storageScope
 
     private static let storageScope = "https://www.googleapis.com/auth/devstorage.read_write"
-    /// The scope that a token needs to impersonate a service account.
-    private static let platformScope = "https://www.googleapis.com/auth/cloud-platform"
+    /// The scope that a token needs to impersonate a service account, or to be downscoped.
+    static let platformScope = "https://www.googleapis.com/auth/cloud-platform"
 
     /// Throws if the file cannot be used.
     ///
@@ -37,7 +39,7 @@ struct GoogleAccount: Sendable {
         let request = try exchangeRequest(file, subject: try subject(file))
         let federated = try http.requestAccessToken(request, at: now)
         guard let url = file["service_account_impersonation_url"]?.string else { return federated }
-        let scopes = JSON.object([("scope", .array([.string(Self.storageScope)]))])
+        let scopes = JSON.object([("scope", .array([.string(scope)]))])
         let headers = [
             (name: "authorization", value: "Bearer \(federated.accessToken ?? "")"),
             (name: "content-type", value: "application/json"),
@@ -78,7 +80,7 @@ struct GoogleAccount: Sendable {
         let header = JSON.object([("alg", "RS256"), ("typ", "JWT")] + id)
         let claims = JSON.object([
             ("iss", .string(try text("client_email", in: file))),
-            ("scope", .string(Self.storageScope)), ("aud", .string(url)), ("iat", .int(seconds)),
+            ("scope", .string(scope)), ("aud", .string(url)), ("iat", .int(seconds)),
             ("exp", .int(seconds + 3600)),
         ])
         let message = [header, claims].map { Base64.address(Array($0.text.utf8)) }
@@ -121,7 +123,7 @@ struct GoogleAccount: Sendable {
             form: [
                 (name: "grant_type", value: "urn:ietf:params:oauth:grant-type:token-exchange"),
                 (name: "audience", value: try text("audience", in: file)),
-                (name: "scope", value: impersonates ? Self.platformScope : Self.storageScope),
+                (name: "scope", value: impersonates ? Self.platformScope : scope),
                 (
                     name: "requested_token_type",
                     value: "urn:ietf:params:oauth:token-type:access_token"

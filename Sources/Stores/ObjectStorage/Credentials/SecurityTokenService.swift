@@ -16,6 +16,8 @@ struct SecurityTokenService: Sendable {
     var externalID: String?
     /// For how many seconds the keys are to be valid.
     var duration: String?
+    /// A policy in JSON that narrows the rights of the role.
+    var policy: String?
 
     /// Errors with the status 400 that are not the request's fault.
     private static let retriableCodes = ["Throttling", "IDPCommunicationError"]
@@ -38,6 +40,7 @@ struct SecurityTokenService: Sendable {
         var parameters = [(name: "Action", value: "AssumeRole")]
         if let externalID { parameters.append((name: "ExternalId", value: externalID)) }
         if let duration { parameters.append((name: "DurationSeconds", value: duration)) }
+        if let policy { parameters.append((name: "Policy", value: policy)) }
         return try ask(parameters) { body in
             signature.headers(
                 "POST", host: endpoint.authority, path: endpoint.path, query: [],

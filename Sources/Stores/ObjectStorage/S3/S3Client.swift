@@ -14,7 +14,7 @@ import Syscalls
 final class S3Client: Sendable {
     let bucket: S3Bucket
     let credentials: CredentialCache
-    private let http: HttpClient
+    let http: HttpClient
     private let state: Lock<State>
     private let hasOpenSSL: Bool
 

@@ -12,7 +12,8 @@ struct TableKeysTests {
         let table = Uuid(high: 1, low: 2)
         let start = Timestamp(rawValue: 6_000_000)
         let keys = TableKeys()
-        let (accessKey, secretKey) = keys.pair(for: table, RouteRequest(), at: start) { _ in true }
+        let (accessKey, secretKey, _) = keys.pair(for: table, RouteRequest(), at: start) { _ in true
+        }
         let credentials = Credentials(accessKey: accessKey, secretKey: secretKey)
         var request = RouteRequest()
         request.path = "/b/t/a"

@@ -1,0 +1,130 @@
+"""The keys that the catalog hands to readers: for a bucket of a real MinIO, for a mock of Google's, and for the data directory."""
+
+import json
+import time
+
+import boto3
+import pytest
+from botocore.exceptions import ClientError
+from lake.test_catalog import HTTP, NAMESPACES, SASL, SCRAM, ask, fill, strom, values_in
+from lib import provider as providers
+from lib.cluster import until
+from lib.lake import attached, catalog
+from lib.stores import BUCKET, Minio
+from lib.strom import Broker
+from pyiceberg.exceptions import ForbiddenError
+from tier.cloud import Cloud
+
+ROLE = "strom.lake.reader.role=arn:aws:iam::123456789012:role/readers"
+ASKS = {"X-Iceberg-Access-Delegation": "vended-credentials"}
+
+
+@pytest.fixture(scope="module")
+def minio():
+    with Minio() as server:
+        yield server
+
+
+def client_with(config):
+    return boto3.client(
+        "s3", endpoint_url=config["s3.endpoint"], region_name=config["client.region"], aws_access_key_id=config["s3.access-key-id"],
+        aws_secret_access_key=config["s3.secret-access-key"], aws_session_token=config["s3.session-token"])
+
+
+def answer(broker, path, headers=None, status=200):
+    found = ask(broker, path, headers)
+    assert found.status == status, found.body
+    return json.loads(found.body)
+
+
+def test_a_reader_needs_no_keys_of_its_own_and_gets_only_those_of_one_table(minio, broker_with):
+    masks = ["strom.api.masked.fields=cards:value.number", "strom.api.masked.tables=refuse"]
+    broker = broker_with([*HTTP, *SCRAM, *minio.settings(), ROLE, *masks])
+    strom(broker, "topic", "create", "tiered", "-c", "diskless.enable=true")
+    for topic in "orders", "orders-2", "cards":
+        fill(broker, topic, "ab")
+        strom(broker, "lake", "flush", topic)
+    strom(broker, "produce", "tiered", lines="a\n")
+    strom(broker, "acl", "add", "--allow", "ann", "--operation", "read", "--topic", "orders", "--topic", "cards")
+    tables = catalog(broker, credential="ann:a+b:c")
+    table = tables.load_table("live.orders")
+    assert values_in(table) == ["a", "b"]
+    login = f"CLIENT_ID 'ann', CLIENT_SECRET 'a+b:c', OAUTH2_SERVER_URI 'http://{broker.admin}/iceberg/v1/oauth/tokens'"
+    assert attached(broker, login).sql("SELECT count(*) FROM lake.strom.orders").fetchall() == [(2,)]
+    for name in "orders-2", "cards":
+        with pytest.raises(ForbiddenError):
+            tables.load_table(f"strom.{name}")
+
+    token = {"Authorization": tables._session.auth.auth_manager.auth_header()}
+    for name in "orders-2", "cards":
+        answer(broker, f"{NAMESPACES}/strom/tables/{name}/credentials", token, 403)
+    (renewed,) = answer(broker, "/iceberg/" + table.config["client.refresh-credentials-endpoint"], token)["storage-credentials"]
+    assert renewed["prefix"] == table.location()
+    assert 3000 < int(renewed["config"]["s3.session-token-expires-at-ms"]) / 1000 - time.time() <= 3600
+
+    reader, folder = client_with(renewed["config"]), table.location().removeprefix(f"s3://{BUCKET}/") + "/"
+    every = [each["Key"] for each in minio.client().list_objects_v2(Bucket=BUCKET)["Contents"]]
+    own = [each["Key"] for each in reader.list_objects_v2(Bucket=BUCKET, Prefix=folder)["Contents"]]
+    others = set(every) - set(own)
+    assert any("/wal/" in key for key in others) and any("orders-2" in key for key in others)
+    assert reader.get_object(Bucket=BUCKET, Key=own[0])["Body"].read()
+    for attempt in [*(lambda key=key: reader.get_object(Bucket=BUCKET, Key=key) for key in others),
+                    lambda: reader.list_objects_v2(Bucket=BUCKET), lambda: reader.list_objects_v2(Bucket=BUCKET, Prefix=folder[:-1]),
+                    lambda: reader.put_object(Bucket=BUCKET, Key=own[0], Body=b""), lambda: reader.delete_object(Bucket=BUCKET, Key=own[0])]:
+        with pytest.raises(ClientError, match="AccessDenied"):
+            attempt()
+
+
+def test_without_a_role_there_are_no_keys_and_a_token_service_that_fails_is_named(minio, broker_with):
+    plain = broker_with([*HTTP, *minio.settings()])
+    fill(plain, "t", "a")
+    assert answer(plain, f"{NAMESPACES}/live/tables/t", ASKS)["config"] == {}
+    failing = broker_with([*HTTP, *minio.settings(), ROLE, f"strom.lake.reader.sts.endpoint=http://{plain.admin}"])
+    fill(failing, "t", "a")
+    assert "no keys for the role" in answer(failing, f"{NAMESPACES}/live/tables/t", status=503)["error"]["message"]
+
+
+@pytest.mark.parametrize("settings, complaint", [
+    ([ROLE], "needs a bucket"), (["strom.lake.store=s3://bucket", "strom.lake.reader.role=readers"], "arn:aws:iam"),
+    (["strom.lake.store=gs://bucket", "strom.lake.reader.role=roles/storage.objectAdmin"], "objectViewer")])
+def test_a_role_that_does_not_fit_the_store_stops_the_start(settings, complaint):
+    with pytest.raises(Exception, match=complaint), Broker(settings):
+        pass
+
+
+def test_googles_token_is_downscoped_to_the_folder_of_the_table(broker_with, enter):
+    cloud = enter(Cloud())
+    broker = broker_with([
+        *HTTP, "strom.lake.store=gs://bucket/tables", f"strom.tier.endpoint={cloud.url}", f"strom.lake.reader.sts.endpoint={cloud.url}",
+        f"strom.tier.credentials.location={cloud.file('account.json', cloud.service_account())}",
+        "strom.lake.reader.role=roles/storage.objectViewer"])
+    fill(broker, "t", "a")
+    loaded = answer(broker, f"{NAMESPACES}/live/tables/t")
+    config, folder = loaded["config"], loaded["metadata"]["location"].removeprefix("gs://bucket/") + "/"
+    assert config["gcs.oauth2.token"].startswith("downscoped.") and 3000 < int(config["gcs.oauth2.token-expires-at"]) / 1000 - time.time() < 3600
+    assert answer(broker, "/iceberg/" + config["gcs.oauth2.refresh-credentials-endpoint"])["storage-credentials"] == loaded["storage-credentials"]
+    assert cloud.boundaries == [{"accessBoundary": {"accessBoundaryRules": [{
+        "availableResource": "//storage.googleapis.com/projects/_/buckets/bucket", "availablePermissions": ["inRole:roles/storage.objectViewer"],
+        "availabilityCondition": {"expression": f"resource.name.startsWith('projects/_/buckets/bucket/objects/{folder}') || "
+                                                f"api.getAttribute('storage.googleapis.com/objectListPrefix', '').startsWith('{folder}')"}}]}}]
+
+
+def test_keys_to_the_data_directory_are_renewed_and_can_end_with_the_token(broker_with, enter):
+    provider = enter(providers.Provider())
+    logins = [*SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER", "strom.add.scram=SCRAM-SHA-512=[name=root,password=root-secret]"]
+    broker = broker_with([*HTTP, *logins, *providers.settings(provider), "strom.lake.reader.keys.outlast.token=false"])
+    fill(broker, "t", "a")
+    loaded = answer(broker, f"{NAMESPACES}/live/tables/t", ASKS | {"Authorization": f"Bearer {provider.token()}"})
+    bucket, key = loaded["metadata-location"].removeprefix("s3://").split("/", 1)
+
+    def reads(config):
+        try:
+            return bool(client_with(config).get_object(Bucket=bucket, Key=key)["Body"].read())
+        except ClientError as error:
+            assert "ExpiredToken" in str(error)
+            return False
+
+    short = {"Authorization": f"Bearer {provider.token(exp=int(time.time()) + 2)}"}
+    (renewed,) = answer(broker, "/iceberg/" + loaded["config"]["client.refresh-credentials-endpoint"], short)["storage-credentials"]
+    until(lambda: not reads(renewed["config"]), "the keys end with the token")
+    assert reads(loaded["config"])
