@@ -16,6 +16,12 @@ package struct GroupBacklog: Sendable {
     /// Nil if the leader has not told it.
     package var backlog: Backlog?
     fileprivate var shareLag: Int64?
+
+    /// The offsets that the group can still read and has not finished; nil if it has no offset, or they are not known.
+    package var lag: Int64? {
+        if let shareLag { return shareLag < 0 ? nil : shareLag }
+        return backlog.flatMap { $0.isCommitted ? Int64($0.offsets.count) : nil }
+    }
 }
 
 /// Measures backlogs as the leader of partitions, and collects them as the coordinator of groups.

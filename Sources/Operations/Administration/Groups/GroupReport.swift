@@ -85,8 +85,8 @@ package struct GroupReport {
 
     /// The lag in records, summed over all partitions; nil if the group has committed no offset.
     package var records: Int64? {
-        let known = partitions.map(\.records).filter { $0 != nil }
-        return known.isEmpty ? nil : known.total
+        let known = partitions.filter { $0.end != nil }
+        return PartitionLag.total(of: known, assigned: Set(Self.owners(group).keys))
     }
 
     /// The lag of the partition that is furthest behind.

@@ -7,6 +7,8 @@ package struct GroupSummary {
     /// The committed offsets; nil if the coordinator does not return them.
     private let offsets: [CommittedOffset]?
     private let memberCount: Int?
+    /// The partitions that its members own.
+    private let assigned: Set<PartitionName>
     /// The topics in which it has an offset or an assignment.
     package let topics: Set<String>
 
@@ -22,11 +24,15 @@ package struct GroupSummary {
             }
             let members = try poll.client.members(of: listed, at: broker)
             found += listed.map { group in
-                let assigned = (members[group.id] ?? []).flatMap(\.assignment).map(\.topic)
-                let read = offsets[group.id].map { $0.map(\.topic) + assigned } ?? []
+                let assigned = (members[group.id] ?? []).flatMap(\.assignment)
+                let read = offsets[group.id].map { $0.map(\.topic) + assigned.map(\.topic) } ?? []
                 return GroupSummary(
                     listing: group, offsets: offsets[group.id],
                     memberCount: members[group.id]?.count,
+                    assigned: Set(
+                        assigned.flatMap { owned in
+                            owned.partitions.map { PartitionName(owned.topic, $0) }
+                        }),
                     topics: Set(topic.map { [$0] } ?? read))
             }
         }
@@ -49,9 +55,8 @@ package struct GroupSummary {
 
     /// Its lag is null if it has no offsets or the end of a partition is unknown.
     private func json(with partitions: [PartitionLag]) -> JSON {
-        let lags = partitions.filter { $0.committed != nil }.map(\.records)
-        return listing.json.with([
-            ("lag", JSON(known: lags.isEmpty ? nil : lags.total)),
+        listing.json.with([
+            ("lag", JSON(known: PartitionLag.total(of: partitions, assigned: assigned))),
             ("members", memberCount.map { JSON($0) } ?? .null),
             ("topics", JSON(names: offsets.map { Set($0.map(\.topic)).sorted() })),
         ]).with(GroupProgress(partitions).members)

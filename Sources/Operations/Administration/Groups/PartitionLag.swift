@@ -59,6 +59,17 @@ package struct PartitionLag {
         return min(max(end - max(committed, start), 0), shareLag ?? .max)
     }
 
+    /// The sum of the lags; nil if the group has no offset at all, or the end of a partition is not known.
+    ///
+    /// A partition that a member owns counts from its start until the first commit, since the member may be stuck there.
+    static func total(of lags: [PartitionLag], assigned: Set<PartitionName>) -> Int64? {
+        guard lags.contains(where: { $0.committed != nil }) else { return nil }
+        return lags.filter {
+            $0.committed != nil || assigned.contains(PartitionName($0.topic, $0.partition))
+        }
+        .map { lag in lag.records ?? lag.end.map { $0 - lag.start } }.total
+    }
+
     /// The columns: committed, end, lag, seconds.
     package var cells: [String] {
         [

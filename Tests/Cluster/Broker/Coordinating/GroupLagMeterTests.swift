@@ -23,9 +23,10 @@ import Testing
     }
 
     private func lag(_ world: CoordinatedWorld) -> (records: Int64, milliseconds: Int64)? {
-        world.broker.broker.lagMeter.measure(now: world.broker.now).lags.first.map {
-            ($0.records, $0.milliseconds ?? -1)
+        guard let row = world.broker.broker.lagMeter.measure().first, let lag = row.lag else {
+            return nil
         }
+        return (lag, row.backlog?.age(atMs: world.broker.now.rawValue) ?? -1)
     }
 
     @Test(arguments: [(0, 3, 15_000), (1, 2, 15_000), (2, 1, 5000), (3, 0, 0), (9, 0, 0)])
@@ -47,7 +48,7 @@ import Testing
         world.broker.wall += 1000
         let unmoved = try #require(lag(world))
         #expect(unmoved == (2, 16_000))
-        let backlogs = world.broker.broker.lagMeter.measure(now: world.broker.now).backlogs
+        let backlogs = world.broker.broker.lagMeter.measure()
         #expect(backlogs.first?.backlog?.isExact == true)
         world.broker.disk.heal()
         _ = try world.broker.replica("t").deleteRecords(before: Offset(rawValue: 2))

@@ -16,7 +16,7 @@ import Testing
             WriteShareGroupState.self, ShareState(startOffset: 1, deliveryCompleteCount: 1))
         #expect(try world.shareLags() == [3])
         #expect(
-            world.broker.lagMeter.measure(now: world.context.wallTime).lags.map(\.records) == [3])
+            world.broker.lagMeter.measure().map(\.lag) == [3])
     }
 
     @Test func `the lag of a group without members counts the records of an added partition`()
@@ -26,7 +26,7 @@ import Testing
         #expect(try world.grow("t", to: 3) == 0)
         _ = try world.produce(world.batch(["a", "b"]), to: "t", partition: 2)
         #expect(try world.shareLags() == [0, 2])
-        let lags = world.broker.lagMeter.measure(now: world.context.wallTime).lags
-        #expect(lags.map(\.records) == [0, 2])
+        let lags = world.broker.lagMeter.measure()
+        #expect(lags.map(\.lag) == [0, 2])
     }
 }
