@@ -58,7 +58,7 @@ package enum ClientError: Error, Equatable, Sendable {
             "\(address) is a controller, and only brokers answer \(api) requests"
         case .refused(let code, let subject, let message),
             .refusedRecord(let code, _, let subject, let message):
-            "\(subject): " + (message.map { "\($0) (\(code))" } ?? code.description)
+            "\(subject): \(message ?? code.reason) (\(code))"
         case .noSuchTopic(let name): "topic \(name) does not exist"
         case .noSuchGroup(let name): "group \(name) does not exist"
         case .noSuchTransaction(let name): "transactional ID \(name) does not exist"

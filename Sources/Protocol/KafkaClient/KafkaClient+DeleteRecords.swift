@@ -23,9 +23,23 @@ extension KafkaClient {
             guard let result = try broker.ask(request).topics.first?.partitions.first else {
                 throw .malformedAnswer(address: broker.address.description, api: .deleteRecords)
             }
+            guard result.errorCode != ErrorCode.policyViolation.rawValue else {
+                throw .keptByCompaction(partition.topic)
+            }
             try check(
                 result.errorCode, "partition \(partition.index) of \(partition.topic)", nil)
             return Offset(rawValue: result.lowWatermark)
         }
+    }
+}
+
+extension ClientError {
+    /// The refusal to delete the records of a topic that is only compacted.
+    package static func keptByCompaction(_ topic: String) -> ClientError {
+        .refused(
+            .policyViolation, subject: "topic \(topic)",
+            message: "its records cannot be deleted, because its cleanup.policy is only compact. "
+                + "Set retention.ms=-1 and cleanup.policy=compact,delete, delete the records, and reset both"
+        )
     }
 }

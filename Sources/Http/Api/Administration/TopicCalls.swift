@@ -1,6 +1,8 @@
 import Administration
 import Bytes
 import ClusterBroker
+import ClusterMetadata
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
@@ -113,8 +115,18 @@ enum TopicCalls {
     }
 
     private static func previewDeletion(_ call: ApiCall) throws -> JSON {
-        .array(
-            try deletions(call).map { partition, offset in
+        let steps = try deletions(call)
+        let broker = call.broker
+        let settings = TopicConfigurations(
+            broker.image, on: broker.nodeID, given: broker.configuration)
+        if let topic = broker.image.topics[try call.subject()] {
+            let policy = settings.unthrottled(topic).cleanupPolicy
+            guard policy.contains(.delete) || !policy.contains(.compact) else {
+                throw ClientError.keptByCompaction(topic.name)
+            }
+        }
+        return .array(
+            try steps.map { partition, offset in
                 let start = try call.client.offset(
                     .beginning, topic: partition.topic, partition: partition.index)
                 return partition.json.with([

@@ -101,6 +101,8 @@ extension Failure {
             "Set authorizer.class.name on all nodes, and restart them."
         case .inconsistentGroupProtocol:
             "Its members use another assignor than range."
+        case _ where code.isRetriable || code == .unknownServerError:
+            "`strom cluster status` shows what is wrong with the cluster."
         default: nil
         }
     }
