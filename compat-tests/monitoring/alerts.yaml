@@ -8,6 +8,14 @@ tests:
       - {series: 'up{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_quorum_leader{job="strom",instance="a"}', values: -1x60}
       - {series: 'strom_brokers_fenced{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_brokers_unreachable{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_quorum_voters_silent{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_quorum_vote_lost{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_quorum_lag_records{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_partitions_offline{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_partitions_under_min_isr{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_partitions_under_replicated{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_quorum_voters{job="strom",instance="a"}', values: 2x60}
       - {series: 'strom_replicas_offline{job="strom",instance="a"}', values: 2x60}
       - {series: 'strom_disk_bytes{job="strom",instance="a"}', values: 1000x60}
       - {series: 'strom_disk_available_bytes{job="strom",instance="a"}', values: 390-1x60}
@@ -32,13 +40,21 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 17}]
+        exp_samples: [{labels: "{}", value: 25}]
   - name: sound
     interval: 1m
     input_series:
       - {series: 'up{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_quorum_leader{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_brokers_fenced{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_brokers_unreachable{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_quorum_voters_silent{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_quorum_vote_lost{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_quorum_lag_records{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_partitions_offline{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_partitions_under_min_isr{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_partitions_under_replicated{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_quorum_voters{job="strom",instance="a"}', values: 3x60}
       - {series: 'strom_replicas_offline{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_disk_bytes{job="strom",instance="a"}', values: 1000x60}
       - {series: 'strom_disk_available_bytes{job="strom",instance="a"}', values: 300x60}
@@ -56,3 +72,14 @@ tests:
       - expr: ALERTS
         eval_time: 1h
         exp_samples: []
+  - name: one deleted offset was a record or a marker
+    interval: 1m
+    input_series:
+      - {series: 'strom_group_unread_records{job="strom",instance="a",group="record",topic="t",partition="0"}', values: 1x10 0x10}
+      - {series: 'strom_group_unread_records{job="strom",instance="a",group="marker",topic="t",partition="0"}', values: 1x5 0x15}
+      - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="record",topic="t",partition="0"}', values: _x11 1x10}
+      - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="marker",topic="t",partition="0"}', values: _x11 1x10}
+    promql_expr_test:
+      - expr: count by (group) (ALERTS)
+        eval_time: 20m
+        exp_samples: [{labels: '{group="record"}', value: 1}]

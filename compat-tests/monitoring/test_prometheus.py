@@ -18,11 +18,14 @@ import urllib.request
 
 import pytest
 import yaml
+from lib.cluster import until
+from lib.commands import run, strom
 from lib.strom import Broker, binary
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXAMPLES = os.path.abspath(f"{HERE}/../../examples/monitoring")
 TOOLS = os.path.abspath(f"{HERE}/../out/prometheus")
+LISTENER = "strom.admin.listener=HTTP://localhost:0"
 # What Grafana fills in.
 VARIABLES = {"$__rate_interval": "5s", "$job": ".*", "$instance": ".*", "$topic": ".*", "$group": ".*"}
 
@@ -117,8 +120,20 @@ def test_promtool_accepts_the_rules():
     promtool("test", "rules", f"{HERE}/alerts.yaml")
 
 
-def test_each_query_has_an_answer_and_no_alert_fires():
-    with Broker(["strom.admin.listener=HTTP://localhost:0"]) as broker, prometheus(broker.admin) as query:
+def test_a_partition_without_a_leader_raises_an_alert_although_no_broker_is_fenced(cluster_of):
+    cluster = cluster_of(1, [LISTENER])
+    first, gone = cluster.nodes[0], cluster.join()
+    strom(first, "topic", "create", "orders", "--replica-assignment", str(gone.node))
+    gone.end()
+    until(lambda: run(first, "cluster", "unregister", str(gone.node)).returncode == 0, "the broker is unregistered")
+    run(first, "cluster", "status", "--check", code=1)
+    with prometheus(first.admin) as query:
+        until(lambda: query('ALERTS{alertname="StromPartitionsOffline"}'), "the alert")
+
+
+def test_each_query_has_an_answer_and_no_alert_fires(tmp_path):
+    with Broker([LISTENER, f"strom.tier=file://{tmp_path}"]) as broker, prometheus(broker.admin) as query:
+        strom(broker, "topic", "create", "orders", "-c", "diskless.enable=true", "-c", "strom.lake=iceberg", "-c", "strom.index=key")
         use(broker)
         # The dashboard counts open connections.
         reader = subprocess.Popen([binary(), "consume", "orders", "--follow", "-b", broker.bootstrap], stdout=subprocess.DEVNULL)

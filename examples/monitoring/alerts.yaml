@@ -22,6 +22,62 @@ groups:
         annotations:
           summary: "{{ $value }} brokers cannot be used"
           description: Partitions without another replica in sync are offline. `strom cluster status` names them.
+      - alert: StromBrokerUnreachable
+        expr: strom_brokers_unreachable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} brokers that run"
+          description: Check their advertised.listeners and the network. `strom doctor` tries each address.
+      - alert: StromVoterDown
+        expr: strom_quorum_voters_silent > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} voters are down"
+          description: The quorum needs a majority. `strom cluster status` names them.
+      - alert: StromVoteLost
+        expr: strom_quorum_vote_lost > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The vote of {{ $labels.instance }} belongs to an old data directory"
+          description: "`strom cluster status` has the commands that replace it."
+      - alert: StromTwoVoters
+        expr: max by (job) (strom_quorum_voters) == 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "There are two voters, and both must run"
+          description: Add a third with `strom cluster add-voter`.
+      - alert: StromNodeBehind
+        expr: strom_quorum_lag_records > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks {{ $value }} records of the metadata"
+          description: Check its log, disk and network.
+      - alert: StromPartitionsOffline
+        expr: max by (job) (strom_partitions_offline) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions have no leader"
+          description: They can be neither read nor written. `strom cluster status` says why.
+      - alert: StromPartitionsRefuseWrites
+        expr: sum by (job) (strom_partitions_under_min_isr) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions are below min.insync.replicas"
+          description: Writes with acks=all fail. `strom cluster status` names them.
+      - alert: StromPartitionsUnderReplicated
+        expr: sum by (job) (strom_partitions_under_replicated) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions have a replica that is not in sync"
+          description: A long move causes this too. `strom cluster status` tells the two apart.
       - alert: StromReplicasOffline
         expr: strom_replicas_offline > 0
         labels: {severity: critical}
@@ -57,8 +113,11 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
       - alert: StromGroupSkipsRecords
-        # One deleted offset can be the marker of the last transaction that the group has read.
-        expr: sum by (job, group, topic) (strom_group_deleted_unread_records > 1 or strom_group_beyond_end_records) > 0
+        # One deleted offset can be the marker of the last transaction, so it counts only if it was an unread record before.
+        expr: >-
+          sum by (job, group, topic) (strom_group_deleted_unread_records > 1 or strom_group_beyond_end_records
+          or strom_group_deleted_unread_records and last_over_time((strom_group_unread_records
+          unless strom_group_deleted_unread_records)[1h:1m]) > 0) > 0
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} has an offset outside the log of {{ $labels.topic }}"

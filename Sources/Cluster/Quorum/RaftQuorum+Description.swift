@@ -67,6 +67,13 @@ extension RaftQuorum {
         }
     }
 
+    /// The number of voters that have not fetched for three seconds; nil unless this node leads.
+    package func silentVoterCount(of node: Int32, now: Timestamp) -> Int? {
+        let quorum: QuorumDescription = describe(now: now)
+        guard quorum.leaderID == node else { return nil }
+        return quorum.voters.count { $0.id != node && now.rawValue - $0.lastFetch.rawValue > 3000 }
+    }
+
     /// The state of the quorum as this node knows it.
     ///
     /// Only the leader knows the other nodes' logs.

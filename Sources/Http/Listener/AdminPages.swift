@@ -111,9 +111,7 @@ package struct AdminPages: Sendable {
                 for (type, state, count) in broker.lagMeter.groupCounts {
                     page.sample(type, state, value: Int64(count))
                 }
-                let (lags, backlogs) = broker.lagMeter.measure(now: now)
-                page.write(lags)
-                page.write(backlogs, now: now)
+                page.write(broker.lagMeter.measure(), now: now)
             },
             { page in
                 if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
@@ -128,6 +126,7 @@ package struct AdminPages: Sendable {
         page.write(gateway.memory)
         writeMachine(to: &page)
         page.write(broker.quorum.view)
+        writeOtherNodes(to: &page)
         page.begin(Metrics.fencedBrokers)
         page.sample(value: Int64(broker.image.brokers.values.count { $0.isFenced }))
         page.begin(Metrics.topics)
@@ -140,6 +139,19 @@ package struct AdminPages: Sendable {
         for kind in NodeAlert.Kind.allCases where !kind.isSuggestion {
             page.sample(kind.rawValue, value: Int64(broker.alerts.all(of: kind).count))
         }
+    }
+
+    private func writeOtherNodes(to page: inout MetricsPage) {
+        page.begin(Metrics.quorumSilentVoters)
+        if let count = broker.quorum.silentVoterCount(of: broker.nodeID, now: wallTime()) {
+            page.sample(value: Int64(count))
+        }
+        page.begin(Metrics.quorumVoteLost)
+        page.sample(value: Int64(broker.quorum.hasLostVote ? 1 : 0))
+        page.begin(Metrics.unreachableBrokers)
+        let brokers = broker.image.brokers
+        let silent: Set<Int32> = broker.replication.silentLeaders
+        page.sample(value: Int64(silent.count { brokers[$0]?.isFenced == false }))
     }
 
     private func writePreparedTransactions(now: Timestamp, to page: inout MetricsPage) {
@@ -345,6 +357,16 @@ extension MetricsPage {
                 of: Metrics.groupUnread, row.group, row.position.topic,
                 String(row.position.partition))
         }
+        begin(Metrics.groupLagRecords)
+        for index in rows.indices {
+            if let lag = rows[index].lag { sample(series[index], value: lag) }
+        }
+        begin(Metrics.groupLagSeconds)
+        for index in rows.indices where rows[index].lag != nil {
+            if let age = rows[index].backlog?.age(atMs: now.rawValue) {
+                sample(series[index], number: Double(age) / 1000)
+            }
+        }
         let counts: [(Metric, (Backlog) -> Int64?)] = [
             (Metrics.groupUnread, { $0.unread }),
             (Metrics.groupDeletedUnread, { $0.deletedUnread > 0 ? $0.deletedUnread : nil }),
@@ -367,21 +389,6 @@ extension MetricsPage {
         }
         begin(Metrics.groupUnmeasured)
         sample(value: Int64(rows.count { $0.backlog == nil }))
-    }
-
-    /// How far groups are behind.
-    fileprivate mutating func write(_ lags: [GroupLag]) {
-        let series = lags.map { lag in
-            Series(
-                of: Metrics.groupLagRecords, lag.group, lag.partition.topic,
-                String(lag.partition.partition.rawValue))
-        }
-        begin(Metrics.groupLagRecords)
-        for (series, lag) in zip(series, lags) { sample(series, value: lag.records) }
-        begin(Metrics.groupLagSeconds)
-        for (series, lag) in zip(series, lags) {
-            if let age = lag.milliseconds { sample(series, number: Double(age) / 1000) }
-        }
     }
 }
 

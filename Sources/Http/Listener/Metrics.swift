@@ -113,6 +113,19 @@ package enum Metrics {
         help:
             "Committed metadata records that this node lacks. There is no value while it knows no leader."
     )
+    static let quorumSilentVoters: Metric = Metric(
+        "strom_quorum_voters_silent", .gauge,
+        help:
+            "Voters that have not asked for metadata in the last three seconds. Only the leader reports it."
+    )
+    static let quorumVoteLost: Metric = Metric(
+        "strom_quorum_vote_lost", .gauge,
+        help:
+            "1 while the vote of this node belongs to a data directory that it no longer has; otherwise 0."
+    )
+    static let unreachableBrokers: Metric = Metric(
+        "strom_brokers_unreachable", .gauge,
+        help: "Brokers that are not fenced, and from which this broker fails to copy partitions.")
     static let fencedBrokers = Metric(
         "strom_brokers_fenced", .gauge,
         help: "Registered brokers that clients cannot use: most are down.")
@@ -177,7 +190,9 @@ package enum Metrics {
     )
     static let groupLagSeconds = Metric(
         "strom_group_lag_seconds", .gauge, by: "group", "topic", "partition",
-        help: "Age of the first of these records, by its timestamp; 0 if there is none.")
+        help:
+            "Age of the first of these records, by its timestamp, if it is known; 0 if there is none."
+    )
     static let groupUnread = Metric(
         "strom_group_unread_records", .gauge, by: "group", "topic", "partition",
         help:
@@ -186,7 +201,7 @@ package enum Metrics {
     static let groupDeletedUnread = Metric(
         "strom_group_deleted_unread_records", .gauge, by: "group", "topic", "partition",
         help:
-            "Offsets that were deleted before the group had committed them. There is no series for 0."
+            "Offsets that were deleted before the group had committed them, also those of transaction markers. There is no series for 0."
     )
     static let groupBeyondEnd = Metric(
         "strom_group_beyond_end_records", .gauge, by: "group", "topic", "partition",
@@ -221,6 +236,7 @@ package enum Metrics {
             processorSeconds, startTime, openFiles, maxOpenFiles, syncSeconds, journalSyncs,
             journalBytes, diskFault, diskCordoned, diskTotal,
             diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
+            quorumSilentVoters, quorumVoteLost, unreachableBrokers,
             fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
             alerts,

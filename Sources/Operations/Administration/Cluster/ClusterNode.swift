@@ -107,6 +107,8 @@ package struct ClusterProblem: Equatable {
     struct Command: Equatable {
         let purpose: String
         let line: String
+        /// Whether it gives up a node, with the records that only this node has.
+        var isLastResort: Bool = false
     }
 
     package var lines: [String] {
@@ -116,7 +118,10 @@ package struct ClusterProblem: Equatable {
 
     /// The JSON of the problem, with the purpose of each command.
     package var detailedJSON: JSON {
-        json.with([("purposes", JSON(names: commands.map(\.purpose)))])
+        json.with([
+            ("purposes", JSON(names: commands.map(\.purpose))),
+            ("lastResort", .bool(commands.contains(where: \.isLastResort))),
+        ])
     }
 
     package var json: JSON {

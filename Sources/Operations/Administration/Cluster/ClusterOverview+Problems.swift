@@ -9,38 +9,48 @@ extension ClusterOverview {
     ///
     /// `options` are appended to each suggested command, so that it reaches the same brokers.
     package func problems(options: String = "") -> [ClusterProblem] {
-        var problems = leader == nil ? [missingLeader] : []
-        let raised = alerts.flatMap(\.problems)
-        problems += nodes.filter(\.isAbsent).compactMap { problem(of: $0, options) }
-        problems += raised.filter { $0.node != nil }
-        problems += nodes.filter { !$0.isAbsent }.compactMap { problem(of: $0, options) }
-        problems += raised.filter { $0.node == nil }
-        problems += outage(
-            of: writes.refusing, "below min.insync.replicas",
-            advice: "Writes with acks=all fail until more replicas are in sync.", options)
-        problems += outage(
-            of: failedPartitions, "offline on running brokers",
-            advice: "The broker's log names the damaged file or the failed disk.", options)
-        problems += outage(
-            of: strandedPartitions, "without a replica that has all records",
-            advice:
-                "Start the brokers that were in sync. If their disks are lost, "
-                + "`strom topic elect TOPIC --unclean` continues with the records that are left, "
-                + "and loses the others for good.",
-            options)
-        problems += outage(
-            of: lostPartitions, "without a broker",
-            advice:
-                "Their brokers were unregistered. Delete the topic and create it again; that also "
-                + "deletes the records of its other partitions.",
-            options)
-        problems += outage(
-            of: underReplicated, "with a replica that is not in sync",
-            advice:
-                "A broker that has just started catches up by itself; otherwise its log says why. "
-                + "`strom cluster drain ID` replaces the replicas of an unregistered one.", options)
-        if voters.count == 2 { problems.append(twoVoters(options)) }
-        return problems
+        HealthCheck.allCases.flatMap { problems(failing: $0, options) }
+    }
+
+    private func problems(failing check: HealthCheck, _ options: String) -> [ClusterProblem] {
+        switch check {
+        case .leader: leader == nil ? [missingLeader] : []
+        case .absentNodes: nodes.filter(\.isAbsent).compactMap { problem(of: $0, options) }
+        case .alertsOfNodes: alerts.flatMap(\.problems).filter { $0.node != nil }
+        case .runningNodes: nodes.filter { !$0.isAbsent }.compactMap { problem(of: $0, options) }
+        case .alertsOfPartitions: alerts.flatMap(\.problems).filter { $0.node == nil }
+        case .minInSyncReplicas:
+            outage(
+                of: writes.refusing, "below min.insync.replicas",
+                advice: "Writes with acks=all fail until more replicas are in sync.", options)
+        case .failedPartitions:
+            outage(
+                of: failedPartitions, "offline on running brokers",
+                advice: "The broker's log names the damaged file or the failed disk.", options)
+        case .strandedPartitions:
+            outage(
+                of: strandedPartitions, "without a replica that has all records",
+                advice:
+                    "Start the brokers that were in sync. If their disks are lost, "
+                    + "`strom topic elect TOPIC --unclean` continues with the records that are left, "
+                    + "and loses the others for good.",
+                options)
+        case .lostPartitions:
+            outage(
+                of: lostPartitions, "without a broker",
+                advice:
+                    "Their brokers were unregistered. Delete the topic and create it again; that also "
+                    + "deletes the records of its other partitions.",
+                options)
+        case .inSyncReplicas:
+            outage(
+                of: underReplicated, "with a replica that is not in sync",
+                advice:
+                    "A broker that has just started catches up by itself; otherwise its log says why. "
+                    + "`strom cluster drain ID` replaces the replicas of an unregistered one.",
+                options)
+        case .voters: voters.count == 2 ? [twoVoters(options)] : []
+        }
     }
 
     /// Work in progress, and changes that would make a healthy cluster safer.
@@ -229,7 +239,7 @@ extension ClusterOverview {
                 : [
                     .init(
                         purpose: "if its disk is lost for good\(price)",
-                        line: steps.joined(separator: " && "))
+                        line: steps.joined(separator: " && "), isLastResort: true)
                 ])
     }
 
