@@ -4,6 +4,7 @@ import json
 
 from lib.cluster import until
 from lib.commands import strom
+from lib.commands import strom
 from lib.timing import at_most
 from playwright.sync_api import expect
 
@@ -89,11 +90,11 @@ def test_numbers_keep_their_digits_through_an_edit(site, tab):
     assert site.read("exact")[1][:2] == (None, EXACT.replace(b"new", b"old"))
 
 
-def test_a_record_is_produced_by_a_schema(site, tab):
+def test_a_record_is_produced_by_the_topics_schema(site, tab):
     site.create("typed")
     prefix = site.register("typed-value", record("R", n="long"))
     tab.open("topics/typed")
-    tab.submit("Produce", {"Key": "k", "Value": '{"n": 9223372036854775807}', "Value as": "schema", "Headers": "a=b=c"}, "Send")
+    tab.submit("Produce", {"Key": "k", "Value": '{"n": 9223372036854775807}', "Headers": "a=b=c"}, "Send")
     tab.sees('{"n":9223372036854775807}')
     assert site.read("typed")[0][:3] == (b"k", prefix + b"\xfe" + b"\xff" * 8 + b"\1", [("a", b"b=c")])
 
@@ -124,6 +125,19 @@ def test_export_import_and_resend_lose_nothing(site, tab):
         tab.open(f"topics/odd/records?partitions=1&record=1:{offset}")
         tab.submit("Edit and resend", {}, "Send")
     assert [found[:3] for found in site.read("odd", 1)] == [(v, v, headers) for v in values] * 2
+
+
+def test_the_lines_of_the_command_and_a_page_of_the_api_are_imported(site, tab):
+    site.create("exported", [b"\xfe\xfd", "tea"])
+    lines = strom("consume", "exported", "--json", to=site.client["bootstrap.servers"])
+    page = json.dumps(site.call("GET", "topics/exported/records?from=beginning"), indent=1)
+    for topic, text, values in ("lines", lines, 2), ("line", lines.splitlines()[0], 1), ("page", page, 2):
+        site.create(topic)
+        tab.open(f"topics/{topic}")
+        tab.click("Import")
+        tab.dialog.get_by_label("A JSON export").set_input_files({"name": "a.jsonl", "mimeType": "text/plain", "buffer": text.encode()})
+        tab.finish("Import")
+        until(lambda: [found[1] for found in site.read(topic)] == [b"\xfe\xfd", b"tea"][:values], "the commit")
 
 
 def test_cells_of_csv_are_no_formulas(site, tab):

@@ -57,11 +57,11 @@ struct EncodingOptions: ParsableArguments {
         return isAsked || choice.namesSchema || choice.message != nil ? choice : nil
     }
 
-    private var choices: [SchemaChoice] { RecordPart.allCases.compactMap(choice) }
+    var choices: [SchemaChoice] { RecordPart.allCases.compactMap(choice) }
 
     func validate() throws {
-        guard !choices.isEmpty || (registry.urls == nil && !guidHeader) else {
-            throw ValidationError("--registry and --guid-header need --schema or --key-schema.")
+        guard !choices.isEmpty || !guidHeader else {
+            throw ValidationError("--guid-header needs --schema or --key-schema.")
         }
         guard choices.allSatisfy({ $0.id == nil || $0.version == nil }) else {
             throw ValidationError("Name a schema by its version or by its id, not by both.")

@@ -14,6 +14,7 @@ struct LineSender {
     private let syntax: LineSyntax
     private let keyFormat: KeyFormat?
     private let encoder: RecordEncoder?
+    private let reader: RecordReader
     private let headers: [(name: String, value: [UInt8]?)]
     private let key: [UInt8]?
     private let client: KafkaClient
@@ -22,6 +23,8 @@ struct LineSender {
     private var partitionCounts: [String: Int] = [:]
     /// Whether the user was told of a line that is not stored as it may have been meant.
     private var hasWarned = false
+    /// The number of records that were left out, because the API has marked them as not committed.
+    private(set) var uncommitted: Int = 0
 
     init(
         _ command: Produce, _ syntax: LineSyntax, _ keyFormat: KeyFormat?,
@@ -34,6 +37,9 @@ struct LineSender {
         self.encoder = encoder
         self.client = client
         self.producer = producer
+        reader = RecordReader(
+            topic: command.topic, keyFormat: keyFormat,
+            SchemaCatalog(try command.encoding.registry.client(command.options)))
         headers = command.header.map { ($0.key, Arguments.bytes(of: $0.value)) }
         key = command.key.map(Arguments.bytes)
     }
@@ -100,11 +106,23 @@ struct LineSender {
             headers: own + headers, partition: command.partition, timestamp: .now(), number: number)
     }
 
+    /// Sends a line with a record, a page of the API, or a part of the console's export, which is an array with a record in each line.
     private mutating func send(edited line: [UInt8], number: Int) throws {
-        guard !line.isEmpty else { return }
-        let record =
-            try encoder?.record(edited: line, keyFormat: keyFormat)
-            ?? ProducedRecord(edited: line, keyFormat: keyFormat)
+        guard ![[], Array("[".utf8), Array("]".utf8)].contains(line) else { return }
+        let text: [UInt8] = line.last == UInt8(ascii: ",") ? line.dropLast() : line
+        let json: JSON = (try? JSON.read(text, numbers: .exact)) ?? .null
+        let page: [JSON]? =
+            json["value"] == nil && json["value64"] == nil ? json["records"]?.items : nil
+        for item in json.items ?? page ?? [json] { try send(edited: item, number: number) }
+    }
+
+    private mutating func send(edited json: JSON, number: Int) throws {
+        let isOfApi: Bool = RecordReader.isOfApi(json)
+        guard !isOfApi || !RecordReader.isUncommitted(json) else { return uncommitted += 1 }
+        let read: (JSON) throws -> ProducedRecord = { [reader, keyFormat] in
+            isOfApi ? try reader.record($0) : try ProducedRecord(edited: $0, keyFormat: keyFormat)
+        }
+        let record = try encoder?.record(edited: json, read: read) ?? read(json)
         if !hasWarned, let name = record.unknownField {
             warn("line \(number): a record has no field \(name); such fields are not stored")
         }

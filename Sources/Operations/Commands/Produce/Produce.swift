@@ -24,7 +24,8 @@ struct Produce: ParsableCommand {
             --records reads such lines after a filter has changed them. Only the field
             value is required, and a line that is no record stops the command. A record
             stays in its partition if the topics have as many; without the field partition
-            its key decides.
+            its key decides. It also reads the console's export, and the pages of the HTTP
+            API, without the records that they mark as aborted or pending.
 
             --schema encodes JSON as Avro, Protobuf or JSON Schema, by a schema in a
             registry (see `strom help schema`). A line that does not fit stops the command:
@@ -119,6 +120,9 @@ struct Produce: ParsableCommand {
         guard keyFormat == nil || encoding.choice(for: .key) == nil else {
             throw ValidationError("--key-format cannot be used together with a schema for keys.")
         }
+        guard encoding.registry.urls == nil || records || !encoding.choices.isEmpty else {
+            throw ValidationError("--registry needs --schema, --key-schema or --records.")
+        }
         do { _ = try syntax() } catch { throw ValidationError("--property: \(error).") }
     }
 
@@ -151,6 +155,11 @@ struct Produce: ParsableCommand {
             try producer.flush()
         } catch {
             throw producer.failure(after: error, topic: topic)
+        }
+        if sender.uncommitted > 0 {
+            Notice.print(
+                "left out \(Count.of(sender.uncommitted, "record")) that the input marks as aborted or pending"
+            )
         }
         if options.json { try Output.print(producer.report(of: topic)) }
     }

@@ -48,16 +48,17 @@ struct RecordEncoder {
     /// Reads a line in the format of `strom consume --decode --json`, from which fields may be missing.
     ///
     /// If the line has no `keySchema` or `valueSchema` field, the options decide whether that part is encoded.
-    func record(edited line: [UInt8], keyFormat: KeyFormat?) throws -> ProducedRecord {
-        let json = (try? JSON.read(line, numbers: .exact)) ?? .null
+    /// `read` takes the rest of the line.
+    func record(edited json: JSON, read: (JSON) throws -> ProducedRecord) throws -> ProducedRecord {
         let encoders = [key, value].filter { encoder in
-            guard let content = json[encoder.part.rawValue] else { return false }
+            guard let content = json[encoder.part.rawValue],
+                json[encoder.part.rawValue + "Encoding"]?.string != PartEncoding.base64.rawValue
+            else { return false }
             if let schema = json[encoder.part.schemaField] { return schema != .null }
             if case .null = content { return false }
             return encoder.choice != nil
         }
-        var record = try ProducedRecord(
-            edited: Self.rest(of: json, without: encoders), keyFormat: keyFormat)
+        var record = try read(Self.rest(of: json, without: encoders))
         try encode(json, by: encoders, into: &record)
         return record
     }
@@ -85,6 +86,7 @@ struct RecordEncoder {
     private static func rest(of line: JSON, without encoders: [PartEncoder]) -> JSON {
         guard var members = line.members else { return line }
         members.removeAll { name, _ in RecordPart.allCases.contains { $0.schemaField == name } }
+        members.removeAll { name, _ in encoders.contains { $0.part.rawValue + "Encoding" == name } }
         for index in members.indices
         where encoders.contains(where: { $0.part.rawValue == members[index].0 }) {
             members[index].1 = .null

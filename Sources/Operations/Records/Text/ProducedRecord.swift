@@ -52,11 +52,6 @@ package struct ProducedRecord {
     /// Reads a line that may lack any field but the value, and have others.
     ///
     /// `keyFormat` is that of a key without the field keyEncoding.
-    package init(edited line: [UInt8], keyFormat: KeyFormat? = nil) throws(InputError) {
-        try self.init(edited: JSON(reading: line) ?? .null, keyFormat: keyFormat)
-    }
-
-    /// The same for a line that has been parsed.
     package init(edited json: JSON, keyFormat: KeyFormat? = nil) throws(InputError) {
         guard case .object = json else {
             throw InputError("this is no JSON object on one line")

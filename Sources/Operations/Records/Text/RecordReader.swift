@@ -5,7 +5,7 @@ package import SchemaClient
 import SchemaCore
 import SchemaFormats
 
-/// Reads the JSON records that are sent to the HTTP API.
+/// Reads records in the JSON of the HTTP API.
 ///
 /// It accepts the output of ``RecordWriter`` and of `strom consume --json`, also with fields left out. If a record
 /// carries its original bytes and its JSON was not edited, those bytes are produced unchanged.
@@ -13,7 +13,8 @@ package final class RecordReader {
     private let topic: String
     /// The format of keys that name neither an encoding nor a schema.
     private let keyFormat: KeyFormat?
-    private let catalog: SchemaCatalog
+    private let findCatalog: () throws -> SchemaCatalog
+    private var foundCatalog: SchemaCatalog?
     /// The cached encoders, keyed by the part's name and the JSON text of its schema field.
     private var encoders: [String: PartEncoder] = [:]
 
@@ -21,10 +22,31 @@ package final class RecordReader {
     private static let notes: [String] = ["Encoding", "Schema", "Original", "Size", "Error"]
         .flatMap { ["key" + $0, "value" + $0] }
 
-    package init(topic: String, keyFormat: KeyFormat?, _ catalog: SchemaCatalog) {
+    /// Creates a reader; `catalog` is evaluated only when a record has a schema.
+    package init(
+        topic: String, keyFormat: KeyFormat?,
+        _ catalog: @escaping @autoclosure () throws -> SchemaCatalog
+    ) {
         self.topic = topic
         self.keyFormat = keyFormat
-        self.catalog = catalog
+        findCatalog = catalog
+    }
+
+    /// Whether the JSON has a field that only the API's records have.
+    package static func isOfApi(_ json: JSON) -> Bool {
+        json["valueEncoding"] != nil
+            || json["keyEncoding"]?.string.flatMap(PartEncoding.init).map { $0 != .text } == true
+    }
+
+    /// Whether the API has marked the record as one of an aborted or open transaction.
+    package static func isUncommitted(_ json: JSON) -> Bool {
+        ["aborted", "pending"].contains(json["transaction"]?.string ?? "")
+    }
+
+    private func catalog() throws -> SchemaCatalog {
+        let catalog: SchemaCatalog = try foundCatalog ?? findCatalog()
+        foundCatalog = catalog
+        return catalog
     }
 
     /// The bytes of a record.
@@ -35,8 +57,7 @@ package final class RecordReader {
         for flag in ["masked", "truncated"] where json[flag] != nil {
             throw InputError("the field \(flag) says that this is not the whole record")
         }
-        let isMarked = ["aborted", "pending"].contains(json["transaction"]?.string ?? "")
-        let notes = isMarked ? Self.notes + ["transaction"] : Self.notes
+        let notes = Self.isUncommitted(json) ? Self.notes + ["transaction"] : Self.notes
         let rest = members.filter { !notes.contains($0.0) }
             .map { RecordPart(rawValue: $0.0) == nil ? $0 : ($0.0, JSON.null) }
         var record = try ProducedRecord(edited: .object(rest))
@@ -104,7 +125,7 @@ package final class RecordReader {
         by frame: SchemaFrame
     ) -> Bool {
         guard (try? SchemaFrame.identifier(of: original, header: header)) == frame.identifier,
-            let schema = try? catalog.schema(frame.identifier, near: part.subject(of: topic)),
+            let schema = try? catalog().schema(frame.identifier, near: part.subject(of: topic)),
             let read = try? SchemaFrame.read(header ?? original, frame.identifier, schema.type),
             read.frame == frame
         else { return false }
@@ -136,7 +157,7 @@ package final class RecordReader {
         } catch {
             throw InputError("in \(part.schemaField), \(error)")
         }
-        let encoder = PartEncoder(part, of: topic, choice, usesHeader: false, catalog)
+        let encoder = PartEncoder(part, of: topic, choice, usesHeader: false, try catalog())
         encoders[key] = encoder
         return encoder
     }

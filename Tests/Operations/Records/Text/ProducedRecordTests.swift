@@ -35,7 +35,7 @@ struct ProducedRecordTests {
 
     @Test func `an edited line needs only a value, and may have other fields`() throws {
         let line = #" {"note":1,"value64":"/w==","key":"k","headers":[{"name":"h"}],"topic":null}"#
-        let record = try ProducedRecord(edited: Array(line.utf8))
+        let record = try ProducedRecord(edited: JSON(reading: Array(line.utf8)) ?? .null)
         #expect(record.key == Array("k".utf8))
         #expect(record.value == [0xff])
         #expect(record.headers.map(\.name) == ["h"])
@@ -43,7 +43,9 @@ struct ProducedRecordTests {
         #expect(record.topic == nil)
         #expect(record.partition == nil)
         #expect(record.timestamp == nil)
-        #expect(try ProducedRecord(edited: Array(#"{"value":null}"#.utf8)).value == nil)
+        #expect(
+            try ProducedRecord(edited: JSON(reading: Array(#"{"value":null}"#.utf8)) ?? .null).value
+                == nil)
     }
 
     @Test(arguments: [
@@ -57,7 +59,7 @@ struct ProducedRecordTests {
     ])
     func `an edited line that is no record names its mistake`(line: String, reason: String) {
         let error = #expect(throws: InputError.self) {
-            try ProducedRecord(edited: Array(line.utf8))
+            try ProducedRecord(edited: JSON(reading: Array(line.utf8)) ?? .null)
         }
         #expect(error.map { "\($0)".contains(reason) } == true)
     }

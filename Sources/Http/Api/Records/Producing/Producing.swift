@@ -13,7 +13,7 @@ import SchemaClient
 enum Producing {
     static func answer(_ call: ApiCall) throws -> HttpAnswer {
         let topic = call.parameters[0]
-        let body = try call.body()
+        let body = try body(of: call)
         if body["records"] != nil {
             try body.refuseFields(but: [
                 "records", "cursor", "start", "stopped", "progress", "unavailable", "gaps",
@@ -48,7 +48,37 @@ enum Producing {
         let written = delivery.entries.count { $0.outcome.offset != nil }
         var members: [(String, JSON)] = [("written", JSON(written)), ("records", .array(results))]
         if let text = delivery.transaction?.text { members.append(("transaction", .string(text))) }
+        let uncommitted: Int = records.count(where: RecordReader.isUncommitted)
+        if uncommitted > 0 {
+            members.append(
+                (
+                    "warning",
+                    .string(
+                        "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
+                            + "now count as committed. To copy a topic, read it with isolation=read_committed."
+                    )
+                ))
+        }
         return .json(.object(members), status: written == results.count ? 200 : 207)
+    }
+
+    /// The body as one value; the lines of `strom consume --json` become an array.
+    private static func body(of call: ApiCall) throws -> JSON {
+        do {
+            return try call.body()
+        } catch let error as ApiError where error.status == 400 {
+            let lines = try call.bodyText().split {
+                $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r")
+            }
+            guard lines.count > 1 else { throw error }
+            return .array(
+                try lines.map { line in
+                    guard let json = try? JSON.read(Array(line), numbers: .exact),
+                        json.members != nil
+                    else { throw error }
+                    return json
+                })
+        }
     }
 
     static func beginImport(_ call: ApiCall) throws -> HttpAnswer {

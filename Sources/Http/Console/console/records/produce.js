@@ -1,9 +1,10 @@
 // Writes a new record, or an edited one. What the user leaves alone keeps its bytes.
 /** @import {Exact, Part} from "./record.js" */
 /** @import {Values} from "../ui/form.js" */
-import { call, Failure, path } from "../lib/api.js";
+import { call, Failure, optional, path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { compact, indent, objectOf, parse } from "../lib/json.js";
+import { offers } from "../lib/session.js";
 import { ask } from "../ui/dialog.js";
 import { choice, field } from "../ui/form.js";
 import { isJson, KEY_FORMATS, textOf } from "./record.js";
@@ -46,10 +47,15 @@ function encoded(values, part, old) {
     };
 }
 
-/** @param {Values} values @param {string} label @param {Part} part @param {Exact} [old] */
-function controls(values, label, part, old) {
-    const first = old?.[`${part}Encoding`] ?? (part === "key" ? "auto" : old ? "null" : "text"),
-        encoding = values[`${part}Encoding`] ?? first;
+/** Whether the registry has a schema for this part of the topic's records. @param {string} topic @param {Part} part */
+async function hasSchema(topic, part) {
+    return offers("registry") && !!await optional(call("GET", path`/subjects/${`${topic}-${part}`}/versions`));
+}
+
+/** @param {Values} values @param {string} label @param {Part} part @param {boolean} isTyped @param {Exact} [old] */
+function controls(values, label, part, isTyped, old) {
+    const usual = isTyped ? "schema" : part === "key" ? "auto" : old ? "null" : "text";
+    const first = old?.[`${part}Encoding`] ?? usual, encoding = values[`${part}Encoding`] ?? first;
     const placeholder = old?.[`${part}Schema`] ? "as in the original" : `latest of TOPIC-${part}`;
     return h("div.editor", {}, [
         field(label, part, {
@@ -65,14 +71,15 @@ function controls(values, label, part, old) {
 }
 
 /** @param {{refresh: () => unknown}} list @param {string} topic @param {Exact} [old] */
-export function produce(list, topic, old) {
+export async function produce(list, topic, old) {
+    const [typedKey, typedValue] = old ? [] : await Promise.all([hasSchema(topic, "key"), hasSchema(topic, "value")]);
     ask(list, {
         title: old ? "Edit and resend" : "Produce a record",
         verb: "Send",
         wide: true,
         body: (values) => [
-            controls(values, "Key", "key", old),
-            controls(values, "Value", "value", old),
+            controls(values, "Key", "key", !!typedKey, old),
+            controls(values, "Value", "value", !!typedValue, old),
             field("Headers", "headers", {
                 rows: 2,
                 value: old?.headers?.map(lineOf).join("\n"),
@@ -83,7 +90,6 @@ export function produce(list, topic, old) {
                 field("Partition", "partition", {
                     type: "number",
                     min: 0,
-
                     placeholder: "by the key",
                 }),
             ]),

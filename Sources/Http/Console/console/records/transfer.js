@@ -85,12 +85,23 @@ function decoded(data) {
     }
 }
 
+/** The text of an array, also for a page of the API and for the lines of `strom consume --json`. @param {string} text */
+function asArray(text) {
+    if (!/^\s*\{/.test(text)) return text;
+    const lines = text.trim().split(/\s*\n\s*/), isLines = lines.every((line) => /^\{.*\}$/.test(line));
+    if (isLines && lines.length > 1) return `[${lines}]`;
+    const { records, value, value64 } = parse(text, "The file");
+    return Array.isArray(records) ? members(text).records : value === undefined && !value64 ? text : `[${text}]`;
+}
+
 /** @param {File} [file] */
 async function recordsIn(file) {
     if (!file || file.size > FILE_BYTES) throw new Error(TOO_LARGE);
-    const text = decoded(new Uint8Array(await file.arrayBuffer())), all = parse(text, "The file");
+    const text = asArray(decoded(new Uint8Array(await file.arrayBuffer()))), all = parse(text, "The file");
     if (!Array.isArray(all)) throw new Error("The file is not an array of records. Export makes one.");
-    const wrong = all.findIndex((record) => record?.value === undefined || record.masked || record.truncated);
+    const wrong = all.findIndex((record) =>
+        record?.value === undefined && record?.value64 === undefined || record.masked || record.truncated
+    );
     if (wrong >= 0) throw new Error(`Record ${wrong + 1} is masked or cut, or has no value. Nothing was imported.`);
     const records = pieces(text).filter((_, at) => !all[at].transaction);
     return { records, uncommitted: all.length - records.length };
@@ -159,7 +170,7 @@ export function importRecords(list, topic) {
         title: `Import into ${topic}`,
         verb: "Import",
         body: () => [
-            field("A JSON export", "file", { type: "file", accept: ".json", required: true }),
+            field("A JSON export", "file", { type: "file", accept: ".json,.jsonl,.ndjson", required: true }),
             check("Keep the partitions", "partition", { checked: true }),
             check("Keep the timestamps, by which retention deletes", "timestamp", { checked: true }),
             check("All or nothing, in a transaction", "atomic", { checked: true }),
