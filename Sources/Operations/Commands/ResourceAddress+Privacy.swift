@@ -6,7 +6,7 @@ extension ResourceAddress {
     package var isPrivate: Bool { scheme == .https || Self.isLoopback(host) }
 
     /// Whether a name or an address stands for this machine.
-    static func isLoopback(_ host: String) -> Bool {
+    package static func isLoopback(_ host: String) -> Bool {
         host == "localhost" || IPAddress(host)?.isLoopback == true
     }
 }

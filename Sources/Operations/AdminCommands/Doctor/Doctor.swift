@@ -8,24 +8,40 @@ import Syscalls
 /// `strom doctor`.
 struct Doctor: ParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Find out why a client cannot connect.",
+        abstract: "Find out why a client cannot connect, or what production lacks.",
         discussion: """
             Checks one step after the other: the name, the port, TLS, the protocol, the
             login, and the addresses that the brokers tell their clients. The first step
             that fails is the cause.
 
+            --production goes through the checklist for production instead. It changes
+            nothing, and needs DESCRIBE and DESCRIBE_CONFIGS on the cluster and its topics.
+            The exit code is 1 if a finding risks records or leaves the cluster open.
+
             EXAMPLES
               strom doctor broker1:9092
               strom doctor broker1:9093 --command-config client.properties
+              strom doctor --production
             """)
 
     @Argument(help: ArgumentHelp("The broker. (default: --bootstrap)", valueName: "host:port"))
     var address: String?
 
+    @Flag(help: "Check the cluster against the checklist for production.")
+    var production: Bool = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         if let address { options.bootstrap = address }
+        let findings: [Finding] =
+            production ? try ProductionChecklist(options).findings : try diagnosis()
+        try options.json
+            ? Output.print(.array(findings.map(\.json))) : Output.print(findings.flatMap(\.lines))
+        if findings.contains(where: { $0.verdict == .failed }) { throw Failure.reported }
+    }
+
+    private func diagnosis() throws -> [Finding] {
         let properties = try options.properties()
         var diagnosis = ConnectionDiagnosis(
             security: try properties.read { try $0.security() },
@@ -34,37 +50,6 @@ struct Doctor: ParsableCommand {
         for broker in try BootstrapAddress.parse(options.brokers(properties)) {
             diagnosis.examine(broker)
         }
-        try options.json
-            ? Output.print(.array(diagnosis.findings.map(\.json)))
-            : Output.print(diagnosis.findings.flatMap(\.lines))
-        if diagnosis.findings.contains(where: { $0.verdict == .failed }) {
-            throw Failure.reported
-        }
-    }
-}
-
-/// What one check has found.
-struct Finding {
-    enum Verdict: String {
-        case fine = "ok"
-        case doubtful = "warning"
-        case failed
-    }
-
-    let verdict: Verdict
-    let check: String
-    let sentence: String
-    let advice: String?
-
-    fileprivate var lines: [String] {
-        let head = verdict.rawValue + String(repeating: " ", count: 9 - verdict.rawValue.count)
-        return ["\(head)\(check): \(sentence)"] + (advice.map { ["         \($0)"] } ?? [])
-    }
-
-    fileprivate var json: JSON {
-        .object([
-            ("verdict", .string(verdict.rawValue)), ("check", .string(check)),
-            ("finding", .string(sentence)), ("advice", JSON(advice)),
-        ])
+        return diagnosis.findings
     }
 }

@@ -1,0 +1,49 @@
+import Administration
+internal import Encoding
+
+/// What one check has found.
+struct Finding {
+    enum Verdict: String {
+        case fine = "ok"
+        case doubtful = "warning"
+        case failed
+        case unchecked = "by hand"
+    }
+
+    let verdict: Verdict
+    let check: String
+    let sentence: String
+    let advice: String?
+    /// What mends it, for a finding of `--production`.
+    var remedy: Remedy?
+
+    /// A command that mends a finding.
+    struct Remedy {
+        let command: String
+        /// Whether it restarts nodes, or takes effect only at their next start.
+        var needsRestart: Bool = false
+    }
+
+    var lines: [String] {
+        let head = verdict.rawValue + String(repeating: " ", count: 9 - verdict.rawValue.count)
+        let steps: [String] =
+            remedy.map {
+                [
+                    $0.needsRestart
+                        ? "This needs a restart of each node in turn:" : "This needs no restart:",
+                    "  " + $0.command,
+                ]
+            } ?? []
+        return ["\(head)\(check): \(sentence)"]
+            + ((advice.map { [$0] } ?? []) + steps).map { "         \($0)" }
+    }
+
+    var json: JSON {
+        .object([
+            ("verdict", .string(verdict.rawValue)), ("check", .string(check)),
+            ("finding", .string(sentence)), ("advice", JSON(advice)),
+        ]).with(
+            remedy.map { [("command", .string($0.command)), ("restart", .bool($0.needsRestart))] }
+                ?? [])
+    }
+}

@@ -1,0 +1,278 @@
+import Administration
+import Commands
+import Configuration
+import Encoding
+import KafkaClient
+import KafkaMessages
+
+/// The checks of `strom doctor --production`, which follow docs/how-to/production.md.
+///
+/// A finding has failed if it risks acknowledged records or leaves the cluster open, and is a warning otherwise.
+struct ProductionChecklist {
+    private let overview: ClusterOverview
+    private let review: BrokerReview
+    private let topics: [String: [SettingReport]]
+    private let hasQuotas: Bool
+    private let mayMissTopics: Bool
+    /// The options with which a command reaches this cluster.
+    private let options: String
+
+    /// Asks the cluster for all that the checks need.
+    init(_ options: ClientOptions) throws {
+        let inspector = try ClusterInspector(options)
+        let client: KafkaClient = try options.client()
+        overview = try inspector.overview()
+        let running: [Int32] = overview.nodes.filter { $0.isBroker && $0.state == .up }.map(\.id)
+        let settings = Dictionary(
+            uniqueKeysWithValues: try running.map { ($0, try client.configs(of: .broker($0))) })
+        review = BrokerReview(brokers: settings, options: options.repeated)
+        topics = try client.configs(
+            nil, ofTopics: overview.topics.filter { !$0.isInternal }.map(\.name))
+        hasQuotas = try !client.quotas(of: []).isEmpty
+        mayMissTopics = inspector.mayMissTopics
+        self.options = options.repeated
+    }
+
+    /// One or more findings for each check, in the order of the page.
+    var findings: [Finding] {
+        let checks: [(name: String, fine: String, found: [Gap?])] = [
+            ("health", "the cluster has no problem", health),
+            ("nodes", "one node can fail", nodes),
+            ("records", "acknowledged records are on two disks", records),
+            ("topics", "no topic is less safe than the brokers' settings", ownSettings),
+            ("disks", "a dead broker is replaced, and a missing disk is noticed", disks),
+            ("security", "listeners have TLS and logins, and ACLs apply", security),
+            ("monitoring", "the brokers serve metrics", monitoring),
+        ]
+        let found: [Finding] = checks.flatMap { name, fine, gaps -> [Finding] in
+            let all: [Finding] = gaps.compactMap { $0 }.map {
+                Finding(
+                    verdict: $0.verdict, check: name, sentence: $0.sentence, advice: $0.advice,
+                    remedy: $0.remedy)
+            }
+            return all.isEmpty
+                ? [Finding(verdict: .fine, check: name, sentence: fine, advice: nil)] : all
+        }
+        return found + [
+            Finding(
+                verdict: .unchecked, check: "the rest",
+                sentence:
+                    "machines, open files, producers' settings, backups and the renewal of certificates",
+                advice: "Go through them with docs/how-to/production.md.")
+        ]
+    }
+
+    /// A finding without the name of its check.
+    struct Gap {
+        let verdict: Finding.Verdict
+        let sentence: String
+        let advice: String
+        let remedy: Finding.Remedy
+    }
+
+    // MARK: Checks
+
+    private var health: [Gap?] {
+        let count: Int = overview.problems().count
+        return [
+            gap(
+                if: count > 0, .failed, "the cluster has \(Count.of(count, "problem"))",
+                "The status says what to do.", run: "cluster status"),
+            gap(
+                if: mayMissTopics, .doubtful, "topics that you may not describe were not checked",
+                "Check as a user who may describe them all.",
+                run:
+                    "acl add --allow USER --topic '*' --operation describe --operation describe-configs"
+            ),
+        ]
+    }
+
+    private var nodes: [Gap?] {
+        let count: Int = overview.nodes.count(where: \.isBroker)
+        let isLocal: (ClusterNode) -> Bool = {
+            $0.address.map { ResourceAddress.isLoopback($0.host) } ?? false
+        }
+        let local: [Int32] = overview.nodes.filter(isLocal).map(\.id)
+        // A cluster without volumes has one voter by design.
+        let lacksVoters: Bool =
+            overview.voters.count < 3 && !review.any("strom.metadata.in.tier") { $0 == "true" }
+        return [
+            count >= 3
+                ? nil
+                : Gap(
+                    verdict: .failed, sentence: "the cluster has \(Count.of(count, "broker"))",
+                    advice: "Start more on other machines, until there are three.",
+                    remedy: .init(
+                        command:
+                            "strom serve --join \(overview.nodes.first?.address?.description ?? "HOST:PORT")"
+                    )),
+            gap(
+                if: count >= 3 && lacksVoters, .failed,
+                "the quorum has \(Count.of(overview.voters.count, "voter"))",
+                "With three, one can fail.", run: "cluster add-voter NODE"),
+            local.isEmpty
+                ? nil
+                : Gap(
+                    verdict: .failed,
+                    sentence: "only its own machine can reach \(review.names(of: local))",
+                    advice: "Advertise a name that clients and the other nodes can reach.",
+                    remedy: review.inFile("advertised.listeners=LISTENER://HOST:PORT")),
+            review.setting(
+                "broker.rack", .doubtful, to: "RACK",
+                "Replicas are spread only over racks that are named."
+            ) { $0.isEmpty },
+        ]
+    }
+
+    private var records: [Gap?] {
+        [
+            review.setting(
+                "min.insync.replicas", .failed, to: "2",
+                "An acknowledged record may be on only one disk."
+            ) { $0 == "1" },
+            review.setting(
+                "strom.durability", .failed, to: "sync",
+                "A power cut can lose acknowledged records."
+            ) { $0 != "sync" },
+            review.setting(
+                "unclean.leader.election.enable", .failed, to: "false",
+                "An election can lose records."
+            ) { $0 == "true" },
+            review.setting(
+                "default.replication.factor", .doubtful, to: "3",
+                "A topic can get fewer than three replicas."
+            ) { Int($0) ?? 0 < 3 },
+            review.setting(
+                "auto.create.topics.enable", .doubtful, to: "false",
+                "A misspelt name makes a topic."
+            ) { $0 == "true" },
+        ]
+    }
+
+    private var ownSettings: [Gap?] {
+        func value(_ key: String, of topic: String, isOwn: Bool = false) -> String? {
+            topics[topic]?.first { $0.name == key && (!isOwn || $0.isSet(for: .topic(topic))) }?
+                .value?.lowercased()
+        }
+        let classic: [TopicSummary] = overview.topics.filter {
+            !$0.isInternal && value("diskless.enable", of: $0.name) != "true"
+        }
+        let thin: [String] = classic.filter { $0.replicas < 3 }.map(\.name).sorted()
+        var found: [Gap?] = [
+            gap(
+                if: !thin.isEmpty, .failed,
+                "\(Count.of(thin.count, "topic")) with fewer than three replicas",
+                "Records can be lost with one disk, or writes stop with one broker.",
+                line: commandLine("topic reassign", names: thin, options: " --replicas 3\(options)")
+            )
+        ]
+        for name in classic.map(\.name).sorted() {
+            for (key, risky) in [
+                ("min.insync.replicas", "1"), ("unclean.leader.election.enable", "true"),
+                ("strom.durability", "async"),
+            ] {
+                found.append(
+                    gap(
+                        if: value(key, of: name, isOwn: true) == risky, .failed,
+                        "topic \(name) has \(key)=\(risky)",
+                        "It can lose acknowledged records.",
+                        run: "config delete --topic=\(name) \(key)"))
+            }
+        }
+        for name in topics.keys.sorted()
+        where name != "_schemas" && value("cleanup.policy", of: name)?.contains("compact") == true {
+            found.append(
+                gap(
+                    if: value("strom.keys.partitioner", of: name) == "auto", .doubtful,
+                    "the compacted topic \(name) has no strom.keys.partitioner",
+                    "A key can get two rows. Name murmur2 for Java's producers, or crc32 for librdkafka's.",
+                    run: "config set --topic=\(name) strom.keys.partitioner=murmur2"))
+        }
+        return found
+    }
+
+    private var disks: [Gap?] {
+        [
+            review.setting("strom.balance", .doubtful, to: "on", "Nothing replaces a dead broker.")
+            {
+                $0 != "on"
+            },
+            // The brokers of a cluster without volumes begin empty at each start.
+            review.any("strom.metadata.in.tier") { $0 == "true" }
+                ? nil
+                : review.setting(
+                    "strom.require.data", .doubtful, to: "true",
+                    "A broker without its disk begins empty."
+                ) { $0 == "false" },
+        ]
+    }
+
+    private var security: [Gap?] {
+        let open: [Int32] = review.brokers.keys.sorted().filter {
+            !review.openListeners(of: $0).isEmpty
+        }
+        let names: String = Set(open.flatMap(review.openListeners)).sorted().joined(separator: ", ")
+        return [
+            open.isEmpty
+                ? nil
+                : Gap(
+                    verdict: .failed,
+                    sentence:
+                        "listeners of \(review.names(of: open)) lack TLS or a login: \(names)",
+                    advice:
+                        "First set up certificates and users, as examples/secure.properties shows.",
+                    remedy: review.inFile("listeners=SASL_SSL://:9093")),
+            review.setting(
+                "authorizer.class.name", .failed,
+                to: "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "Every client may do everything. First put the nodes' user and your own into super.users."
+            ) { $0.isEmpty },
+            review.setting(
+                "super.users", .failed, to: "User:ADMIN;User:BROKER",
+                "A client without a login may do everything."
+            ) {
+                $0.contains("user:anonymous")
+            },
+            review.setting(
+                "allow.everyone.if.no.acl.found", .doubtful, to: "false",
+                "A resource without an ACL is open to all."
+            ) { $0 == "true" },
+            review.setting(
+                "strom.admin.listener", .doubtful, to: "HTTPS://:9644",
+                "Metrics and the console are not encrypted."
+            ) {
+                listItems($0).contains { $0.hasPrefix("http://") && !BrokerReview.isLocal($0) }
+            },
+            gap(
+                if: !hasQuotas, .doubtful, "no client has a quota",
+                "One client can take a broker from all others.",
+                run: "quota set --default-user request_percentage=200"),
+        ]
+    }
+
+    private var monitoring: [Gap?] {
+        [
+            review.setting(
+                "strom.admin.listener", .doubtful, to: "HTTPS://:9644",
+                "Prometheus gets no metrics, so no alert fires."
+            ) { $0.isEmpty }
+        ]
+    }
+
+    private func gap(
+        if isWrong: Bool, _ verdict: Finding.Verdict, _ sentence: String, _ advice: String,
+        run words: String
+    ) -> Gap? {
+        gap(if: isWrong, verdict, sentence, advice, line: "strom \(words)\(options)")
+    }
+
+    private func gap(
+        if isWrong: Bool, _ verdict: Finding.Verdict, _ sentence: String, _ advice: String,
+        line: String
+    ) -> Gap? {
+        isWrong
+            ? Gap(
+                verdict: verdict, sentence: sentence, advice: advice, remedy: .init(command: line))
+            : nil
+    }
+}

@@ -1,0 +1,33 @@
+"""`strom doctor --production`: each finding has a command that mends it."""
+
+import json
+import os
+import subprocess
+
+from lib.cluster import until
+from lib.commands import run, strom
+from lib.strom import binary
+
+
+def findings(broker):
+    return [each for each in json.loads(run(broker, "doctor", "--production", "--json").stdout) if each["verdict"] in ("warning", "failed")]
+
+
+def test_the_commands_of_the_findings_mend_them(cluster_of, tmp_path):
+    cluster = cluster_of(3, ["unclean.leader.election.enable=true"])
+    broker = cluster.nodes[0]
+    strom(broker, "topic", "create", "thin", "--replicas", "1", "-c", "min.insync.replicas=1")
+    strom(broker, "topic", "create", "prices", "-c", "cleanup.policy=compact")
+    strom(broker, "config", "set", "--broker", str(broker.node), "unclean.leader.election.enable=true")
+    until(lambda: not any(each["check"] == "health" or "voter" in each["finding"] for each in findings(broker)), "three voters")
+    before = findings(broker)
+    said = " ".join(each["finding"] for each in before)
+    for words in "min.insync.replicas is 1", "topic thin has", "1 topic with fewer", "prices has no strom.keys", "unclean", "authorizer", "quota":
+        assert words in said, said
+    (tmp_path / "strom").symlink_to(os.path.abspath(binary()))
+    for each in before:
+        if not each["restart"]:
+            subprocess.run(["bash", "-ec", each["command"]], env={"PATH": f"{tmp_path}:/usr/bin"}, check=True)
+    until(lambda: findings(broker) == [each for each in before if each["restart"]], "only what needs a restart is left")
+    shown = run(broker, "doctor", "--production", code=1).stdout
+    assert "ok       topics:" in shown and "This needs a restart" in shown, shown
