@@ -310,3 +310,46 @@ def test_the_usual_addresses(world: World, enter) -> None:
             assert shell.out(f"strom schema list --json -b {second.bootstrap}") == "[]\n"
             hosts.write_text("127.0.0.1 localhost second\n")
             assert "cannot be reached from here" in shell.error(f"strom schema list -b {second.bootstrap}")
+
+
+@pytest.mark.parametrize("name", ["brokers", "metadata.broker.list", "bootstrap.server", "spring.kafka.bootstrap-servers", "hosts"])
+def test_no_command_acts_while_it_ignores_an_address(world: World, name: str) -> None:
+    shell, here, other = Shell(world), world.open.bootstrap, world.secured.bootstrap
+    delete = f"strom topic delete open -X {name}={other}"
+    assert f"reads the property {name}, so STROM_BOOTSTRAP would choose" in shell.error(delete, 64, STROM_BOOTSTRAP=here)
+    shell.error(f"{delete} -b {here}", 64)
+    if name != "hosts":
+        shell.error(f"echo {name}={other} > file; strom topic delete open --command-config file", 64, STROM_BOOTSTRAP=here)
+    assert shell.cluster(f"-X {name}={here}", STROM_BOOTSTRAP=here) == "open"
+    assert "different brokers" in shell.error(f"strom topic delete open -b {here} -X bootstrap.servers={other}", 64)
+
+
+def test_properties_that_nothing_reads_are_named_but_not_those_of_an_applications_file(world: World) -> None:
+    shell = Shell(world)
+    shell.out("printf 'linger.ms=5\\nzookeeper.connect=zk:2181\\nsecurity.protocl=SSL\\n' > file")
+    said = shell.error(f"strom topic list -b {world.open.bootstrap} --command-config file -X retries=3 -X client.id=a", 0)
+    assert said.splitlines() == [
+        "strom: warning: no command reads the property retries",
+        "strom: warning: no command reads the property security.protocl; did you mean security.protocol?"]
+
+
+def test_a_command_that_destroys_names_its_cluster_and_a_profile_what_overrides_it(world: World) -> None:
+    shell, here = Shell(world), world.open.bootstrap
+    assert "STROM_BOOTSTRAP is set" in shell.error(f"strom profile create dev -b {here} --use", 0, STROM_BOOTSTRAP=here)
+    for words in "list", "show":
+        assert "STROM_BOOTSTRAP is set" in shell.error(f"strom profile {words}", 0, STROM_BOOTSTRAP=here)
+        assert not shell.error(f"strom profile {words}", 0)
+    shell.out("strom topic create doomed")
+    for words in "topic delete-records doomed --before end", "config set --topic doomed retention.ms=1", "topic delete doomed":
+        assert shell.error(f"strom {words}", 0) == f"strom: the cluster is {here} (profile dev)\n"
+    assert "(STROM_BOOTSTRAP)" in shell.error("strom group delete none", STROM_BOOTSTRAP=here)
+    assert f"the registry is http://{world.open.admin}" in shell.error("strom schema delete none --if-exists", 0).replace("localhost", "127.0.0.1")
+
+
+def test_the_examples_follow_no_profile(world: World) -> None:
+    shell = Shell(world)
+    shell.out(f"strom profile create dev -b {world.open.bootstrap} --use")
+    # This strom shows what a real one would find, since that would connect to the usual port.
+    shell.out("printf '#!/bin/sh\\necho \"profile=${STROM_PROFILE-unset}\"' > shows; chmod +x shows")
+    for example in (Path(__file__).parents[2] / "examples/lake").glob("*.sh"):
+        assert set(shell.out(f"bash {example}", STROM="./shows").split()) == {"profile="}

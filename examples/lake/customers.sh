@@ -3,6 +3,8 @@
 # First start a broker: strom serve --http 9644
 set -euo pipefail
 strom=${STROM:-strom}
+# The commands reach localhost:9092 or STROM_BOOTSTRAP, and never the cluster of your profile.
+export STROM_PROFILE=
 
 "$strom" topic create customers --config cleanup.policy=compact --config strom.index=key \
     --config strom.lake=iceberg --config strom.lake.history=changelog,binlog

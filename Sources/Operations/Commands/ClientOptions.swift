@@ -65,7 +65,7 @@ package final class ClientOptions: ParsableArguments {
                 bootstrap: bootstrap, profile: profile, file: propertiesFile,
                 properties: givenProperties),
             variables: Environment.all())
-        if let warning = choice.warning { Notice.print(warning) }
+        for warning in choice.warnings { Notice.print(warning) }
         SuggestedCommands.change { suggested in
             suggested.clusterOptions = choice.options
             suggested.profile = propertiesFile == nil ? choice.profile?.name : nil
@@ -98,6 +98,20 @@ package final class ClientOptions: ParsableArguments {
                 "a quota slows this client down: the next request waits \(seconds) seconds")
         }
         return client
+    }
+
+    /// Says which cluster the command is about to destroy something in, and what has chosen it.
+    package func announceCluster() throws(Failure) {
+        let choice: ClusterChoice = try choice()
+        Notice.print("the cluster is \(choice.brokers) (\(choice.source))")
+    }
+
+    /// Announces the cluster if one of these settings can delete records.
+    package func announceCluster(ifChanging settings: [String]) throws(Failure) {
+        guard
+            settings.contains(where: { $0.contains("retention") || $0.contains("cleanup.policy") })
+        else { return }
+        try announceCluster()
     }
 
     /// A client that writes records.

@@ -1,5 +1,6 @@
 import Configuration
 import Encoding
+import KafkaClient
 import Syscalls
 
 /// Decides which cluster a command connects to, and with which properties.
@@ -42,6 +43,49 @@ package struct ClusterChoice {
         self.own = own
         self.profile = profile
         properties = profile.map { own.over($0.properties) } ?? own
+        try refuseIgnoredAddresses()
+    }
+
+    /// Throws if a property names other brokers than those which the command would use.
+    ///
+    /// The flag and `bootstrap.servers` override a file, which can hold the settings of other programs too.
+    private func refuseIgnoredAddresses() throws(Failure) {
+        let filed: [KeyValue] =
+            flags.bootstrap != nil || own[Self.servers] != nil
+            ? []
+            : own.values.map { KeyValue(key: $0.key, value: $0.value) }.filter(\.isNamedForBrokers)
+        let given: [KeyValue] = flags.properties.filter {
+            $0.key == Self.servers
+                ? flags.bootstrap != nil && !$0.value.isEmpty
+                : $0.isNamedForBrokers || !$0.isRead && $0.hasAddress
+        }
+        let used = Set((try? BootstrapAddress.parse(brokers)) ?? [])
+        let ignored: [KeyValue] = (given + filed).filter {
+            (try? BootstrapAddress.parse($0.value)).map(Set.init) != used
+        }
+        guard let name = ignored.map(\.key).min() else { return }
+        guard name != Self.servers else {
+            throw Failure(
+                "--bootstrap and the property \(name) name different brokers",
+                advice: "Leave one of them out.", exitCode: ExitStatus.usage)
+        }
+        throw Failure(
+            "no command reads the property \(name), so \(source) would choose the brokers",
+            advice: "Rename it to \(Self.servers), or use --bootstrap.", exitCode: ExitStatus.usage)
+    }
+
+    /// The brokers to connect to first, as a list.
+    package var brokers: String {
+        flags.bootstrap ?? properties[Self.servers] ?? variables["STROM_BOOTSTRAP"]
+            ?? "localhost:9092"
+    }
+
+    /// What has named the brokers.
+    var source: String {
+        if flags.bootstrap != nil { return "--bootstrap" }
+        if own[Self.servers] != nil { return "the property \(Self.servers)" }
+        if let profile { return "profile \(profile.name)" }
+        return variables["STROM_BOOTSTRAP"] == nil ? "the default" : "STROM_BOOTSTRAP"
     }
 
     private static func checkBrokers(
@@ -51,15 +95,6 @@ package struct ClusterChoice {
             throw Failure(
                 "profile \(profile.name) has no \(servers)",
                 advice: "`strom profile set \(profile.name) -b HOST:PORT` names its brokers.")
-        }
-        // The first is librdkafka's other name for the brokers.
-        let meantAsBrokers = own.values.keys.filter {
-            $0 == "metadata.broker.list" || nearest(to: $0, among: [servers]) != nil
-        }
-        if !own.isGiven(servers), let name = meantAsBrokers.min() {
-            throw Failure(
-                "no command reads the property \(name), so profile \(profile.name) would choose the brokers",
-                advice: "Rename it to \(servers), or use --bootstrap.", exitCode: ExitStatus.usage)
         }
         guard own.isGiven(servers), own[servers] != brokers else { return }
         throw Failure(
@@ -77,12 +112,25 @@ package struct ClusterChoice {
     /// The properties for a server that a flag names: a profile counts only if `--profile` names it.
     package var namedProperties: ClientProperties { flags.profile == nil ? own : properties }
 
-    /// What the user should know, if two variables contradict each other.
-    var warning: String? {
-        guard flags.profile == nil, brokersOfVariable != nil,
-            let name = variables["STROM_PROFILE"], !name.isEmpty
-        else { return nil }
-        return "STROM_BOOTSTRAP is set, so the profile \(name) of STROM_PROFILE is not used"
+    /// What the user should know: that two variables contradict each other, or that nothing reads a property.
+    ///
+    /// A file may be that of an application, so of its properties only the misspelt ones are named.
+    var warnings: [String] {
+        var found: [String] = own.values.keys.sorted().compactMap { name in
+            let property = KeyValue(key: name, value: "")
+            let isGiven: Bool = flags.properties.contains { $0.key == name }
+            guard !property.isRead, isGiven || property.intendedName != nil else { return nil }
+            return
+                "warning: no command reads the property \(isGiven ? name : ClientProperties.shown(name: name))"
+                + (property.intendedName.map { "; did you mean \($0)?" } ?? "")
+        }
+        if flags.profile == nil, brokersOfVariable != nil, let name = variables["STROM_PROFILE"],
+            !name.isEmpty
+        {
+            found.append(
+                "STROM_BOOTSTRAP is set, so the profile \(name) of STROM_PROFILE is not used")
+        }
+        return found
     }
 
     private var brokersOfVariable: String? {

@@ -111,7 +111,7 @@ def test_a_prepared_transaction_is_shown_as_such_and_its_abort_warns(api):
     assert "timeout      none" in strom(api.broker, "txn", "describe", "shown")
     assert "prepared" not in strom(api.broker, "txn", "describe", "shown-not")
     until(lambda: gauges(api)[0] == 1 and 0 < gauges(api)[1] < 600, "the metrics")
-    assert run(api.broker, "txn", "abort", "shown-not", code=0).stderr == ""
+    assert run(api.broker, "txn", "abort", "shown-not", code=0).stderr.count("\n") == 1
     assert "is prepared" in run(api.broker, "txn", "abort", "shown", code=0).stderr
     assert not api.get("/transactions/shown")["prepared"] and gauges(api) == (0, 0)
 

@@ -6,7 +6,8 @@ package final class RegistryConnection: RegistryTransport {
     /// Gives the value of the header `Authorization` for a request.
     package typealias Login = () throws(RegistryError) -> String
 
-    private let addresses: [RegistryAddress]
+    /// The servers of the registry.
+    package let addresses: [RegistryAddress]
     private let login: Login?
     private let headers: [(name: String, value: String)]
     private let http: HttpClient

@@ -39,6 +39,7 @@ struct AclDelete: ParsableCommand {
     }
 
     func run() throws {
+        try options.announceCluster()
         let deleted = try options.client().deleteAcls(matching: try filters())
         guard !deleted.isEmpty || options.json else {
             return try Output.print(["nothing to do: no ACL matches"])

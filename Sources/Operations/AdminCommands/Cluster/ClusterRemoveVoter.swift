@@ -32,6 +32,7 @@ struct ClusterRemoveVoter: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        if !dryRun { try options.announceCluster() }
         let voters = VoterChanges(client: try options.client(), isDryRun: dryRun)
         var removed: [JSON] = []
         try Each.of(nodes) { node in

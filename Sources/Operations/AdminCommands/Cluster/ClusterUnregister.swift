@@ -24,6 +24,7 @@ struct ClusterUnregister: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         var removed: [JSON] = []
         try Each.of(brokers) { broker in

@@ -21,6 +21,7 @@ struct ConfigDelete: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        try options.announceCluster(ifChanging: keys)
         try SettingChanges(
             set: [], reset: keys, of: target.resource, checkedBy: try options.client()
         ).apply()

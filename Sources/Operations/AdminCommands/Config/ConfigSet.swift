@@ -47,6 +47,7 @@ struct ConfigSet: ParsableCommand {
     func run() throws {
         let file = try addConfigFile.map(PropertyLines.init)
         let set = (file?.entries ?? []).map { KeyValue(key: $0.key, value: $0.value) } + settings
+        try options.announceCluster(ifChanging: set.map(\.key) + unset)
         let client: KafkaClient = try options.client()
         let changes = try SettingChanges(
             set: set, reset: unset, of: target.resource, checkedBy: client)

@@ -24,6 +24,7 @@ struct GroupDelete: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         try Each.delete(try groups.resolved(by: client), asJSON: options.json) { name in
             do {

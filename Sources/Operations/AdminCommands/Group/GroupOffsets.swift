@@ -39,6 +39,7 @@ struct GroupOffsets: ParsableCommand {
     }
 
     func run() throws {
+        if delete { try options.announceCluster() }
         let client = try options.client()
         let group = try client.describeGroup(name)
         let committed = try client.committedOffsets(of: group.id, isShare: group.isShare)

@@ -109,6 +109,7 @@ struct GroupReset: ParsableCommand {
     }
 
     func run() throws {
+        if execute { try options.announceCluster() }
         let client = try options.client()
         let target = targets.first
         if case .time(let time)? = target {

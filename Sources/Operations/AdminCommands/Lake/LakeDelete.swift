@@ -58,6 +58,7 @@ struct LakeDelete: ParsableCommand {
     }
 
     func run() throws {
+        if !dryRun { try options.announceCluster() }
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
         if !status.formats.isEmpty { _ = try client.ask(.flush, about: status.topic) }

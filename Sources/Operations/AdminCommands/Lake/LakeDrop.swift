@@ -35,6 +35,7 @@ struct LakeDrop: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        if !dryRun { try options.announceCluster() }
         let client = try LakeClient(options)
         var dropped: [JSON] = []
         try Each.of(tables) { name in

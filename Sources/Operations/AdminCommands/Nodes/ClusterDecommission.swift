@@ -39,6 +39,7 @@ struct ClusterDecommission: ParsableCommand {
     }
 
     func run() throws {
+        if !dryRun { try options.announceCluster() }
         let all = Set(nodes).sorted()
         var moves = moves
         moves.wait = true

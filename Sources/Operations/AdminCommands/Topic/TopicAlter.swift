@@ -44,6 +44,7 @@ struct TopicAlter: ParsableCommand {
     }
 
     func run() throws {
+        try options.announceCluster(ifChanging: set.map(\.key) + unset)
         do {
             try change(by: try options.client())
         } catch ClientError.noSuchTopic where ifExists {

@@ -41,6 +41,7 @@ struct TopicDelete: ParsableCommand {
     }
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         let names = try matching.map { try TopicPattern.names(matching: $0, by: client) } ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }

@@ -51,6 +51,7 @@ struct TopicDeleteRecords: ParsableCommand {
     }
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         if case .time(let time)? = before { Notice.print(time, for: "--before") }
         var kept: [(partition: PartitionName, first: Offset)] = []

@@ -46,6 +46,7 @@ struct TopicElect: ParsableCommand {
     }
 
     func run() throws {
+        if unclean { try options.announceCluster() }
         let client = try options.client()
         let named = try partitions.flatMap { try $0.places(by: client) }
         let listed =

@@ -65,6 +65,7 @@ struct TxnAbort: ParsableCommand {
     }
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         if let id { return try abort(id, client) }
         if let prefix { return try abort(ofSink: prefix, client) }

@@ -17,6 +17,7 @@ struct UserDelete: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
+        try options.announceCluster()
         let client = try options.client()
         let users = try client.users(names)
         for name in names where !users.contains(where: { $0.name == name }) {

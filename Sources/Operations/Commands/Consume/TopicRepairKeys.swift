@@ -42,6 +42,7 @@ struct TopicRepairKeys: ParsableCommand {
     private static let maxRounds: Int = 100
 
     func run() throws {
+        if !dryRun { try options.announceCluster() }
         let client: KafkaClient = try options.client()
         let settings: [String: String] = try checkedSettings(client)
         let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)

@@ -39,5 +39,6 @@ struct ProfileCreate: ParsableCommand {
         if use { try store.use(name) }
         let next = use ? ", and in use" : "; `strom profile use \(name)` makes it the current one"
         try Output.print(["\(name): created\(next)"])
+        if use { store.printOverrides() }
     }
 }

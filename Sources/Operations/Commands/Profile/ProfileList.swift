@@ -12,6 +12,7 @@ struct ProfileList: ParsableCommand {
     func run() throws {
         let store = ProfileStore()
         let chosen = try store.chosenName()
+        if chosen != nil { store.printOverrides() }
         var table = Table("CURRENT", "NAME", "BROKERS", "PROTOCOL")
         var listed: [JSON] = []
         try Each.of(try store.names()) { name in

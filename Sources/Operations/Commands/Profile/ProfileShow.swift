@@ -15,6 +15,7 @@ struct ProfileShow: ParsableCommand {
     func run() throws {
         let store = ProfileStore()
         let profile = try store.profile(named: try store.name(given: name))
+        if name == nil { store.printOverrides() }
         let values = profile.properties.values
         let shown: [(String, String)] = values.keys.sorted().map { key in
             (

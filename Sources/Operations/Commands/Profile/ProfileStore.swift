@@ -43,6 +43,14 @@ struct ProfileStore {
         return try currentName()
     }
 
+    /// Names the variables of this shell that take precedence over the profile of `strom profile use`.
+    func printOverrides() {
+        for variable in ["STROM_BOOTSTRAP", "STROM_PROFILE", "STROM_REGISTRY"]
+        where Environment.value(of: variable) != nil {
+            Notice.print("\(variable) is set in this shell, and takes precedence")
+        }
+    }
+
     /// The name that is given, or else the chosen one; without either it throws.
     func name(given: String?) throws(Failure) -> String {
         if let given { return given }

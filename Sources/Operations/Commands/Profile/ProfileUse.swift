@@ -1,5 +1,4 @@
 internal import ArgumentParser
-import Syscalls
 
 /// `strom profile use`.
 struct ProfileUse: ParsableCommand {
@@ -30,9 +29,6 @@ struct ProfileUse: ParsableCommand {
     func run() throws {
         try ProfileStore().use(name)
         try Output.print([name.map { "\($0): in use" } ?? "no profile is in use"])
-        for variable in ["STROM_BOOTSTRAP", "STROM_PROFILE", "STROM_REGISTRY"]
-        where name != nil && Environment.value(of: variable) != nil {
-            Notice.print("\(variable) is set in this shell, and takes precedence")
-        }
+        if name != nil { ProfileStore().printOverrides() }
     }
 }

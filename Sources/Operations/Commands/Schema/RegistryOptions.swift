@@ -12,10 +12,8 @@ struct RegistryOption: ParsableArguments {
     var urls: String?
 
     /// A client for the registry that is named, or else for that of the brokers.
-    ///
-    /// `needsBrokers` says whether the command sends other requests to them.
-    func client(_ options: ClientOptions, needsBrokers: Bool = true) throws -> RegistryClient {
-        let search = try RegistrySearch(options, needsBrokers: needsBrokers)
+    func client(_ options: ClientOptions) throws -> RegistryClient {
+        let search = try RegistrySearch(options, needsBrokers: true)
         return RegistryClient(try search.connection(named: urls))
     }
 }
@@ -27,13 +25,20 @@ struct RegistryOptions: ParsableArguments {
 
     var json: Bool { cluster.json }
 
-    /// A client for the registry.
-    func client() throws -> RegistryClient { try registry.client(cluster, needsBrokers: false) }
+    /// A client for the registry; a command that deletes something says which one it is.
+    func client(announcing: Bool = false) throws -> RegistryClient {
+        let connection: RegistryConnection = try connection()
+        if announcing {
+            Notice.print(
+                "the registry is \(connection.addresses.map(\.url).joined(separator: ","))")
+        }
+        return RegistryClient(connection)
+    }
 
     /// The same for copying the whole registry.
-    func copier() throws -> RegistryCopier {
-        RegistryCopier(
-            connection: try RegistrySearch(cluster, needsBrokers: false).connection(
-                named: registry.urls))
+    func copier() throws -> RegistryCopier { RegistryCopier(connection: try connection()) }
+
+    private func connection() throws -> RegistryConnection {
+        try RegistrySearch(cluster, needsBrokers: false).connection(named: registry.urls)
     }
 }

@@ -38,7 +38,7 @@ struct SchemaDelete: ParsableCommand {
     }
 
     func run() throws {
-        let client = try options.client()
+        let client = try options.client(announcing: true)
         guard let schemaVersion else {
             return try Each.delete(subjects.map(\.text), asJSON: options.json) { subject in
                 try exists { try client.delete(subject, only: nil, permanent: permanent) }
