@@ -31,6 +31,7 @@ TOUR = [
     ("mistake", "topics/payments/records?filter=amount >> 5", "amount >> 5"),
     ("empty-topic", "topics/orders.dead-letters", "No records yet"),
     ("keys", "topics/orders/keys", "current record"),
+    ("query", "topics/orders/query", "Query with Flink"),
     ("partitions", "topics/orders/partitions", "Partition 5"),
     ("delete-topic", "topics/orders/groups", "for good", "Delete topic"),
     ("settings", "topics/orders/settings", "4 weeks"),

@@ -58,6 +58,18 @@ def test_the_chosen_theme_stays(site, tab):
     expect(tab.page.locator("body")).to_have_css("background-color", "rgb(15, 19, 24)")
 
 
+def test_a_topic_says_what_it_is_and_how_to_query_it(site, tab):
+    tab.open("topics")
+    tab.submit("Create topic", {"Name": "all-kinds", "Storage": "diskless.enable", "Table": "iceberg", "Look-ups": "key"}, "Create")
+    site.create("defined", ["tea"], configs={"strom.table.definition": "{}"})
+    for topic, kinds in ("all-kinds", ["diskless", "table", "indexed"]), ("defined", ["made by Flink"]):
+        for route in f"topics?q={topic}", f"topics/{topic}/query":
+            tab.open(route)
+            for kind in kinds:
+                expect(tab.page.locator(".badge").get_by_text(kind, exact=True)).to_be_visible()
+    tab.sees("CREATE CATALOG strom", "spark.sql.catalog.strom.url", f'strom.read("{site.url}", "defined")', "duckdb.sql")
+
+
 def test_a_topic_is_created_changed_and_deleted(site, tab):
     tab.open("topics")
     tab.click("Create topic")

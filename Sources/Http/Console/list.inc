@@ -159,78 +159,81 @@ static const unsigned char file53[] = {
 #embed "console/topics/partitions.js"
 };
 static const unsigned char file54[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/readers.js"
 };
 static const unsigned char file55[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file56[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file57[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file58[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file59[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file60[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file61[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file62[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file63[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file64[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file65[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file66[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file67[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file68[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file69[] = {
-#embed "openapi/groups.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file70[] = {
-#embed "openapi/keys.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file71[] = {
-#embed "openapi/moves.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file72[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file73[] = {
-#embed "openapi/records.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file74[] = {
-#embed "openapi/session.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file75[] = {
-#embed "openapi/storage.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file76[] = {
-#embed "openapi/tables.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file77[] = {
-#embed "openapi/topics.json"
+#embed "openapi/tables.json"
 };
 static const unsigned char file78[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file79[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -287,29 +290,30 @@ static const asset all[] = {
     {"console/style/parts.css", file51, sizeof file51},
     {"console/topics/changes.js", file52, sizeof file52},
     {"console/topics/partitions.js", file53, sizeof file53},
-    {"console/ui/chart.js", file54, sizeof file54},
-    {"console/ui/dialog.js", file55, sizeof file55},
-    {"console/ui/form.js", file56, sizeof file56},
-    {"console/ui/highlight.js", file57, sizeof file57},
-    {"console/ui/icons.js", file58, sizeof file58},
-    {"console/ui/jump.js", file59, sizeof file59},
-    {"console/ui/login.js", file60, sizeof file60},
-    {"console/ui/parts.js", file61, sizeof file61},
-    {"console/ui/settings.js", file62, sizeof file62},
-    {"console/ui/shell.js", file63, sizeof file63},
-    {"console/ui/table.js", file64, sizeof file64},
-    {"console/ui/tabs.js", file65, sizeof file65},
-    {"console/ui/view.js", file66, sizeof file66},
-    {"openapi/access.json", file67, sizeof file67},
-    {"openapi/cluster.json", file68, sizeof file68},
-    {"openapi/groups.json", file69, sizeof file69},
-    {"openapi/keys.json", file70, sizeof file70},
-    {"openapi/moves.json", file71, sizeof file71},
-    {"openapi/proxy.json", file72, sizeof file72},
-    {"openapi/records.json", file73, sizeof file73},
-    {"openapi/session.json", file74, sizeof file74},
-    {"openapi/storage.json", file75, sizeof file75},
-    {"openapi/tables.json", file76, sizeof file76},
-    {"openapi/topics.json", file77, sizeof file77},
-    {"openapi/transactions.json", file78, sizeof file78},
+    {"console/topics/readers.js", file54, sizeof file54},
+    {"console/ui/chart.js", file55, sizeof file55},
+    {"console/ui/dialog.js", file56, sizeof file56},
+    {"console/ui/form.js", file57, sizeof file57},
+    {"console/ui/highlight.js", file58, sizeof file58},
+    {"console/ui/icons.js", file59, sizeof file59},
+    {"console/ui/jump.js", file60, sizeof file60},
+    {"console/ui/login.js", file61, sizeof file61},
+    {"console/ui/parts.js", file62, sizeof file62},
+    {"console/ui/settings.js", file63, sizeof file63},
+    {"console/ui/shell.js", file64, sizeof file64},
+    {"console/ui/table.js", file65, sizeof file65},
+    {"console/ui/tabs.js", file66, sizeof file66},
+    {"console/ui/view.js", file67, sizeof file67},
+    {"openapi/access.json", file68, sizeof file68},
+    {"openapi/cluster.json", file69, sizeof file69},
+    {"openapi/groups.json", file70, sizeof file70},
+    {"openapi/keys.json", file71, sizeof file71},
+    {"openapi/moves.json", file72, sizeof file72},
+    {"openapi/proxy.json", file73, sizeof file73},
+    {"openapi/records.json", file74, sizeof file74},
+    {"openapi/session.json", file75, sizeof file75},
+    {"openapi/storage.json", file76, sizeof file76},
+    {"openapi/tables.json", file77, sizeof file77},
+    {"openapi/topics.json", file78, sizeof file78},
+    {"openapi/transactions.json", file79, sizeof file79},
 };

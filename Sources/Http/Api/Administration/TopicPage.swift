@@ -13,8 +13,10 @@ struct TopicPage {
 
     /// The settings that say what kind of topic it is.
     private static let settings: [String] = [
-        "cleanup.policy", "diskless.enable", "remote.storage.enable", "strom.lake",
+        "cleanup.policy", "diskless.enable", "remote.storage.enable", "strom.index", "strom.lake",
     ]
+    /// This one can be long, so a row only says whether it is set.
+    private static let definition: String = "strom.table.definition"
 
     private let poll: BrokerPoll
     private var topics: [TopicSummary]
@@ -88,15 +90,20 @@ struct TopicPage {
 
     func json(_ call: ApiCall) throws -> JSON {
         let settings = try poll.client.configs(
-            Self.settings, ofTopics: topics.map(\.name).filter(call.showsSettings))
+            Self.settings + [Self.definition],
+            ofTopics: topics.map(\.name).filter(call.showsSettings))
         let rows = topics.map { topic in
-            let configs = settings[topic.name]?.map { ($0.name, JSON($0.value)) }
+            let configs = settings[topic.name]?.filter { $0.name != Self.definition }.map {
+                ($0.name, JSON($0.value))
+            }
+            let definition = settings[topic.name]?.first { $0.name == Self.definition }?.value
             return topic.json.with([
                 ("replicas", JSON(topic.replicas)), ("offline", JSON(topic.offline)),
                 ("underReplicated", JSON(topic.underReplicated)),
                 ("records", JSON(known: topic.records(in: ranges))),
                 ("bytes", JSON(known: topic.byteCount(in: sizes))),
                 ("storedBytes", JSON(known: topic.byteCount(in: storedSizes))),
+                ("defined", .bool(definition?.isEmpty == false)),
                 ("configs", configs.map(JSON.object) ?? .null),
             ])
         }

@@ -70,7 +70,7 @@ export function showNode(view, id) {
         h(
             "div.stack",
             { hidden: !problems.length },
-            problems.map((p) => notice("bad", sentence(p.problem), remedy(p))),
+            problems.map((p) => notice("bad", sentence(p.problem), remedy(p, [node]))),
         ),
         hiddenTopics && hiddenTopicsWarning(),
         facts({

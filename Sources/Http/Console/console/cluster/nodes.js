@@ -38,11 +38,20 @@ export const hiddenTopicsWarning = () =>
         "They may be offline. Removing a node or emptying its disk may lose their records.",
     );
 
-/** @param {Api.ClusterProblem} problem */
-export const remedy = ({ advice, commands, purposes }) => [
-    advice && prose(sentence(advice)),
-    commands.map((command, at) => [purposes[at] && dim(sentence(purposes[at]), ":"), code(command)]),
-];
+/** What helps; a command that gives up a node comes last, and folded. @param {Api.ClusterProblem} problem @param {Api.ClusterNode[]} [nodes] */
+export function remedy({ node, advice, commands, purposes, lastResort }, nodes) {
+    const steps = commands.map((command, at) => [purposes[at] && dim(sentence(purposes[at]), ":"), code(command)]);
+    const { host, port } = nodes?.find((each) => each.node === node) ?? {};
+    const isPlain = /^[\w.-]+$/.test(host ?? "");
+    return [
+        advice && prose(sentence(advice)),
+        lastResort && isPlain &&
+        [dim("If it should be running, find out why it does not answer:"), code(`strom doctor ${host}:${port}`)],
+        lastResort
+            ? h("details", {}, h("summary", {}, "If it cannot come back"), h("div.stack.tight", {}, steps))
+            : steps,
+    ];
+}
 
 /** @param {View} view @param {Api.ClusterStatus} status @param {Api.Broker[]} brokers */
 export function nodesTable(view, status, brokers) {

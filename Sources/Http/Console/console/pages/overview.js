@@ -9,8 +9,8 @@ import { session } from "../lib/session.js";
 import { card, dim, empty, facts, heading, notice, stack } from "../ui/parts.js";
 
 /** @param {Api.ClusterStatus} status */
-function verdict({ problems, suggestions, topics, hiddenTopics }) {
-    if (problems.length) return problems.map((p) => notice("bad", sentence(p.problem), remedy(p)));
+function verdict({ nodes, problems, suggestions, topics, hiddenTopics }) {
+    if (problems.length) return problems.map((p) => notice("bad", sentence(p.problem), remedy(p, nodes)));
     if (hiddenTopics) return notice("info", "All nodes are up");
     const more = suggestions.length > 0 && ` See ${plural(suggestions.length, "suggestion")} below.`;
     return [

@@ -2,44 +2,13 @@
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
 import { bytes, count, sentence } from "../lib/format.js";
-import { offers, session } from "../lib/session.js";
+import { tableReaders } from "../topics/readers.js";
 import { confirmLoss } from "../ui/dialog.js";
-import {
-    action,
-    badge,
-    card,
-    code,
-    empty,
-    facts,
-    heading,
-    link,
-    notice,
-    pairs,
-    prose,
-    since,
-    stack,
-} from "../ui/parts.js";
+import { action, badge, card, empty, facts, heading, link, notice, pairs, prose, since, stack } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 
 /** @param {Api.Table} table */
 const stateOf = ({ state, error }) => error ? badge("failing", "bad") : badge(state, state === "active" ? "good" : "");
-
-/** @param {string} name */
-function queries(name) {
-    if (!offers("catalog")) {
-        return notice("info", "The catalog is off", prose("Readers need `catalog` in `strom.admin.services`."));
-    }
-    const uri = new URL("../iceberg", location.href), needsLogin = session.canLogOut;
-    const login = needsLogin
-        ? `\n    CLIENT_ID 'USER', CLIENT_SECRET 'PASSWORD', OAUTH2_SERVER_URI '${uri}/v1/oauth/tokens'`
-        : " AUTHORIZATION_TYPE 'none'";
-    const sql =
-        `ATTACH '' AS lake (TYPE iceberg, ENDPOINT '${uri}',${login});\nSELECT * FROM lake.live."${name}" LIMIT 10;`;
-    const python = `from pyiceberg.catalog import load_catalog
-catalog = load_catalog("strom", uri="${uri}"${needsLogin ? ', credential="USER:PASSWORD"' : ""})
-print(catalog.load_table(("live", "${name}")).scan(limit=10).to_arrow())`;
-    return [card("Query with DuckDB", null, stack(code(sql))), card("Query with Python", null, stack(code(python)))];
-}
 
 /** @param {View} view @param {Api.Table} t */
 function one(view, t) {
@@ -74,7 +43,7 @@ function one(view, t) {
             "Bad records": count(t.badRecords),
             "Last commit": since(t.commitTimeMs),
         }),
-        queries(t.table),
+        tableReaders(t.table),
         card(
             "Storage",
             null,

@@ -8,6 +8,7 @@ import { lookUp } from "../records/keys.js";
 import { countRecords } from "../records/scan.js";
 import { remove } from "../topics/changes.js";
 import { health, partitionsTable, traits } from "../topics/partitions.js";
+import { readers } from "../topics/readers.js";
 import { action, button, facts, heading, since } from "../ui/parts.js";
 import { settingsTable } from "../ui/settings.js";
 import { showTabs } from "../ui/tabs.js";
@@ -33,14 +34,14 @@ export function show(view, name, tab = "records") {
         view.draw();
     }
     function head() {
-        const { partitions, configs } = topic;
+        const { partitions } = topic;
         const badges = [
             health(
                 // Without a quorum, the metadata still names a leader that is down.
                 sum(partitions, (p) => +(p.leader === null || p.end === null)),
                 sum(partitions, (p) => +(p.inSync.length < p.replicas.length)),
             ),
-            traits(configs),
+            traits(topic),
         ];
         return [
             heading(name, {
@@ -73,6 +74,7 @@ export function show(view, name, tab = "records") {
         Keys: () => (keys ??= lookUp(view, name, () => topic.configs?.["strom.index"]))(),
         Partitions: () => () => partitionsTable(view, topic),
         Groups: () => groupsTable(view, name),
+        Query: () => () => readers(name, !!topic.configs?.["strom.lake"]),
         async Settings() {
             const settings = await view.get("topics/{topic}/configs", [name]);
             return () =>

@@ -31,7 +31,7 @@ export const show = (view) =>
             {
                 title: "Topic",
                 value: (t) => t.topic,
-                cell: (t) => [link("topics", t.topic), t.internal && badge("internal"), traits(t.configs)],
+                cell: (t) => [link("topics", t.topic), t.internal && badge("internal"), traits(t)],
                 classes: "wrap",
             },
             { title: "Health", value: (t) => t.offline, cell: (t) => health(t.offline, t.underReplicated) },

@@ -24,13 +24,29 @@ export function create() {
                 }),
                 field("Retention", "retention.ms", { placeholder: "default", hint: "Such as 4 weeks, or unlimited" }),
             ),
+            choice("Storage", "storage", {
+                "": "default",
+                "remote.storage.enable": "Tiered: old records in the object store",
+                "diskless.enable": "Diskless: all in the object store",
+            }),
+            row(
+                choice("Table", "strom.lake", {
+                    "": "none",
+                    iceberg: "Iceberg",
+                    delta: "Delta Lake",
+                    hudi: "Hudi",
+                    paimon: "Paimon",
+                }),
+                choice("Look-ups", "strom.index", { "": "none", key: "By key" }),
+            ),
             field("More settings", "more", {
                 rows: 2,
-                placeholder: "strom.lake=iceberg",
+                placeholder: "max.message.bytes=2 MiB",
                 hint: "One NAME=VALUE in each line",
             }),
         ],
-        async act({ topic, partitions, replicas, more, ...chosen }) {
+        async act({ topic, partitions, replicas, storage, more, ...chosen }) {
+            if (storage) chosen[storage] = "true";
             const lines = more.split("\n").filter((line) => line.trim()).map((line) => line.trim().split(/ *= *(.*)/));
             const all = [...Object.entries(chosen).filter(([, value]) => value), ...lines];
             const configs = Object.fromEntries(all.map(([key, value = ""]) => [key, plain(key, value)]));

@@ -12,12 +12,14 @@ export function health(offline, behind) {
     return behind ? badge(`${count(behind)} under-replicated`, "warn") : badge("in sync", "good");
 }
 
-/** @param {Api.Topic["configs"]} configs */
-export const traits = (configs) => [
+/** @param {{configs: Api.Topic["configs"], defined?: boolean}} topic */
+export const traits = ({ configs, defined }) => [
     configs?.["cleanup.policy"]?.includes("compact") && badge("compacted"),
     configs?.["diskless.enable"]?.toLowerCase() === "true" && badge("diskless"),
     configs?.["remote.storage.enable"] === "true" && badge("tiered"),
     configs?.["strom.lake"] && badge("table"),
+    configs?.["strom.index"] && badge("indexed"),
+    (defined || configs?.["strom.table.definition"]) && badge("made by Flink"),
 ];
 
 /** @param {{storedBytes: number | null}} row */
