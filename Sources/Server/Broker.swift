@@ -116,6 +116,7 @@ package struct Broker {
         // Who does not want to read it may close it.
         try? StandardStream.output.write(line)
         Process.notifySupervisor("READY=1")
+        MemoryFit(of: broker, hasListener: admin != nil).warn(log)
         log.info(
             "serving",
             [
