@@ -1,6 +1,8 @@
 """The Python package as its users see it: the fixture `strom` comes from the installed wheel."""
 
+import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -214,3 +216,42 @@ def test_tables_name_the_package_that_they_lack(strom, tmp_path):
     command = [sys.executable, "-m", "strom.lake", "lance", url, "orders", tmp_path]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 1 and done.stderr.endswith("pip install pylance\n"), done
+
+
+def test_a_keyword_that_is_no_setting_gives_a_warning(strom, recwarn):
+    strom(auto_create_topics_enable=False)
+    assert not recwarn.list
+    with pytest.warns(UserWarning, match="did you mean auto.create.topics.enable"):
+        strom(auto_create_topic_enable=False)
+
+
+def test_all_listeners_keep_their_ports(strom):
+    broker = strom(listeners="A://127.0.0.1:0,B://127.0.0.1:0", listener_security_protocol_map="A:PLAINTEXT,B:PLAINTEXT",
+                   inter_broker_listener_name="B", strom_admin_listener="HTTP://127.0.0.1:0")
+    assert eventually(lambda: "serving HTTP" in broker.log)
+    broker.kill()
+    broker.start()
+    assert eventually(lambda: broker.log.count("serving HTTP") == 2)
+    for pattern in r"kafka=\S+", r"url=\S+":
+        first, second = re.findall(pattern, broker.log)
+        assert first == second
+
+
+def test_a_cluster_begins_with_its_topics_and_users(strom):
+    topics = {"orders": 2, "prices": {"partitions": 3, "cleanup_policy": "compact"}}
+    cluster = strom(brokers=3, topics=topics, users={"ann": "a, secret]"})
+    login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", "sasl.username=ann", "sasl.password=a, secret]"]
+    cluster[2].kill()
+    cluster[2].start()
+    orders, prices = json.loads(command(cluster[2], "topic", "describe", *topics, "--json", *(f"-X={line}" for line in login)))
+    assert [len(each["replicas"]) for each in orders["partitions"]] == [3, 3]
+    assert len(prices["partitions"]) == 3 and prices["configs"] == {"cleanup.policy": "compact"}
+    with pytest.raises(subprocess.CalledProcessError):
+        command(cluster, "topic", "list")
+    assert command(strom(topics=["a", "b"]), "topic", "list").split() == ["a", "b"]
+    with pytest.raises(BrokerError, match="no.such"):
+        strom(topics={"a": {"no_such": 1}})
+
+
+def test_the_wheel_has_the_alerts():
+    assert os.path.exists(os.path.join(os.path.dirname(lake.__file__), "../share/strom/examples/monitoring/alerts.yaml"))

@@ -2,8 +2,9 @@
 
 from strom import lake
 from strom._api import ApiError
-from strom._broker import Broker, BrokerError, Setting
+from strom._broker import Broker, BrokerError
 from strom._cluster import Cluster
+from strom._contents import Setting
 from strom._fixture import Fixture
 from strom._index import Index, LookupFailed
 from strom._rows import read

@@ -10,18 +10,22 @@ import shutil
 import signal
 import subprocess
 import time
+import warnings
 from pathlib import Path
 from types import TracebackType
-from typing import List, Optional, Sequence, Type, TypeVar, Union
+from typing import Any, List, Mapping, Optional, Type, TypeVar
 
+from strom._contents import Contents, Setting, Topics, as_text
 from strom._processes import BINARY, new_folder
 from strom._quorum import Quorum, knows_all_voters
+from strom._rows import read
 
-Setting = Union[str, int, float, bool, Sequence[str]]
 Self = TypeVar("Self", bound="Broker")
 
 READY = re.compile(r"strom ready kafka=(\S+):(\d+) ")
 HTTP = re.compile(r" admin=(\S+):(\d+)$")
+UNKNOWN = re.compile(r"(\S+ is not a setting and has no effect[^\n\"]*)")
+SERVING = re.compile(r'kafka"?[=:]"?((?:[^\s",]+:\d+,?)+)')
 # Seconds in which a broker must start. It takes milliseconds, but a busy machine can delay it.
 PATIENCE = 60
 
@@ -38,6 +42,7 @@ class Broker:
 
     Keyword arguments are settings of the broker: `num_partitions=3` sets `num.partitions`. With `join`, it becomes part of
     the cluster of another broker. With `http=True`, it serves the schema registry, metrics and health at `url`.
+    It begins with the `topics`, and with `users` clients must log in by SCRAM. A keyword that is no setting gives a warning.
 
     It starts with `with`, `start()` or the first use of `bootstrap`. It ends with the `with` block, or with this process,
     also if that is killed. Its data is then deleted.
@@ -45,11 +50,17 @@ class Broker:
     Writes are confirmed before they are on the disk, because that is faster. `strom_durability="sync"` changes that.
     """
 
-    def __init__(self, *, join: Optional[Broker] = None, **settings: Setting) -> None:
+    def __init__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
+                 **settings: Setting) -> None:
         self._has_http = bool(settings.pop("http", False))
         self._http_host, self._http_port = "", 0
-        self._settings = {name.replace("_", "."): _text(value) for name, value in settings.items()}
+        self._contents = Contents(topics, users or {})
+        self._settings = self._contents.with_logins({name.replace("_", "."): as_text(value) for name, value in settings.items()})
+        # The ports of all listeners, once the broker has run.
+        self._ports: List[str] = []
         self._join = join
+        # A cluster creates them itself, once all its brokers run.
+        self._creates_contents = True
         self._home: Optional[Path] = None
         self._process: Optional[subprocess.Popen[bytes]] = None
         self._host, self._port = "", 0
@@ -90,6 +101,10 @@ class Broker:
         """The id of the process while it runs."""
         return self._process.pid if self._process is not None and self._process.poll() is None else None
 
+    def read(self, *arguments: str, **options: Any) -> Any:
+        """`strom.read` at this broker: `broker.read("orders")`. It also takes a URL first, since the fixture hides the module."""
+        return read(*arguments, **options) if len(arguments) > 1 or "url" in options else read(self.url, *arguments, **options)
+
     def start(self: Self) -> Self:
         """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port.
 
@@ -99,7 +114,7 @@ class Broker:
         if self.pid is not None:
             return self
         self._forget()
-        command = self._command()
+        command, is_new = self._command(), not self._port
         with open(self.home / "log", "ab") as log:
             self._process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, cwd=self.home, env=_environment(),
@@ -109,11 +124,15 @@ class Broker:
         if self._join is not None and self._quorum.voters == [self]:
             self._quorum = self._join._quorum
             self._quorum.members.append(self)
-        if not self._port or self._quorum.has_majority:
+        if is_new or self._quorum.has_majority:
             self._await_ready()
             for member in self._quorum.members:
                 member._await_ready()
             self._await_voters()
+        if is_new:
+            self._read_first_log()
+            if self._creates_contents:
+                self._create_contents()
         return self
 
     def stop(self) -> None:
@@ -165,6 +184,26 @@ class Broker:
         if http is not None:
             self._http_host, self._http_port = http[1], int(http[2])
 
+    def _read_first_log(self) -> None:
+        for sentence in dict.fromkeys(UNKNOWN.findall(self.log)):
+            warnings.warn(f"The broker's keyword {sentence}", stacklevel=3)
+        self._ports = [str(self._port)]
+        # The ready line has only the first listener. The log has all a moment later, unless its level hides them.
+        deadline = time.monotonic() + 2
+        while "," in self._settings.get("listeners", "") and len(self._ports) == 1 and time.monotonic() < deadline:
+            served = SERVING.search(self.log)
+            if served:
+                self._ports = [address.rpartition(":")[2] for address in served[1].split(",")]
+                break
+            time.sleep(0.002)
+
+    def _create_contents(self) -> None:
+        try:
+            self._contents.create(self.bootstrap, _environment(), BrokerError)
+        except BrokerError:
+            self.delete()
+            raise
+
     def _await_voters(self) -> None:
         """Waits until three brokers vote, if so many run for the first time."""
         voters, deadline = self._quorum.next_voters, time.monotonic() + PATIENCE
@@ -190,7 +229,13 @@ class Broker:
             command += ["--http", str(self._http_port)]
         if self._join is not None:
             command += ["--join", self._join.bootstrap]
-        for name, value in self._settings.items():
+        settings = dict(self._settings)
+        if "listeners" in settings and self._port:
+            listeners = settings["listeners"].split(",")
+            settings["listeners"] = ",".join([*(re.sub(r":0\s*$", f":{port}", each) for each, port in zip(listeners, self._ports)), *listeners[len(self._ports):]])
+        if "strom.admin.listener" in settings and self._http_port:
+            settings["strom.admin.listener"] = re.sub(r"^([^,]*):0(?=,|$)", rf"\1:{self._http_port}", settings["strom.admin.listener"])
+        for name, value in settings.items():
             command += ["--override", f"{name}={value}"]
         return command
 
@@ -206,13 +251,6 @@ class Broker:
         self._process, self._is_ready = None, False
         if self in running:
             running.remove(self)
-
-
-def _text(value: Setting) -> str:
-    """The value as in a properties file."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return str(value) if isinstance(value, (str, int, float)) else ",".join(value)
 
 
 def _environment() -> dict[str, str]:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from types import TracebackType
-from typing import Iterator, List, Optional, Type
+from typing import Any, Iterator, List, Mapping, Optional, Type
 
-from strom._broker import Broker, Setting
+from strom._broker import Broker
+from strom._contents import Setting, Topics
 
 
 class Cluster:
@@ -14,21 +15,29 @@ class Cluster:
     It starts and ends like a `Broker`. `cluster[0]` is the first broker: `cluster[0].kill()`.
     """
 
-    def __init__(self, brokers: int = 3, **settings: Setting) -> None:
+    def __init__(self, brokers: int = 3, *, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> None:
         if brokers < 1:
             raise ValueError("a cluster needs at least one broker")
-        first = Broker(join=None, **settings)
-        self.brokers: List[Broker] = [first, *(Broker(join=first, **settings) for _ in range(brokers - 1))]
+        first = Broker(join=None, topics=topics, users=users, **settings)
+        self.brokers: List[Broker] = [first, *(Broker(join=first, topics=(), users=users, **settings) for _ in range(brokers - 1))]
+        for broker in self.brokers:
+            broker._creates_contents = False
+        self._has_contents = False
 
     @property
     def bootstrap(self) -> str:
         """The addresses of all brokers, with commas between them."""
+        if not self._has_contents:
+            self.start()
         return ",".join(broker.bootstrap for broker in self.brokers)
 
     def start(self) -> Cluster:
         """Starts the brokers that do not run, and waits until clients can use all of them."""
         for broker in self.brokers:
             broker.start()
+        if not self._has_contents:
+            self.brokers[0]._create_contents()
+            self._has_contents = True
         return self
 
     def stop(self) -> None:
@@ -45,6 +54,11 @@ class Cluster:
         """Ends all brokers and deletes their data."""
         for broker in self.brokers:
             broker.delete()
+        self._has_contents = False
+
+    def read(self, topic: str, **options: Any) -> Any:
+        """`strom.read` at a broker that runs."""
+        return next((broker for broker in self.brokers if broker.pid), self.brokers[0]).read(topic, **options)
 
     def __getitem__(self, index: int) -> Broker:
         return self.brokers[index]

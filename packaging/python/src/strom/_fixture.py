@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, Union, overload
+from typing import List, Mapping, Optional, Union, overload
 
-from strom._broker import Broker, Setting
+from strom._broker import Broker
 from strom._cluster import Cluster
+from strom._contents import Setting, Topics
 
 
 class Fixture(Broker):
@@ -16,17 +17,17 @@ class Fixture(Broker):
         self._others: List[Union[Broker, Cluster]] = []
 
     @overload
-    def __call__(self, *, brokers: int, **settings: Setting) -> Cluster: ...  # type: ignore[overload-overlap]
+    def __call__(self, *, brokers: int, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> Cluster: ...  # type: ignore[overload-overlap]
 
     @overload
-    def __call__(self, *, join: Optional[Broker] = None, **settings: Setting) -> Broker: ...
+    def __call__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> Broker: ...
 
     def __call__(  # type: ignore[misc]
-        self, *, brokers: Optional[int] = None, join: Optional[Broker] = None, **settings: Setting
+        self, *, brokers: Optional[int] = None, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting
     ) -> Union[Broker, Cluster]:
         if brokers is not None and join is not None:
             raise TypeError("brokers= makes a new cluster, and cannot be used with join=")
-        other = Broker(join=join, **settings) if brokers is None else Cluster(brokers, **settings)
+        other = Broker(join=join, topics=topics, users=users, **settings) if brokers is None else Cluster(brokers, topics=topics, users=users, **settings)
         self._others.append(other)
         return other.start()
 

@@ -1,0 +1,62 @@
+"""The topics and users with which a test's broker begins."""
+
+from __future__ import annotations
+
+import secrets
+import subprocess
+from typing import Callable, Dict, List, Mapping, Sequence, Union
+
+from strom._processes import BINARY
+
+Setting = Union[str, int, float, bool, Sequence[str]]
+#: Names, or for each name its number of partitions or its settings.
+Topics = Union[Sequence[str], Mapping[str, Union[int, Mapping[str, Setting]]]]
+
+#: The user as which brokers log in to each other, and this package to them. A test never needs it.
+NODE_USER = "strom-nodes"
+_NODE_PASSWORD = secrets.token_hex()
+_LOGIN = f'org.apache.kafka.common.security.scram.ScramLoginModule required username="{NODE_USER}" password="{_NODE_PASSWORD}";'
+
+
+def as_text(value: Setting) -> str:
+    """The value as in a properties file."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return str(value) if isinstance(value, (str, int, float)) else ",".join(value)
+
+
+class Contents:
+    def __init__(self, topics: Topics, users: Mapping[str, str]) -> None:
+        self._topics = dict(topics) if isinstance(topics, Mapping) else {name: {} for name in ([topics] if isinstance(topics, str) else topics)}
+        if not isinstance(users, Mapping):
+            raise TypeError('users takes the passwords by name: users={"ann": "secret"}')
+        self._users = dict(users)
+
+    def with_logins(self, settings: Dict[str, str]) -> Dict[str, str]:
+        """The settings of a broker that requires a login, if there are users."""
+        if not self._users:
+            return settings
+        if "listeners" in settings:
+            raise TypeError("users= makes its own listener. With listeners=, name the users in strom_add_scram=.")
+        return {
+            **settings, "listeners": "SASL_PLAINTEXT://127.0.0.1:0",
+            "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config": _LOGIN,
+            "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
+            "super.users": ";".join(filter(None, [f"User:{NODE_USER}", settings.get("super.users")])),
+        }
+
+    def create(self, bootstrap: str, environment: Dict[str, str], failure: Callable[[str], Exception]) -> None:
+        login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", f"sasl.jaas.config={_LOGIN}"] if self._users else []
+
+        def run(words: List[str], name: str, text: str = "") -> None:
+            command = [BINARY, *words, "-b", bootstrap, *(word for line in login for word in ("-X", line)), "--", name]
+            done = subprocess.run(command, input=text, env=environment, capture_output=True, text=True, check=False)
+            if done.returncode:
+                raise failure(done.stderr)
+
+        for name, password in self._users.items():
+            run(["user", "add", "--password-file", "-"], name, password)
+        for name, wish in self._topics.items():
+            settings = {key.replace("_", "."): as_text(value) for key, value in ({"partitions": wish} if isinstance(wish, int) else wish).items()}
+            options = [f"--{key}={value}" if key in ("partitions", "replicas") else f"--config={key}={value}" for key, value in settings.items()]
+            run(["topic", "create", *options], name)
