@@ -1,8 +1,11 @@
 """What Bitnami's Helm chart, and scripts that run inside a container, expect of the image."""
 
+import subprocess
+
 import pytest
 from containers.clients import BITNAMI, admits, inside, logs_in
 from lib.certificates import Certificates
+from lib.strom import ROOT
 
 from containers.image import Container, run
 
@@ -29,9 +32,18 @@ def test_a_chart_with_certificates_and_initial_controllers(image, home):
         image, 2, f"{home}/volume", ["bash", "-ec", script], variables, hosts={"pod-7": "127.0.0.1"}, mounts={"/certs": certificates.home}
     ) as broker:
         broker.wait_for("started")
-        assert admits(broker, 9092, security_protocol="SSL", ssl_truststore_location="/tmp/trust.jks")
+        assert admits(broker, 9092, security_protocol="SSL", ssl_truststore_location="/tmp/trust.jks", ssl_truststore_password="secret")
         shown = inside(broker, "strom cluster quorum -b localhost:9093")
         assert "pod-7" in shown.stdout, shown
+
+
+def test_java_reads_the_trust_store_that_the_stand_in_for_keytool_writes(tmp_path):
+    authorities = [Certificates(f"{tmp_path}/{name}").authority for name in ("a", "b")]
+    script = f". {ROOT}/examples/container/libkafka.sh; " + "; ".join(
+        f"keytool -keystore trust.jks -import -file {path} -storepass 'a secret' -noprompt" for path in authorities)
+    subprocess.run(["bash", "-ec", script], cwd=tmp_path, check=True)
+    listed = subprocess.check_output(["keytool", "-list", "-keystore", "trust.jks", "-storepass", "a secret"], cwd=tmp_path, text=True)
+    assert listed.count("trustedCertEntry") == 2, listed
 
 
 def test_a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools(image, home):
