@@ -22,6 +22,7 @@ EVERYTHING = {
     "topics": [{"name": "8"}], "acls": [{"allow": "9", "producer": True, "topic": "8"}],
     "image": {"digest": "sha256:" + "0" * 64, "pullSecrets": ["1"]},
     "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True},
+    "dashboard": {"enabled": True},
     "external": {
         "enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"},
         "perBroker": FIXED,

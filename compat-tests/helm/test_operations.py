@@ -51,7 +51,6 @@ def test_one_broker_grows_to_three_and_returns(release):
         use_groups_and_transactions(release)
         release.strom("topic", "reassign", TOPIC, "--replicas", "1", "--wait")
         release.shrink(REPLICAS_REMAIN + "1 2.", ["strom-1", "strom-2"], brokers={"replicas": 1})
-        release.replace("strom-0")
         release.expect(brokers=[0], voters=[0])
         release.strom("topic", "create", "later")
         use_groups_and_transactions(release)
@@ -110,6 +109,31 @@ def test_separate_controllers_grow_roll_and_lose_a_volume(release):
         release.expect(brokers=THREE, voters=[1000])
         release.regrow(last, controllers={"replicas": 5})
         release.expect(brokers=THREE, voters=range(1000, 1005))
+
+
+@pytest.mark.long
+def test_the_only_controller_founds_no_second_cluster_on_an_empty_volume(release):
+    release.roll_out(controllers={"replicas": 1}, brokers={"replicas": 1})
+    old = release.pods["strom-controller-0"]
+    release.api("DELETE", f"{release.base}/persistentvolumeclaims/data-strom-controller-0")
+    old.container.process.kill()
+    release.api("DELETE", old.path)
+    old.thread.join()
+    release.wait(lambda: "waiting for a restore" in release.pods["strom-controller-0"].log(), "the controller waits")
+
+
+@pytest.mark.long
+def test_the_nodes_get_another_password_without_an_outage(release):
+    auth = {"enabled": True, "secretName": "passwords", "users": ["admin"], "superUsers": ["admin"]}
+    passwords = {"strom-nodes": "pears", "strom-nodes-2": "plums", "admin": "apples"}
+    release.secret("passwords", passwords)
+    release.roll_out(auth=auth)
+    with Load(release, {"security.protocol": "SASL_PLAINTEXT"} | login("admin", "apples")):
+        release.strom("user", "add", "strom-nodes", "--password-file", "/secrets/passwords/strom-nodes")
+        release.roll_out(auth=auth | {"users": ["admin", "strom-nodes-2"], "superUsers": ["admin", "strom-nodes-2"]})
+        release.roll_out(auth=auth | {"nodeUser": "strom-nodes-2"})
+        release.strom("user", "delete", "strom-nodes")
+        release.expect(brokers=THREE, voters=THREE)
 
 
 def may_evict(release, name):

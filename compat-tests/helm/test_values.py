@@ -1,9 +1,11 @@
 """What the chart makes of values and names, also where Helm only renders it, as for Argo CD."""
 
+import json
 from pathlib import Path
 
 import pytest
 import yaml
+from helm import tools
 from helm.release import CHART
 from helm.samples import AUTH, CONSOLE, DISKLESS, EVERYTHING, FIXED, INGRESS, ISSUED, OPEN, SIDECAR
 from helm.steps import create
@@ -122,3 +124,13 @@ def test_the_hooks_work_as_argo_cd_runs_them(release):
     assert "cluster decommission 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
     assert "could not work together" in check(**DISKLESS)
+
+
+def test_the_chart_installs_the_rules_and_the_dashboard_of_the_examples(release):
+    examples = tools.ROOT / "examples/monitoring"
+    objects = release.rendered(prometheusRule={"enabled": True, "labels": {"release": "ours"}}, dashboard={"enabled": True})
+    rules, dashboard = objects["PrometheusRule", "strom"], objects["ConfigMap", "strom-dashboard"]
+    assert rules["spec"] == yaml.safe_load((examples / "alerts.yaml").read_text()) and rules["metadata"]["labels"]["release"] == "ours"
+    assert json.loads(dashboard["data"]["strom.json"]) == json.loads((examples / "dashboard.json").read_text())
+    assert dashboard["metadata"]["labels"]["grafana_dashboard"] == "1"
+    assert ("PrometheusRule", "strom") not in release.rendered()

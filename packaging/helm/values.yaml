@@ -76,7 +76,8 @@ tls:
 # Logins by SCRAM, and ACLs.
 auth:
   enabled: false # fixed
-  secretName: "" # a Secret with a password under each user's name, and one under strom-nodes
+  secretName: "" # a Secret with a password under each user's name, and one under that of nodeUser
+  nodeUser: strom-nodes # the login of the nodes; or strom-nodes-2, which gives them a new password without an outage
   users: []
   superUsers: [] # those of the users who need no ACLs
   deleteOtherUsers: false
@@ -112,6 +113,16 @@ serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
+
+# The alerts for the Prometheus Operator. They cover all releases that a Prometheus scrapes, so turn them on in one.
+prometheusRule:
+  enabled: false
+  labels: {}
+
+# The dashboard, in a ConfigMap for the sidecar of Grafana's chart.
+dashboard:
+  enabled: false
+  labels: {} # in the place of grafana_dashboard: "1"
 
 disruptionBudget:
   enabled: true

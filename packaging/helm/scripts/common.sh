@@ -7,6 +7,10 @@ set -euo pipefail
 # A broker's node id is its pod's number. That of a separate controller is so much higher.
 export FIRST_CONTROLLER=1000
 
+# A pod gets the password of only one of the two users of the nodes.
+NODE_USER=strom-nodes
+if [[ -f /secrets/passwords/strom-nodes-2 && ! -f /secrets/passwords/strom-nodes ]]; then NODE_USER=strom-nodes-2; fi
+
 fail() {
     printf '%s\n' "$@" >&2
     exit 1
@@ -32,8 +36,8 @@ password_of() {
 # Prints a setting with the login of the nodes. The password is escaped for JAAS, and then for the properties file.
 login_setting() {
     local password
-    password=$(password_of strom-nodes | sed 's/[\\"]/\\&/g; s/\\/\\\\/g')
-    echo "$1=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"strom-nodes\" password=\"$password\";"
+    password=$(password_of "$NODE_USER" | sed 's/[\\"]/\\&/g; s/\\/\\\\/g')
+    echo "$1=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"$NODE_USER\" password=\"$password\";"
 }
 
 # Strom wants the key and the certificate in one file. ..data is one version of the Secret, so that the two match.

@@ -29,6 +29,11 @@ and has no dots. A hash keeps apart the releases whose names must be changed for
 {{- end -}}
 {{- end }}
 
+{{/* The user as which the nodes log in. `--reuse-values` can leave the value out. */}}
+{{- define "strom.nodeUser" -}}
+{{ .Values.auth.nodeUser | default "strom-nodes" }}
+{{- end }}
+
 {{- define "strom.account" -}}
 {{ .Values.serviceAccount.name | default (include "strom.name" .) }}
 {{- end }}

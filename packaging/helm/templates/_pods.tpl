@@ -58,7 +58,7 @@ volumeMounts:
     secretName: {{ quote $root.Values.auth.secretName }}
     optional: {{ last . }}
     items:
-      {{- range prepend (index . 1) "strom-nodes" }}
+      {{- range prepend (index . 1) (include "strom.nodeUser" $root) }}
       - {key: {{ quote . }}, path: {{ quote . }}}
       {{- end }}
 {{- end }}

@@ -59,7 +59,7 @@ strom.admin.hosts: {{ concat (list (include "strom.serviceNames" $root)) $values
 {{- end }}
 {{- if $values.auth.enabled }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: User:{{ prepend $values.auth.superUsers "strom-nodes" | join ";User:" }}
+super.users: User:{{ concat (list "strom-nodes" (include "strom.nodeUser" $root)) $values.auth.superUsers | uniq | join ";User:" }}
 sasl.mechanism.controller.protocol: SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
 {{- end }}

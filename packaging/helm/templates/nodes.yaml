@@ -25,6 +25,14 @@
 {{- if .restartPolicy }}{{ $early = append $early $sidecar }}{{ else }}{{ $late = append $late $sidecar }}{{ end }}
 {{- end }}
 {{- $files := print (include "strom.properties" (list . $role)) (.Files.Glob "scripts/{common.sh,discover,start}").AsConfig }}
+{{- $annotations := dict "checksum/files" (sha256sum $files) }}
+{{- /* A broker reads default.replication.factor only at its start, so the one that is left of three must restart. */}}
+{{- with and $isBroker (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "strom.name" .)) }}
+{{- $isShrinking := and (ge (int .spec.replicas) 3) (eq (int $pool.replicas) 1) }}
+{{- with ternary (toString $.Release.Revision) (dig "strom/shrunk-in" "" (default dict .spec.template.metadata.annotations)) $isShrinking }}
+{{- $_ := set $annotations "strom/shrunk-in" . }}
+{{- end }}
+{{- end }}
 {{- if .Values.disruptionBudget.enabled }}
 ---
 apiVersion: policy/v1
@@ -54,7 +62,7 @@ spec:
   template:
     metadata:
       labels: {{ merge dict $labels (default dict .Values.podLabels) | toJson }}
-      annotations: {{ merge (dict "checksum/files" (sha256sum $files)) (default dict .Values.podAnnotations) | toJson }}
+      annotations: {{ merge $annotations (default dict .Values.podAnnotations) | toJson }}
     spec:
       {{- include "strom.pod" (list . $pool) | nindent 6 }}
       {{- if $isDeployment }}
