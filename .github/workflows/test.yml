@@ -23,8 +23,8 @@ jobs:
       # They mount disks, and make network namespaces. The init process reaps the brokers that they kill.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -35,7 +35,7 @@ jobs:
           scripts/install-dependencies make
           .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: output-of-the-parts
           path: compat-tests/out/parts

@@ -23,6 +23,7 @@ class Binary(BuildHookInterface[Any]):
         prefix = Path(self.root, "src/strom")
         subprocess.run([PACKAGING / "binary", prefix / "bin/strom"], check=True)
         subprocess.run([sys.executable, PACKAGING / "libraries", prefix, "rocksdb", "microhttpd"], check=True)
+        subprocess.run([PACKAGING / "examples", prefix], check=True)
         (prefix / "bin/third-party-licenses").write_bytes(subprocess.check_output([PACKAGING / "licenses"]))
         glibc = subprocess.check_output([PACKAGING / "glibc", prefix], text=True).strip()
         build_data["pure_python"] = False
