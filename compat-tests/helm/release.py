@@ -106,12 +106,12 @@ class Release:
             if pod.is_ready:
                 pod.inputs.volumes()
 
-    def strom(self, *words):
+    def strom(self, *words, text=""):
         """`kubectl exec strom-0 -- /chart/strom WORDS`, until it succeeds."""
 
         def attempt():
             command = [*self.pods["strom-0"].container.inside(), "/chart/strom", *words]
-            done = subprocess.run(command, capture_output=True, text=True, env={"PATH": "/usr/local/bin:/usr/bin"})
+            done = subprocess.run(command, input=text, capture_output=True, text=True, env={"PATH": "/usr/local/bin:/usr/bin"})
             assert done.returncode == 0, done.stdout + done.stderr
             return done
 

@@ -130,7 +130,7 @@ def test_the_nodes_get_another_password_without_an_outage(release):
     release.roll_out(auth=auth)
     with Load(release, {"security.protocol": "SASL_PLAINTEXT"} | login("admin", "apples")):
         release.strom("user", "add", "strom-nodes", "--password-file", "/secrets/passwords/strom-nodes")
-        release.roll_out(auth=auth | {"users": ["admin", "strom-nodes-2"], "superUsers": ["admin", "strom-nodes-2"]})
+        release.strom("user", "add", "strom-nodes-2", "--password-file", "-", text="plums")
         release.roll_out(auth=auth | {"nodeUser": "strom-nodes-2"})
         release.strom("user", "delete", "strom-nodes")
         release.expect(brokers=THREE, voters=THREE)

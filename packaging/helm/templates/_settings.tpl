@@ -59,7 +59,9 @@ strom.admin.hosts: {{ concat (list (include "strom.serviceNames" $root)) $values
 {{- end }}
 {{- if $values.auth.enabled }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: User:{{ concat (list "strom-nodes" (include "strom.nodeUser" $root)) $values.auth.superUsers | uniq | join ";User:" }}
+{{- /* Old and new pods must accept each other while auth.nodeUser changes. */}}
+{{- $nodeUsers := list "strom-nodes" (ternary "" "strom-nodes-2" (has "strom-nodes-2" $values.auth.users)) | compact }}
+super.users: User:{{ concat $nodeUsers $values.auth.superUsers | join ";User:" }}
 sasl.mechanism.controller.protocol: SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
 {{- end }}

@@ -40,8 +40,8 @@
     {{- fail "auth.enabled needs auth.secretName: a Secret with a password for strom-nodes and for each of auth.users" }}
   {{- else if and (not .enabled) (or .secretName .users .superUsers .deleteOtherUsers) }}
     {{- fail "the values of auth have no effect without auth.enabled=true" }}
-  {{- else if or (has "strom-nodes" .users) (has .nodeUser .users) }}
-    {{- fail "auth.users: strom-nodes is the login of the nodes, and not for clients" }}
+  {{- else if or (has "strom-nodes" .users) (has (default "" .nodeUser) .users) }}
+    {{- fail "auth.users: strom-nodes or auth.nodeUser is the login of the nodes, and not for clients" }}
   {{- else if and .enabled $.Values.http.services (not $.Values.tls.enabled) }}
     {{- fail "http.services with auth.enabled needs tls.enabled, because HTTP clients send their passwords" }}
   {{- end }}
