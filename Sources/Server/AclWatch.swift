@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import OAuth
 import Security
 import Syscalls
 import Telemetry
@@ -12,33 +13,39 @@ final class AclWatch: Sendable {
         /// What the alerts were made of.
         var edition: AclTable.Edition?
         var enforcesAllAcls: Bool = false
+        var missesGroups: Bool = false
     }
 
     private let broker: LocalBroker
+    private let tokens: TokenVerifiers
     private let log: Log
     private let state: Lock<State> = Lock(State())
 
     /// So many ACLs get an alert of their own, and the others share one.
     private static let maxNamed: Int = 10
 
-    init(_ broker: LocalBroker, _ log: Log) {
+    init(_ broker: LocalBroker, _ tokens: TokenVerifiers, _ log: Log) {
         self.broker = broker
+        self.tokens = tokens
         self.log = log
     }
 
     func check() {
         let image: MetadataImage = broker.image
         guard broker.configuration.authorization != nil else { return warnOfAuthorizer(in: image) }
+        let missesGroups: Bool = tokens.all.values.contains(where: \.missesGroups)
         let hasChanged: Bool = state.withLock { state in
             defer {
+                state.missesGroups = missesGroups
                 state.edition = image.acls.edition
                 state.enforcesAllAcls = image.enforcesAllAcls
             }
-            return state.edition !== image.acls.edition
+            return state.edition !== image.acls.edition || state.missesGroups != missesGroups
                 || state.enforcesAllAcls != image.enforcesAllAcls
         }
         guard hasChanged else { return }
-        let alerts: [NodeAlert] = Self.alerts(in: image) + alertsOfGroups(in: image)
+        let alerts: [NodeAlert] =
+            Self.alerts(in: image) + alertsOfGroups(in: image, missesGroups: missesGroups)
         for old in broker.alerts.all(of: .ineffectiveAcl)
         where !alerts.contains(where: { $0.subject == old.subject }) {
             broker.alerts.clear(.ineffectiveAcl, subject: old.subject)
@@ -69,18 +76,23 @@ final class AclWatch: Sendable {
     }
 
     /// Tells if ACLs name groups, although this broker puts nobody into one.
-    private func alertsOfGroups(in image: MetadataImage) -> [NodeAlert] {
+    private func alertsOfGroups(in image: MetadataImage, missesGroups: Bool) -> [NodeAlert] {
         let settings: BrokerConfiguration = broker.configuration
         guard settings.roles.isBroker,
-            settings.logins.values.allSatisfy({ $0.bearer?.rules.groupsClaim == nil }),
+            missesGroups
+                || settings.logins.values.allSatisfy({ $0.bearer?.rules.groupsClaim == nil }),
             image.acls.matching(AclFilter()).contains(where: \.acl.namesGroup)
         else { return [] }
         return [
             NodeAlert(
                 .ineffectiveAcl, subject: "groups",
                 problem: "the ACLs for groups match nobody at node \(broker.nodeID), "
-                    + "because none of its listeners reads groups from tokens",
-                advice: "Set \(BearerConfiguration.groupsClaim), and restart the node.")
+                    + (missesGroups
+                        ? "because no token that a listener has accepted names a group"
+                        : "because none of its listeners reads groups from tokens"),
+                advice:
+                    "Set \(BearerConfiguration.groupsClaim) to the claim with the groups, and restart the node."
+            )
         ]
     }
 

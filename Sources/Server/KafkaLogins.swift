@@ -94,7 +94,7 @@ struct KafkaLogins: Sendable {
                 token: Logouts.Token(
                     signed: try BearerToken(String(words[1])).message,
                     endMs: owner.endMs + settings.rules.skewMs),
-                providerEnd: Timestamp(rawValue: owner.endMs))
+                providerEnd: Timestamp(rawValue: owner.endMs + settings.rules.skewMs))
         } catch {
             throw SaslRefusal(error.reason)
         }

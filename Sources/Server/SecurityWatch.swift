@@ -34,7 +34,7 @@ final class SecurityWatch: Sendable {
         self.broker = broker
         self.tokens = tokens
         self.log = log
-        acls = AclWatch(broker, log)
+        acls = AclWatch(broker, tokens, log)
         // All addresses of the admin listener have the same certificate.
         let secure = admin.filter { $0.tls != nil }.prefix(1)
         certificates = (listeners + secure).compactMap { listener in

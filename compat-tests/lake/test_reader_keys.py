@@ -7,6 +7,7 @@ import boto3
 import pytest
 from botocore.exceptions import ClientError
 from lake.test_catalog import HTTP, NAMESPACES, SASL, SCRAM, ask, fill, strom, values_in
+from lib import commands
 from lib import provider as providers
 from lib.cluster import until
 from lib.lake import attached, catalog
@@ -39,7 +40,7 @@ def answer(broker, path, headers=None, status=200):
 
 def test_a_reader_needs_no_keys_of_its_own_and_gets_only_those_of_one_table(minio, broker_with):
     masks = ["strom.api.masked.fields=cards:value.number", "strom.api.masked.tables=refuse"]
-    broker = broker_with([*HTTP, *SCRAM, *minio.settings(), ROLE, *masks])
+    broker = broker_with([*HTTP, *SCRAM, *minio.settings(), ROLE, *masks, f"strom.lake.reader.endpoint=http://localhost:{minio.port}"])
     strom(broker, "topic", "create", "tiered", "-c", "diskless.enable=true")
     for topic in "orders", "orders-2", "cards":
         fill(broker, topic, "ab")
@@ -59,7 +60,7 @@ def test_a_reader_needs_no_keys_of_its_own_and_gets_only_those_of_one_table(mini
     for name in "orders-2", "cards":
         answer(broker, f"{NAMESPACES}/strom/tables/{name}/credentials", token, 403)
     (renewed,) = answer(broker, "/iceberg/" + table.config["client.refresh-credentials-endpoint"], token)["storage-credentials"]
-    assert renewed["prefix"] == table.location()
+    assert renewed["prefix"] == table.location() and "//localhost:" in renewed["config"]["s3.endpoint"]
     assert 3000 < int(renewed["config"]["s3.session-token-expires-at-ms"]) / 1000 - time.time() <= 3600
 
     reader, folder = client_with(renewed["config"]), table.location().removeprefix(f"s3://{BUCKET}/") + "/"
@@ -82,6 +83,7 @@ def test_without_a_role_there_are_no_keys_and_a_token_service_that_fails_is_name
     failing = broker_with([*HTTP, *minio.settings(), ROLE, f"strom.lake.reader.sts.endpoint=http://{plain.admin}"])
     fill(failing, "t", "a")
     assert "no keys for the role" in answer(failing, f"{NAMESPACES}/live/tables/t", status=503)["error"]["message"]
+    assert "no keys for the readers" in commands.run(failing, "cluster", "status", "--check", code=1).stdout
 
 
 @pytest.mark.parametrize("settings, complaint", [
@@ -112,7 +114,8 @@ def test_googles_token_is_downscoped_to_the_folder_of_the_table(broker_with, ent
 def test_keys_to_the_data_directory_are_renewed_and_can_end_with_the_token(broker_with, enter):
     provider = enter(providers.Provider())
     logins = [*SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER", "strom.add.scram=SCRAM-SHA-512=[name=root,password=root-secret]"]
-    broker = broker_with([*HTTP, *logins, *providers.settings(provider), "strom.lake.reader.keys.outlast.token=false"])
+    broker = broker_with([*HTTP, *logins, *providers.settings(provider), "strom.lake.reader.keys.outlast.token=false",
+                          "sasl.oauthbearer.clock.skew.seconds=0"])
     fill(broker, "t", "a")
     loaded = answer(broker, f"{NAMESPACES}/live/tables/t", ASKS | {"Authorization": f"Bearer {provider.token()}"})
     bucket, key = loaded["metadata-location"].removeprefix("s3://").split("/", 1)
@@ -124,7 +127,18 @@ def test_keys_to_the_data_directory_are_renewed_and_can_end_with_the_token(broke
             assert "ExpiredToken" in str(error)
             return False
 
-    short = {"Authorization": f"Bearer {provider.token(exp=int(time.time()) + 2)}"}
+    short = {"Authorization": f"Bearer {provider.token(exp=int(time.time()) + 5)}"}
     (renewed,) = answer(broker, "/iceberg/" + loaded["config"]["client.refresh-credentials-endpoint"], short)["storage-credentials"]
     until(lambda: not reads(renewed["config"]), "the keys end with the token")
     assert reads(loaded["config"])
+
+
+def test_two_tokens_of_a_user_with_other_groups_keep_their_keys(broker_with, enter):
+    provider = enter(providers.Provider())
+    broker = broker_with([*HTTP, *SCRAM, "sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER", *providers.settings(provider),
+                          "strom.sasl.oauthbearer.groups.claim.name=groups"])
+    for name in "ab":
+        fill(broker, name, name)
+        strom(broker, "acl", "add", "--allow", f"Group:{name}", "--operation", "read", "--topic", name)
+    tables = [catalog(broker, token=provider.token(groups=[name])).load_table(f"live.{name}") for name in "ab"]
+    assert [values_in(table) for table in tables] == [["a"], ["b"]]

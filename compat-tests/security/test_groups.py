@@ -88,12 +88,13 @@ def test_an_earlier_allow_for_a_group_grants_only_when_it_is_added_again(provide
     assert may_write(provider, broker, "shop")
 
 
-def test_without_the_setting_a_token_has_no_groups_and_the_status_says_so(provider, settings, broker_with):
-    broker = broker_with(settings)
+@pytest.mark.parametrize("claim, reason", [([], "none of its listeners reads groups"), ([CLAIM[:-1]], "no token that a listener has accepted")])
+def test_without_the_right_claim_a_token_has_no_groups_and_the_status_says_so(provider, settings, broker_with, claim, reason):
+    broker = broker_with([*settings, *claim])
     strom(broker, "topic", "create", "orders", *ROOT)
     strom(broker, "acl", "add", "--allow", "Group:shop", "--topic", "orders", *ROOT)
     assert not may_write(provider, broker, "shop")
-    until(lambda: "none of its listeners reads groups" in warnings(broker), "the suggestion")
+    until(lambda: reason in warnings(broker), "the suggestion")
 
 
 def test_the_console_takes_only_tokens_of_its_groups_and_still_passwords(provider, settings, broker_with):
@@ -101,6 +102,8 @@ def test_the_console_takes_only_tokens_of_its_groups_and_still_passwords(provide
     api_for(provider, broker, "the shop").post("/login", {})
     assert "strom.sso.groups" in api_for(provider, broker, "guests").post("/login", {}, 403)["message"]
     Api(broker, "root:secret").post("/login", {})
+    with pytest.raises(Exception, match="strom.sso.group would have no effect"):
+        broker_with([*settings, CLAIM, "strom.sso.group=operators"])
 
 
 def test_a_member_of_a_group_gets_no_delegation_token(provider, settings, broker_with):

@@ -9,6 +9,13 @@ package import Telemetry
 package final class TokenVerifier: Sendable {
     let configuration: BearerConfiguration
     private let keys: ProviderKeys?
+    /// Whether any accepted token has named a group; nil before the first token.
+    private let hasSeenGroups: Lock<Bool?> = Lock(nil)
+
+    /// Whether tokens were accepted, and none had the groups that the settings expect.
+    package var missesGroups: Bool {
+        configuration.rules.groupsClaim != nil && hasSeenGroups.withLock { $0 == false }
+    }
 
     /// Begins to read the keys of the provider.
     package init(_ configuration: BearerConfiguration, log: Log) {
@@ -28,7 +35,9 @@ package final class TokenVerifier: Sendable {
     package func verify(
         _ text: String, at time: Timestamp, now: Instant
     ) throws(TokenError) -> TokenRules.Login {
-        try configuration.rules.check(try claims(of: text, now: now), at: time.rawValue)
+        let login = try configuration.rules.check(try claims(of: text, now: now), at: time.rawValue)
+        hasSeenGroups.withLock { $0 = $0 == true || !login.groups.isEmpty }
+        return login
     }
 
     /// Lets the thread wait for the provider's keys if a token names an unknown one (OpenID Connect Core, 10.1.1).

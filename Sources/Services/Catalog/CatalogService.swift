@@ -17,6 +17,7 @@ package final class CatalogService: Service {
     private let queue: WorkQueue
     /// The queue for work that needs no store, so that readers can attach while the store hangs.
     private let quickQueue: WorkQueue
+    private let log: Log
 
     /// Only a broker that has `catalog` in `strom.admin.services` has the service.
     package static var factory: ServiceFactory {
@@ -47,6 +48,7 @@ package final class CatalogService: Service {
     }
 
     private init(_ context: ServiceContext) {
+        log = context.log.part("catalog")
         queue = WorkQueue(
             name: "strom-catalog", .background(threads: 4), execution: context.execution)
         quickQueue = WorkQueue(
@@ -56,7 +58,7 @@ package final class CatalogService: Service {
     package func routes(of broker: BrokerCore) -> [HttpRoute] {
         guard let lake = broker.service(LakeService.self) else { return [] }
         let settings = broker.configuration
-        let files = FileAccess(broker)
+        let files = FileAccess(broker, log: log)
         let catalog = RestCatalog(
             broker: broker, lake: lake, files: files,
             masks: Self.refusesMasked(settings) ? settings.admin.masks : [], queue: queue,

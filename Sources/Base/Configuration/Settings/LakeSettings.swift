@@ -141,6 +141,10 @@ extension BrokerSettings {
             "Role with which the catalog gets keys for the readers of a table in a bucket: the ARN of a role that the broker may assume, or for gs:// roles/storage.objectViewer. An empty value means that readers need their own keys."
         ),
         Setting(
+            "strom.lake.reader.endpoint", .string, "",
+            "Address of the bucket's server that readers get with their keys. An empty value means the one that the broker uses."
+        ),
+        Setting(
             "strom.lake.reader.sts.endpoint", .string, "",
             "Address of the service that gives these keys. An empty value means AWS_ENDPOINT_URL_STS, or else the server of the bucket if that is not Amazon's or Google's, or else their token service."
         ),

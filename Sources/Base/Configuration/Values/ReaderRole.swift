@@ -4,6 +4,8 @@ package struct ReaderRole: Sendable, Equatable {
     package let name: String
     /// The address of the token service; nil for the usual one of the store.
     package let endpoint: String?
+    /// The address at which readers reach the bucket's server; nil for that of the broker.
+    package let readersEndpoint: String?
     /// The bucket that has the tables.
     package let store: TierConfiguration
 
@@ -31,8 +33,8 @@ package struct ReaderRole: Sendable, Equatable {
         default: break
         }
         self.store = store
-        endpoint = try TierConfiguration.address("strom.lake.reader.sts.endpoint") {
-            values.text($0).flatMap { $0.isEmpty ? nil : $0 }
-        }
+        let text: (String) -> String? = { values.text($0).flatMap { $0.isEmpty ? nil : $0 } }
+        endpoint = try TierConfiguration.address("strom.lake.reader.sts.endpoint", text)
+        readersEndpoint = try TierConfiguration.address("strom.lake.reader.endpoint", text)
     }
 }

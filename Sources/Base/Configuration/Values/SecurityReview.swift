@@ -71,7 +71,10 @@ package struct SecurityReview {
             !row.summary.hasPrefix("No effect") && !row.name.hasSuffix(".password")
                 && !row.name.hasPrefix("sasl.login.") && !kerberos.contains(row.name)
                 && !plugins.contains(row.name)
-        }.map(\.name) + authorization + ["strom.api.read.only", "strom.api.masked.fields"]
+        }.map(\.name) + authorization + [
+            "strom.api.read.only", "strom.api.masked.fields", "strom.sso.groups",
+            "strom.lake.reader.keys.outlast.token",
+        ]
 
     /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
     private static let classes = [

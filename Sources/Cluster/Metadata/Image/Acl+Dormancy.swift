@@ -38,8 +38,8 @@ extension Acl {
                 "\(replace) for a user or a group."
             )
         }
-        guard principal != "\(Principal.groupType):*" else {
-            return ("matches only a group whose name is *", "\(replace) for User:*.")
+        if namesGroup, ["", "*"].contains(Principal(principal)?.name) {
+            return ("names no group", "\(replace) for a group's name, or for User:*.")
         }
         guard isDormant else { return nil }
         let kind: String = namesGroup ? "groups" : "networks"

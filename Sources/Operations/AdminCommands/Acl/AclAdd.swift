@@ -15,6 +15,7 @@ struct AclAdd: ParsableCommand {
               strom acl add --allow alice --producer --topic orders
               strom acl add --allow bob --consumer --topic orders --group billing
               strom acl add --allow carol --operation read --topic eu- --pattern prefixed
+              strom acl add --allow Group:sales --consumer --topic orders --group sales
               strom acl add --deny '*' --deny-host 10.0.0.7 --topic orders
               strom acl add --allow dave --allow-host 10.1.0.0/16 --topic orders
             """)

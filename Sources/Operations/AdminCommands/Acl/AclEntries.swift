@@ -5,11 +5,13 @@ import Security
 /// ACLs that are spelled out: who may do what from where.
 struct AclEntries: ParsableArguments {
     @Option(
-        help: ArgumentHelp("Allow this user; can be repeated.", valueName: "principal"))
+        help: ArgumentHelp(
+            "Allow this user, or Group:NAME; can be repeated.", valueName: "principal"))
     var allow: [AclPrincipal] = []
 
     @Option(
-        help: ArgumentHelp("Deny this user; can be repeated.", valueName: "principal"))
+        help: ArgumentHelp(
+            "Deny this user, or Group:NAME; can be repeated.", valueName: "principal"))
     var deny: [AclPrincipal] = []
 
     @Option(

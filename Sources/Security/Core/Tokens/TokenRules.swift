@@ -51,7 +51,11 @@ package struct TokenRules: Equatable, Sendable {
     /// Groups that cannot be read refuse the token, because a DENY for one of them would otherwise not apply.
     private func groups(in claims: JSON) throws(TokenError) -> [String] {
         guard let name = groupsClaim else { return [] }
-        let nested: JSON? = name.split(separator: ".").reduce(claims) { $0?[String($1)] }
+        let nested: JSON? = name.split(separator: ".").reduce(claims) { parent, member in
+            // A parent that is no object becomes a claim that is malformed.
+            parent == .null || parent?.members != nil
+                ? parent?[String(member)] : parent.map { _ in .bool(false) }
+        }
         guard let claim = claims[name] ?? nested, claim != .null else {
             // Entra ID refers to a server in the place of a long list (OpenID Connect Core, section 5.6.2).
             guard claims["_claim_names"]?[name] != nil || claims["has\(name)"]?.boolean == true

@@ -6,6 +6,7 @@ import LakeService
 import ObjectStorage
 import Security
 import Syscalls
+import Telemetry
 
 /// Gives a reader who may load a table the keys to its files, as Iceberg's vended credentials.
 ///
@@ -26,6 +27,7 @@ final class FileAccess: Sendable {
 
     let served: TableKeys = TableKeys()
     private let broker: BrokerCore
+    private let log: Log
     private let vendor: Result<KeyVendor, SettingError>?
     /// Spares the store a request for each query; the key has the folder, the user, and the end of the token if that counts.
     private let vended: Lock<[String: (keys: KeyVendor.Keys, renewal: Timestamp)]> = Lock([:])
@@ -35,8 +37,11 @@ final class FileAccess: Sendable {
     /// For how long the same keys are handed out, so that a reader gets most of their lifetime.
     private static let reuseMs: Int64 = 300_000
 
-    init(_ broker: BrokerCore) {
+    private static let alertSubject: String = "keys for readers"
+
+    init(_ broker: BrokerCore, log: Log) {
         self.broker = broker
+        self.log = log
         vendor = broker.configuration.lake.readerRole.map { role in
             Result { () throws(SettingError) in try KeyVendor(role) }
         }
@@ -70,20 +75,33 @@ final class FileAccess: Sendable {
         let keys: KeyVendor.Keys
         switch vendor {
         case nil: return nil
-        case .failure(let error)?: throw CatalogError(503, error.message)
+        case .failure(let error)?: throw failure(error.message)
         case .success(let vendor)?:
             do throws(ObjectStoreError) {
                 keys = try vendor.keys(to: url, for: user.name, until: end, at: now)
             } catch {
-                throw CatalogError(503, "there are no keys to the table's files: \(error.reason)")
+                throw failure(error.reason)
             }
         }
+        broker.alerts.clear(.failingStore, subject: Self.alertSubject)
         let reuseMs: Int64 = min(Self.reuseMs, (keys.end.rawValue - now.rawValue) / 10)
         vended.withLock { all in
             if all.count >= Self.maxVended { all.removeAll() }
             all[name] = (keys, Timestamp(rawValue: now.rawValue + reuseMs))
         }
         return keys
+    }
+
+    /// Raises an alert, which the next keys end, and returns the reader's error.
+    private func failure(_ reason: String) -> CatalogError {
+        let alert = NodeAlert(
+            .failingStore, subject: Self.alertSubject,
+            problem: "the token service gives no keys for the readers of tables: \(reason)",
+            advice:
+                "Check strom.lake.reader.role and strom.lake.reader.sts.endpoint. Then load a table, which ends this alert."
+        )
+        if broker.alerts.raise(alert) { log.warning(alert.problem) }
+        return CatalogError(503, alert.problem)
     }
 
     /// The keys to this broker's files, at the address where the client has reached the catalog.

@@ -7,8 +7,9 @@ import Syscalls
 
 /// Keys of S3 that open the files of one table for about an hour.
 ///
-/// The access key names the table, the expiry and the reader, which is a principal at an address. The secret key is an
-/// HMAC of it, under a secret of that reader. The readers exist only in memory, so a restart makes all keys invalid.
+/// The access key names the table, the expiry and the reader, which is a principal with its groups at an address.
+/// The secret key is an HMAC of it, under a secret of that reader.
+/// The readers exist only in memory, so a restart makes all keys invalid.
 struct TableKeys: Sendable {
     private struct Reader {
         let secret: [UInt8]
@@ -36,7 +37,9 @@ struct TableKeys: Sendable {
     ) -> (accessKey: String, secretKey: String, endMs: Int64) {
         let end: Int64 = (now.rawValue / Self.stepMs + 1) * Self.stepMs + Self.lifetimeMs
         let hash = HashFunction.sha256.code(
-            for: Array("\(request.principal)".utf8), key: Array("\(request.address)".utf8))
+            for: Array(
+                "\(request.principal)\0\(request.principal.groups.map(\.wrappedValue).sorted())"
+                    .utf8), key: Array("\(request.address)".utf8))
         let name = Base64.address(Array(hash.prefix(18)))
         let reader = readers.withLock { readers in
             // A new login must not revive the keys of a password that has ended.

@@ -78,7 +78,9 @@ package struct KeyVendor: Sendable {
             ("s3.path-style-access", "\(client.bucket.usesPath)"),
         ]
         return Keys(
-            properties: properties + (client.bucket.endpoint.map { [("s3.endpoint", $0)] } ?? []),
+            properties: properties
+                + ((role.readersEndpoint ?? client.bucket.endpoint).map { [("s3.endpoint", $0)] }
+                    ?? []),
             end: end, renewalProperty: "client.refresh-credentials-endpoint")
     }
 
@@ -138,7 +140,9 @@ package struct KeyVendor: Sendable {
             ("gcs.oauth2.token-expires-at", "\(end.rawValue)"),
         ]
         return Keys(
-            properties: properties + (role.store.endpoint.map { [("gcs.service.host", $0)] } ?? []),
+            properties: properties
+                + ((role.readersEndpoint ?? role.store.endpoint).map { [("gcs.service.host", $0)] }
+                    ?? []),
             end: end, renewalProperty: "gcs.oauth2.refresh-credentials-endpoint")
     }
 

@@ -44,6 +44,8 @@ struct TokenRulesTests {
         #expect(groups(["groups": "cn=a,ou=b"]) == ["cn=a,ou=b"])
         #expect(groups(["groups": .array(["a"])], in: nil) == [])
         #expect(groups([:]) == [])
+        #expect(groups([:], in: "realm.roles") == [])
+        #expect(groups(["realm": "x"], in: "realm.roles") == nil)
         #expect(groups(["realm": .object([("roles", .array(["r"]))])], in: "realm.roles") == ["r"])
         #expect(groups(["https://a.example/g": .array(["u"])], in: "https://a.example/g") == ["u"])
         #expect(groups(["groups": .array([.object([])])]) == nil)

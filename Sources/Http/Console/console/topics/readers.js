@@ -19,7 +19,7 @@ export function tableReaders(name) {
     const python = `from pyiceberg.catalog import load_catalog
 catalog = load_catalog("strom", uri="${uri}"${needsLogin ? ', credential="USER:PASSWORD"' : ""})
 print(catalog.load_table(("live", "${name}")).scan(limit=10).to_arrow())`;
-    return [example("DuckDB", sql), example("pyiceberg", python)];
+    return [example("DuckDB", sql), example("Python and pyiceberg", python)];
 }
 
 /** The examples for any topic. @param {string} name @param {boolean} isTable */
