@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import subprocess
 
 from lib.cluster import until
@@ -31,3 +32,15 @@ def test_the_commands_of_the_findings_mend_them(cluster_of, tmp_path):
     until(lambda: findings(broker) == [each for each in before if each["restart"]], "only what needs a restart is left")
     shown = run(broker, "doctor", "--production", code=1).stdout
     assert "ok       topics:" in shown and "This needs a restart" in shown, shown
+
+
+def test_an_acl_that_opens_the_cluster_and_settings_that_cannot_be_read_are_found(broker_with):
+    broker = broker_with(["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"])
+    strom(broker, "topic", "create", "hidden")
+    strom(broker, "acl", "add", "--allow", "*", "--cluster", "--operation", "all")
+    strom(broker, "acl", "add", "--allow", "*", "--topic", "hidden", "--operation", "describe")
+    found = {each["finding"]: each["command"] for each in findings(broker)}
+    assert any("were not checked" in finding for finding in found), found
+    (command,) = [command for finding, command in found.items() if "every user may alter" in finding]
+    subprocess.run([binary(), *shlex.split(command)[1:]], check=True)
+    assert not any("every user may alter" in each["finding"] for each in findings(broker))

@@ -312,16 +312,24 @@ def test_the_usual_addresses(world: World, enter) -> None:
             assert "cannot be reached from here" in shell.error(f"strom schema list -b {second.bootstrap}")
 
 
-@pytest.mark.parametrize("name", ["brokers", "metadata.broker.list", "bootstrap.server", "spring.kafka.bootstrap-servers", "hosts"])
+@pytest.mark.parametrize("name", ["brokers", "metadata.broker.list", "bootstrap.server", "spring.kafka.bootstrap-servers", "bootstrap.controllers", "kafka.url"])
 def test_no_command_acts_while_it_ignores_an_address(world: World, name: str) -> None:
     shell, here, other = Shell(world), world.open.bootstrap, world.secured.bootstrap
     delete = f"strom topic delete open -X {name}={other}"
     assert f"reads the property {name}, so STROM_BOOTSTRAP would choose" in shell.error(delete, 64, STROM_BOOTSTRAP=here)
     shell.error(f"{delete} -b {here}", 64)
-    if name != "hosts":
-        shell.error(f"echo {name}={other} > file; strom topic delete open --command-config file", 64, STROM_BOOTSTRAP=here)
+    shell.error(f"echo {name}={other} > file; strom topic delete open --command-config file", 64, STROM_BOOTSTRAP=here)
     assert shell.cluster(f"-X {name}={here}", STROM_BOOTSTRAP=here) == "open"
-    assert "different brokers" in shell.error(f"strom topic delete open -b {here} -X bootstrap.servers={other}", 64)
+
+
+def test_of_two_addresses_the_last_counts_unless_the_command_destroys(world: World) -> None:
+    shell, here, other = Shell(world), world.open.bootstrap, world.secured.bootstrap
+    assert "different brokers" in shell.error(f"strom topic list -b {here} -X bootstrap.servers={other}", 64)
+    assert "two clusters" in shell.error(f"strom -b {other} topic delete open -b {here}", 64)
+    assert f"{other} are not used" in shell.error(f"strom topic list -b {other} -b {here}", 0)
+    shell.out("printf 'mqtt.broker=tcp://a:1883\\ncamel.bootstrap=true\\n' > file")
+    assert shell.cluster("--command-config file -X client.rack=eu:1", STROM_BOOTSTRAP=here) == "open"
+    assert "did you mean ssl.truststore.location" in shell.error(f"strom topic list -b {here} -X ssl.trustore.location=a", 0)
 
 
 def test_properties_that_nothing_reads_are_named_but_not_those_of_an_applications_file(world: World) -> None:

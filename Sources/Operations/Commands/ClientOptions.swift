@@ -14,7 +14,13 @@ package final class ClientOptions: ParsableArguments {
         help: ArgumentHelp(
             "Brokers to connect to first: HOST:PORT, separated by commas. (default: STROM_BOOTSTRAP, the profile's, or localhost:9092)",
             valueName: "brokers"))
-    package var bootstrap: String?
+    package var addresses: [String] = []
+
+    /// The brokers of the last such option, which overrides the one that a wrapper has put before it.
+    package var bootstrap: String? { addresses.last }
+
+    /// The first of the earlier options that names other brokers.
+    private var overridden: String? { addresses.first { $0 != bootstrap } }
 
     @Option(
         help: ArgumentHelp(
@@ -66,6 +72,11 @@ package final class ClientOptions: ParsableArguments {
                 properties: givenProperties),
             variables: Environment.all())
         for warning in choice.warnings { Notice.print(warning) }
+        if let overridden {
+            Notice.print(
+                "warning: the brokers \(overridden) are not used, because a later option names others"
+            )
+        }
         SuggestedCommands.change { suggested in
             suggested.clusterOptions = choice.options
             suggested.profile = propertiesFile == nil ? choice.profile?.name : nil
@@ -103,6 +114,11 @@ package final class ClientOptions: ParsableArguments {
     /// Says which cluster the command is about to destroy something in, and what has chosen it.
     package func announceCluster() throws(Failure) {
         let choice: ClusterChoice = try choice()
+        guard overridden == nil else {
+            throw Failure(
+                "the command line names two clusters, and nothing is deleted in doubt",
+                advice: "Leave one of them out.", exitCode: ExitStatus.usage)
+        }
         Notice.print("the cluster is \(choice.brokers) (\(choice.source))")
     }
 

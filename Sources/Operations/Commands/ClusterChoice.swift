@@ -56,8 +56,7 @@ package struct ClusterChoice {
             : own.values.map { KeyValue(key: $0.key, value: $0.value) }.filter(\.isNamedForBrokers)
         let given: [KeyValue] = flags.properties.filter {
             $0.key == Self.servers
-                ? flags.bootstrap != nil && !$0.value.isEmpty
-                : $0.isNamedForBrokers || !$0.isRead && $0.hasAddress
+                ? !$0.value.isEmpty : $0.isNamedForBrokers
         }
         let used = Set((try? BootstrapAddress.parse(brokers)) ?? [])
         let ignored: [KeyValue] = (given + filed).filter {
@@ -66,7 +65,7 @@ package struct ClusterChoice {
         guard let name = ignored.map(\.key).min() else { return }
         guard name != Self.servers else {
             throw Failure(
-                "--bootstrap and the property \(name) name different brokers",
+                "the command line names different brokers, one of them by the property \(name)",
                 advice: "Leave one of them out.", exitCode: ExitStatus.usage)
         }
         throw Failure(

@@ -1,5 +1,4 @@
 import Configuration
-import KafkaClient
 
 // What a property of a Kafka client means to the commands.
 extension KeyValue {
@@ -7,7 +6,10 @@ extension KeyValue {
         "acks", "batch.size", "bootstrap.servers", "client.id", "compression.type",
         "enable.sasl.oauthbearer.unsecure.jwt", "enable.ssl.certificate.verification", "group.id",
         "isolation.level", "sasl.jaas.config", "sasl.mechanism", "sasl.mechanisms", "sasl.password",
-        "sasl.username", "schema.registry.url", "security.protocol",
+        "sasl.username", "schema.registry.url", "security.protocol", "ssl.ca.location",
+        "ssl.certificate.location", "ssl.crl.location", "ssl.key.location", "ssl.key.password",
+        "ssl.keystore.key", "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.type",
+        "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.type",
     ]
     /// The families of properties that logins and TLS read, for brokers and for a registry.
     private static let readPrefixes: [String] = [
@@ -18,29 +20,25 @@ extension KeyValue {
 
     /// Whether some command reads it.
     var isRead: Bool {
-        Self.readNames.contains(key) || Self.readPrefixes.contains(where: key.hasPrefix)
+        Self.readNames.contains(key)
+            || Self.readPrefixes.contains(where: key.hasPrefix) && intendedName == nil
     }
 
     /// The property of which its name may be a misspelling.
     var intendedName: String? { nearest(to: key, among: Self.readNames) }
 
-    /// Whether it has one of the names that other clients and frameworks have for the brokers.
+    /// Whether it has one of the names that other clients and frameworks have for Kafka's brokers.
     var isNamedForBrokers: Bool {
-        guard !isRead, !value.isEmpty else { return false }
-        let words: [Substring] = key.lowercased().split { !$0.isLetter }
-        let endings: [[Substring]] = [
-            ["bootstrap"], ["bootstrapservers"], ["broker"], ["brokers"], ["broker", "list"],
-            ["bootstrap", "server"], ["bootstrap", "servers"],
+        guard !isRead, !value.isEmpty, Int(value) == nil else { return false }
+        let letters: String = key.lowercased().filter(\.isLetter)
+        let endings: [String] = [
+            "address", "bootstrap", "bootstrapcontrollers", "bootstrapserver", "bootstrapurl",
+            "broker", "brokerlist",
+            "brokers", "host", "hosts", "server", "servers", "url",
         ]
-        return intendedName == "bootstrap.servers"
-            || endings.contains { words.suffix($0.count).elementsEqual($0) } && Int(value) == nil
-    }
-
-    /// Whether its value begins with HOST:PORT.
-    var hasAddress: Bool {
-        let first: Substring = value.prefix { $0 != "," }
-        guard let colon = first.lastIndex(of: ":"), UInt16(first[colon...].dropFirst()) != nil
-        else { return false }
-        return (try? BootstrapAddress.parse(value)) != nil
+        return intendedName == "bootstrap.servers" || letters.hasSuffix("bootstrapservers")
+            || endings.contains {
+                letters == $0 || letters == "metadata" + $0 || letters.hasSuffix("kafka" + $0)
+            }
     }
 }

@@ -49,8 +49,10 @@ struct BrokerReview {
     }
 
     /// The finding for the brokers whose setting fails a test; nil if there are none.
+    ///
+    /// Without `wanted`, only the operator knows the value, and the advice says how to choose it.
     func setting(
-        _ key: String, _ verdict: Finding.Verdict, to wanted: String, _ advice: String,
+        _ key: String, _ verdict: Finding.Verdict, to wanted: String? = nil, _ advice: String,
         isWrong: (String) -> Bool
     ) -> Gap? {
         let wrong: [Int32] = brokers.keys.sorted().filter {
@@ -59,7 +61,7 @@ struct BrokerReview {
         guard let first = wrong.first, let report = brokers[first]?.first(where: { $0.name == key })
         else { return nil }
         let present: String = report.value ?? ""
-        let change: String = "\(key)=\(wanted)"
+        let change: String = "\(key)=\(wanted ?? "")"
         // A broker's own value overrides that of all brokers.
         let own: [Int32] = wrong.filter { id in
             brokers[id]?.contains { $0.name == key && $0.isSet(for: .broker(id)) } == true
@@ -72,12 +74,19 @@ struct BrokerReview {
             sentence: (present.isEmpty ? "\(key) is not set" : "\(key) is \(present)")
                 + " at \(names(of: wrong))",
             advice: advice,
-            remedy: report.readOnly
-                ? inFile(change) : .init(command: steps.joined(separator: " && ")))
+            remedy: wanted == nil
+                ? Self.editing
+                : report.readOnly
+                    ? inFile(change) : .init(command: steps.joined(separator: " && ")))
     }
 
+    /// The remedy for a setting whose value no command can guess.
+    static let editing: Finding.Remedy = .init(
+        command: "sudoedit /etc/strom/server.properties && systemctl restart strom",
+        needsRestart: true)
+
     /// Adds a line to the settings of the Debian package, in which the last line for a key counts.
-    func inFile(_ line: String) -> Finding.Remedy {
+    private func inFile(_ line: String) -> Finding.Remedy {
         .init(
             command:
                 "echo \(line.shellWord) >> /etc/strom/server.properties && systemctl restart strom",

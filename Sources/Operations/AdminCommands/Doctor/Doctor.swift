@@ -33,7 +33,7 @@ struct Doctor: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        if let address { options.bootstrap = address }
+        if let address { options.addresses.append(address) }
         let findings: [Finding] =
             production ? try ProductionChecklist(options).findings : try diagnosis()
         try options.json

@@ -4,6 +4,7 @@ import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
+import Security
 
 /// The checks of `strom doctor --production`, which follow docs/how-to/production.md.
 ///
@@ -13,6 +14,8 @@ struct ProductionChecklist {
     private let review: BrokerReview
     private let topics: [String: [SettingReport]]
     private let hasQuotas: Bool
+    /// An ACL by which everybody may change the ACLs.
+    private let openAcl: Acl?
     private let mayMissTopics: Bool
     /// The options with which a command reaches this cluster.
     private let options: String
@@ -29,7 +32,13 @@ struct ProductionChecklist {
         topics = try client.configs(
             nil, ofTopics: overview.topics.filter { !$0.isInternal }.map(\.name))
         hasQuotas = try !client.quotas(of: []).isEmpty
-        mayMissTopics = inspector.mayMissTopics
+        // A cluster without an authorizer refuses the request, and has a finding of its own.
+        openAcl = (try? client.acls(matching: AclFilter()))?.first {
+            $0.principal == Acl.everybody && $0.pattern.type == .cluster && $0.permission == .allow
+                && $0.decides(about: .alter)
+        }
+        mayMissTopics =
+            inspector.mayMissTopics || topics.count < overview.topics.count { !$0.isInternal }
         self.options = options.repeated
     }
 
@@ -79,7 +88,8 @@ struct ProductionChecklist {
                 if: count > 0, .failed, "the cluster has \(Count.of(count, "problem"))",
                 "The status says what to do.", run: "cluster status"),
             gap(
-                if: mayMissTopics, .doubtful, "topics that you may not describe were not checked",
+                if: mayMissTopics, .doubtful,
+                "topics that you may not describe with their settings were not checked",
                 "Check as a user who may describe them all.",
                 run:
                     "acl add --allow USER --topic '*' --operation describe --operation describe-configs"
@@ -95,7 +105,8 @@ struct ProductionChecklist {
         let local: [Int32] = overview.nodes.filter(isLocal).map(\.id)
         // A cluster without volumes has one voter by design.
         let lacksVoters: Bool =
-            overview.voters.count < 3 && !review.any("strom.metadata.in.tier") { $0 == "true" }
+            overview.leader != nil && overview.voters.count < 3
+            && !review.any("strom.metadata.in.tier") { $0 == "true" }
         return [
             count >= 3
                 ? nil
@@ -115,11 +126,12 @@ struct ProductionChecklist {
                 : Gap(
                     verdict: .failed,
                     sentence: "only its own machine can reach \(review.names(of: local))",
-                    advice: "Advertise a name that clients and the other nodes can reach.",
-                    remedy: review.inFile("advertised.listeners=LISTENER://HOST:PORT")),
+                    advice:
+                        "Give listeners and advertised.listeners a host that clients and the other nodes can reach.",
+                    remedy: BrokerReview.editing),
             review.setting(
-                "broker.rack", .doubtful, to: "RACK",
-                "Replicas are spread only over racks that are named."
+                "broker.rack", .doubtful,
+                "Name each node's rack or zone, so that replicas are spread over them."
             ) { $0.isEmpty },
         ]
     }
@@ -155,7 +167,7 @@ struct ProductionChecklist {
                 .value?.lowercased()
         }
         let classic: [TopicSummary] = overview.topics.filter {
-            !$0.isInternal && value("diskless.enable", of: $0.name) != "true"
+            topics[$0.name] != nil && value("diskless.enable", of: $0.name) != "true"
         }
         let thin: [String] = classic.filter { $0.replicas < 3 }.map(\.name).sorted()
         var found: [Gap?] = [
@@ -220,16 +232,16 @@ struct ProductionChecklist {
                     sentence:
                         "listeners of \(review.names(of: open)) lack TLS or a login: \(names)",
                     advice:
-                        "First set up certificates and users, as examples/secure.properties shows.",
-                    remedy: review.inFile("listeners=SASL_SSL://:9093")),
+                        "Give each SASL_SSL, or SSL with ssl.client.auth=required, as examples/secure.properties shows.",
+                    remedy: BrokerReview.editing),
             review.setting(
                 "authorizer.class.name", .failed,
-                to: "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "Every client may do everything. First put the nodes' user and your own into super.users."
+                "Every client may do everything. Set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer, "
+                    + "and put the nodes' user and your own into super.users."
             ) { $0.isEmpty },
             review.setting(
-                "super.users", .failed, to: "User:ADMIN;User:BROKER",
-                "A client without a login may do everything."
+                "super.users", .failed,
+                "A client without a login may do everything. Give the nodes a login, and remove User:ANONYMOUS."
             ) {
                 $0.contains("user:anonymous")
             },
@@ -238,11 +250,18 @@ struct ProductionChecklist {
                 "A resource without an ACL is open to all."
             ) { $0 == "true" },
             review.setting(
-                "strom.admin.listener", .doubtful, to: "HTTPS://:9644",
-                "Metrics and the console are not encrypted."
+                "strom.admin.listener", .doubtful,
+                "Metrics and the console are not encrypted. Use HTTPS://."
             ) {
                 listItems($0).contains { $0.hasPrefix("http://") && !BrokerReview.isLocal($0) }
             },
+            gap(
+                if: openAcl != nil, .failed,
+                "every user may alter the cluster, and so give themselves any right",
+                "Allow that only to administrators.",
+                run:
+                    "acl delete --allow '*' --cluster --operation \(openAcl?.operation.description.lowercased() ?? "")"
+            ),
             gap(
                 if: !hasQuotas, .doubtful, "no client has a quota",
                 "One client can take a broker from all others.",
@@ -253,8 +272,8 @@ struct ProductionChecklist {
     private var monitoring: [Gap?] {
         [
             review.setting(
-                "strom.admin.listener", .doubtful, to: "HTTPS://:9644",
-                "Prometheus gets no metrics, so no alert fires."
+                "strom.admin.listener", .doubtful,
+                "Prometheus gets no metrics, so no alert fires. Set it to HTTPS://:9644."
             ) { $0.isEmpty }
         ]
     }

@@ -58,7 +58,7 @@ package struct GroupSummary {
         listing.json.with([
             ("lag", JSON(known: PartitionLag.total(of: partitions, assigned: assigned))),
             ("members", memberCount.map { JSON($0) } ?? .null),
-            ("topics", JSON(names: offsets.map { Set($0.map(\.topic)).sorted() })),
+            ("topics", JSON(names: offsets == nil ? nil : topics.sorted())),
         ]).with(GroupProgress(partitions).members)
     }
 }

@@ -6,6 +6,7 @@ import KafkaMessages
 import KafkaProtocol
 import RecordText
 import SchemaClient
+import SchemaFormats
 import Syscalls
 
 /// Turns lines into records.
@@ -108,8 +109,9 @@ struct LineSender {
 
     /// Sends a line with a record, a page of the API, or a part of the console's export, which is an array with a record in each line.
     private mutating func send(edited line: [UInt8], number: Int) throws {
-        guard ![[], Array("[".utf8), Array("]".utf8)].contains(line) else { return }
-        let text: [UInt8] = line.last == UInt8(ascii: ",") ? line.dropLast() : line
+        var text: [UInt8] = line
+        while let last = text.last, " \t,".utf8.contains(last) { text.removeLast() }
+        guard ![[], Array("[".utf8), Array("]".utf8)].contains(text) else { return }
         let json: JSON = (try? JSON.read(text, numbers: .exact)) ?? .null
         let page: [JSON]? =
             json["value"] == nil && json["value64"] == nil ? json["records"]?.items : nil
@@ -117,7 +119,8 @@ struct LineSender {
     }
 
     private mutating func send(edited json: JSON, number: Int) throws {
-        let isOfApi: Bool = RecordReader.isOfApi(json)
+        let isDecoded: Bool = RecordPart.allCases.contains { json[$0.schemaField]?.members != nil }
+        let isOfApi: Bool = RecordReader.isOfApi(json) || isDecoded && encoder == nil
         guard !isOfApi || !RecordReader.isUncommitted(json) else { return uncommitted += 1 }
         let read: (JSON) throws -> ProducedRecord = { [reader, keyFormat] in
             isOfApi ? try reader.record($0) : try ProducedRecord(edited: $0, keyFormat: keyFormat)

@@ -38,7 +38,7 @@ struct Produce: ParsableCommand {
               strom produce orders --key-separator '\\t' --codec zstd < orders.tsv
               strom produce orders --file orders.txt --header source=import --acks 1
               strom consume orders --json | strom produce copy --json
-              strom consume a --json | jq -c '{key, value}' | strom produce b --records
+              strom consume a --json | jq -c 'del(.partition)' | strom produce b --records
               strom produce orders --schema < orders.jsonl
               strom consume a --decode --json | strom produce b --schema --json
             """)

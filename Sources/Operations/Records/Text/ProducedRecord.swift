@@ -54,7 +54,7 @@ package struct ProducedRecord {
     /// `keyFormat` is that of a key without the field keyEncoding.
     package init(edited json: JSON, keyFormat: KeyFormat? = nil) throws(InputError) {
         guard case .object = json else {
-            throw InputError("this is no JSON object on one line")
+            throw InputError("this is no JSON object on one line, as `jq -c` prints it")
         }
         try self.init(json, keyFormat)
     }

@@ -62,7 +62,7 @@ enum Producing {
         return .json(.object(members), status: written == results.count ? 200 : 207)
     }
 
-    /// The body as one value; the lines of `strom consume --json` become an array.
+    /// The body as one value; lines with records or with pages become an array.
     private static func body(of call: ApiCall) throws -> JSON {
         do {
             return try call.body()
@@ -70,13 +70,14 @@ enum Producing {
             let lines = try call.bodyText().split {
                 $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r")
             }
+            .filter { !$0.allSatisfy(" \t".utf8.contains) }
             guard lines.count > 1 else { throw error }
             return .array(
-                try lines.map { line in
+                try lines.flatMap { line -> [JSON] in
                     guard let json = try? JSON.read(Array(line), numbers: .exact),
                         json.members != nil
                     else { throw error }
-                    return json
+                    return json["records"]?.items ?? [json]
                 })
         }
     }
