@@ -38,9 +38,10 @@ def test_a_chart_with_certificates_and_initial_controllers(image, home):
 
 
 def test_java_reads_the_trust_store_that_the_stand_in_for_keytool_writes(tmp_path):
-    authorities = [Certificates(f"{tmp_path}/{name}").authority for name in ("a", "b")]
+    certificates = Certificates(f"{tmp_path}/certs")
+    files = [certificates.broker(), certificates.authority]
     script = f". {ROOT}/examples/container/libkafka.sh; " + "; ".join(
-        f"keytool -keystore trust.jks -import -file {path} -storepass 'a secret' -noprompt" for path in authorities)
+        f"keytool -keystore trust.jks -import -file {path} -storepass 'a secret' -noprompt" for path in files)
     subprocess.run(["bash", "-ec", script], cwd=tmp_path, check=True)
     listed = subprocess.check_output(["keytool", "-list", "-keystore", "trust.jks", "-storepass", "a secret"], cwd=tmp_path, text=True)
     assert listed.count("trustedCertEntry") == 2, listed

@@ -10,6 +10,7 @@ import shutil
 import signal
 import subprocess
 import time
+import traceback
 import warnings
 from pathlib import Path
 from types import TracebackType
@@ -103,7 +104,10 @@ class Broker:
 
     def read(self, *arguments: str, **options: Any) -> Any:
         """`strom.read` at this broker: `broker.read("orders")`. It also takes a URL first, since the fixture hides the module."""
-        return read(*arguments, **options) if len(arguments) > 1 or "url" in options else read(self.url, *arguments, **options)
+        if len(arguments) > 1 or "url" in options:
+            return read(*arguments, **options)
+        login = {} if options.keys() & {"user", "profile", "headers"} else self._contents.login
+        return read(self.url, *arguments, **login, **options)
 
     def start(self: Self) -> Self:
         """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port.
@@ -186,7 +190,7 @@ class Broker:
 
     def _read_first_log(self) -> None:
         for sentence in dict.fromkeys(UNKNOWN.findall(self.log)):
-            warnings.warn(f"The broker's keyword {sentence}", stacklevel=3)
+            warnings.warn(f"The broker's keyword {sentence}", stacklevel=_depth_of_package())
         self._ports = [str(self._port)]
         # The ready line has only the first listener. The log has all a moment later, unless its level hides them.
         deadline = time.monotonic() + 2
@@ -251,6 +255,12 @@ class Broker:
         self._process, self._is_ready = None, False
         if self in running:
             running.remove(self)
+
+
+def _depth_of_package() -> int:
+    """The level of the stack at which a warning names the user's line."""
+    files = [frame.filename for frame in reversed(traceback.extract_stack()[:-1])]
+    return 1 + next((depth for depth, file in enumerate(files) if os.path.dirname(file) != os.path.dirname(__file__)), 0)
 
 
 def _environment() -> dict[str, str]:

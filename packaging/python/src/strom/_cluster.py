@@ -27,7 +27,7 @@ class Cluster:
     @property
     def bootstrap(self) -> str:
         """The addresses of all brokers, with commas between them."""
-        if not self._has_contents:
+        if not any(broker._port for broker in self.brokers):
             self.start()
         return ",".join(broker.bootstrap for broker in self.brokers)
 

@@ -32,14 +32,20 @@ class Contents:
             raise TypeError('users takes the passwords by name: users={"ann": "secret"}')
         self._users = dict(users)
 
+    @property
+    def login(self) -> Dict[str, str]:
+        """The options with which `strom.read` logs in as the first user."""
+        return next(({"user": name, "password": password} for name, password in self._users.items()), {})
+
     def with_logins(self, settings: Dict[str, str]) -> Dict[str, str]:
         """The settings of a broker that requires a login, if there are users."""
         if not self._users:
             return settings
         if "listeners" in settings:
-            raise TypeError("users= makes its own listener. With listeners=, name the users in strom_add_scram=.")
+            raise TypeError("users= makes its own listener. With listeners=, name the users in strom_add_scram=, and create topics yourself.")
         return {
             **settings, "listeners": "SASL_PLAINTEXT://127.0.0.1:0",
+            "sasl.enabled.mechanisms": ",".join(dict.fromkeys(["SCRAM-SHA-512", *settings.get("sasl.enabled.mechanisms", "SCRAM-SHA-256").split(",")])),
             "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config": _LOGIN,
             "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
             "super.users": ";".join(filter(None, [f"User:{NODE_USER}", settings.get("super.users")])),
