@@ -10,7 +10,7 @@ package import Syscalls
 /// It is a class to keep the program small: with a struct, each command would get its own code to copy all fields.
 package final class ClientOptions: ParsableArguments {
     @Option(
-        name: [.short, .long, .customLong("bootstrap-server")],
+        name: [.customShort("b"), .customLong("bootstrap"), .customLong("bootstrap-server")],
         help: ArgumentHelp(
             "Brokers to connect to first: HOST:PORT, separated by commas. (default: STROM_BOOTSTRAP, the profile's, or localhost:9092)",
             valueName: "brokers"))
