@@ -4,7 +4,6 @@ import json
 
 from lib.cluster import until
 from lib.commands import strom
-from lib.commands import strom
 from lib.timing import at_most
 from playwright.sync_api import expect
 

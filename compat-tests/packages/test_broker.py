@@ -226,7 +226,8 @@ def test_a_keyword_that_is_no_setting_gives_a_warning(strom, recwarn):
 
 
 def test_all_listeners_keep_their_ports(strom):
-    broker = strom(listeners="A://127.0.0.1:0,B://127.0.0.1:0", listener_security_protocol_map="A:PLAINTEXT,B:PLAINTEXT",
+    broker = strom(listeners="C://127.0.0.1:0,A://127.0.0.1:0,B://127.0.0.1:0", controller_listener_names="C",
+                   listener_security_protocol_map="A:PLAINTEXT,B:PLAINTEXT,C:PLAINTEXT",
                    inter_broker_listener_name="B", strom_admin_listener="HTTP://127.0.0.1:0", strom_admin_services="registry")
     assert eventually(lambda: "serving HTTP" in broker.log)
     broker.kill()

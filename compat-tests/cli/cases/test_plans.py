@@ -57,7 +57,8 @@ def test_members_of_a_file_that_have_no_effect_are_named():
             path = plan(home, **members)
             done = run("topic", command, "--from-file", path, broker=broker)
             warning = f"strom: warning: {path}: this command ignores {ignored}\n" if ignored else ""
-            assert (done.returncode, done.stderr.decode()) == (0, warning), done
+            cluster = f"strom: the cluster is {broker.bootstrap} (STROM_BOOTSTRAP)\n" if command == "delete-records" else ""
+            assert (done.returncode, done.stderr.decode()) == (0, cluster + warning), done
 
 
 def test_throttled_moves_put_earlier_rates_back():

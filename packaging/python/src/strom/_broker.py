@@ -107,7 +107,7 @@ class Broker:
         if len(arguments) > 1 or "url" in options:
             return read(*arguments, **options)
         login = {} if options.keys() & {"user", "profile", "headers"} else self._contents.login
-        return read(self.url, *arguments, **login, **options)
+        return read(self.url, *arguments, **{**login, **options})
 
     def start(self: Self) -> Self:
         """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port.
@@ -235,13 +235,18 @@ class Broker:
             command += ["--join", self._join.bootstrap]
         settings = dict(self._settings)
         if "listeners" in settings and self._port:
-            listeners = settings["listeners"].split(",")
-            settings["listeners"] = ",".join([*(re.sub(r":0\s*$", f":{port}", each) for each, port in zip(listeners, self._ports)), *listeners[len(self._ports):]])
+            settings["listeners"] = self._with_ports(settings["listeners"].split(","))
         if "strom.admin.listener" in settings and self._http_port:
             settings["strom.admin.listener"] = re.sub(r"^([^,]*):0(?=,|$)", rf"\1:{self._http_port}", settings["strom.admin.listener"])
         for name, value in settings.items():
             command += ["--override", f"{name}={value}"]
         return command
+
+    def _with_ports(self, listeners: List[str]) -> str:
+        """The listeners with the ports of the first start in the place of 0. The log names those for controllers last."""
+        controllers = self._settings.get("controller.listener.names", "").upper().replace(" ", "").split(",")
+        ports = dict(zip(sorted(listeners, key=lambda each: each.partition(":")[0].strip().upper() in controllers), self._ports))
+        return ",".join(re.sub(r":0\s*$", f":{ports.get(each, 0)}", each) for each in listeners)
 
     def _end(self, how: signal.Signals) -> None:
         if self._process is not None:

@@ -1,7 +1,7 @@
 // Writes a new record, or an edited one. What the user leaves alone keeps its bytes.
 /** @import {Exact, Part} from "./record.js" */
 /** @import {Values} from "../ui/form.js" */
-import { call, Failure, optional, path } from "../lib/api.js";
+import { call, Failure, path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { compact, indent, objectOf, parse } from "../lib/json.js";
 import { offers } from "../lib/session.js";
@@ -49,7 +49,8 @@ function encoded(values, part, old) {
 
 /** Whether the registry has a schema for this part of the topic's records. @param {string} topic @param {Part} part */
 async function hasSchema(topic, part) {
-    return offers("registry") && !!await optional(call("GET", path`/subjects/${`${topic}-${part}`}/versions`));
+    // A registry that fails must not keep the dialog shut.
+    return offers("registry") && !!await call("GET", path`/subjects/${`${topic}-${part}`}/versions`).catch(() => null);
 }
 
 /** @param {Values} values @param {string} label @param {Part} part @param {boolean} isTyped @param {Exact} [old] */
