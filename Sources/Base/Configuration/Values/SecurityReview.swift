@@ -206,7 +206,9 @@ package struct SecurityReview {
         if Self.authorization.contains(key), configuration.authorization == nil {
             return .harmless("authorizer.class.name is not set, so every client may do everything")
         }
-        guard let need = key == SaslConfiguration.fileKey ? .login : Need(key) else { return nil }
+        let isOfLogins: Bool = [SaslConfiguration.fileKey, BearerConfiguration.groupsClaim]
+            .contains(key)
+        guard let need = isOfLogins ? .login : Need(key) else { return nil }
         if key == Self.clientAuthentication, value.lowercased() != "none",
             !listeners.contains(where: { $0.value == .ssl && $0.key != "HTTPS" })
         {

@@ -96,11 +96,16 @@ package final class BacklogMeter: Sendable {
     ) -> [GroupBacklog] {
         let image = core.image
         var rows = positions(committed, in: image)
+        let firstShare: Int = rows.count
         for (key, share) in shares {
             guard let name = image.topics[key.topicID]?.name else { continue }
             let position = Backlog.Position(
                 topic: name, partition: key.partition, offset: share.startOffset)
             rows.append(GroupBacklog(group: key.groupID, position: position, shareLag: share.lag))
+        }
+        rows[firstShare...].sort {
+            ($0.group, $0.position.topic, $0.position.partition)
+                < ($1.group, $1.position.topic, $1.position.partition)
         }
         let found = measure(Set(rows.lazy.map { $0.position }), in: image)
         for index in rows.indices {

@@ -46,7 +46,7 @@ import Testing
 
     @Test func `the body of an error has Kafka's code and advice`() {
         let expected =
-            #"{"error":{"status":409,"message":"topic t: TOPIC_ALREADY_EXISTS","#
+            #"{"error":{"status":409,"message":"topic t: the broker refuses this (TOPIC_ALREADY_EXISTS)","#
             + #""advice":"Choose another name.","code":"TOPIC_ALREADY_EXISTS","position":null}}"#
         #expect(ApiError(refused(.topicAlreadyExists)).json.text == expected)
     }
