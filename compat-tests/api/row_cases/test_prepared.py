@@ -135,6 +135,7 @@ def abort_on_terminal(api, *words, answer, meanwhile=lambda: None):
     with subprocess.Popen([binary(), "txn", "abort", *words, "-b", api.broker.bootstrap], stdin=secondary,
                           stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as command:
         try:
+            assert command.stderr.readline().startswith(f"strom: the cluster is {api.broker.bootstrap} ")
             assert "is prepared" in command.stderr.readline()
             meanwhile()
             os.write(primary, answer)

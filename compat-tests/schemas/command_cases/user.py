@@ -26,9 +26,10 @@ class User:
         return (done.stdout or b"").decode(errors="replace"), errors
 
     def sees(self, *words, **more):
-        """The output of a command that succeeds without a remark."""
+        """The output of a command that succeeds without a remark, except that a deletion names its registry."""
         output, errors = self.run(*words, **more)
-        assert not errors, f"{words}: {errors}"
+        remark = f"strom: the registry is {self.registry.url}\n" if words[:2] == ("schema", "delete") else ""
+        assert errors == remark, f"{words}: {errors}"
         return output
 
     def reads(self, *words, **more):
