@@ -203,7 +203,7 @@ class Broker:
 
     def _create_contents(self) -> None:
         try:
-            self._contents.create(self.bootstrap, _environment(), BrokerError)
+            self._contents.create(BINARY, self.bootstrap, _environment(), BrokerError)
         except BrokerError:
             self.delete()
             raise

@@ -6,8 +6,6 @@ import secrets
 import subprocess
 from typing import Callable, Dict, List, Mapping, Sequence, Union
 
-from strom._processes import BINARY
-
 Setting = Union[str, int, float, bool, Sequence[str]]
 #: Names, or for each name its number of partitions or its settings.
 Topics = Union[Sequence[str], Mapping[str, Union[int, Mapping[str, Setting]]]]
@@ -51,11 +49,11 @@ class Contents:
             "super.users": ";".join(filter(None, [f"User:{NODE_USER}", settings.get("super.users")])),
         }
 
-    def create(self, bootstrap: str, environment: Dict[str, str], failure: Callable[[str], Exception]) -> None:
+    def create(self, binary: str, bootstrap: str, environment: Dict[str, str], failure: Callable[[str], Exception]) -> None:
         login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", f"sasl.jaas.config={_LOGIN}"] if self._users else []
 
         def run(words: List[str], name: str, text: str = "") -> None:
-            command = [BINARY, *words, "-b", bootstrap, *(word for line in login for word in ("-X", line)), "--", name]
+            command = [binary, *words, "-b", bootstrap, *(word for line in login for word in ("-X", line)), "--", name]
             done = subprocess.run(command, input=text, env=environment, capture_output=True, text=True, check=False)
             if done.returncode:
                 raise failure(done.stderr)
