@@ -1,5 +1,5 @@
 """What is measured: a Strom of ours, the twin, or a broker that somebody else has started."""
-import contextlib, os, shutil, signal, subprocess, sys, tempfile, time
+import collections, contextlib, os, shutil, signal, subprocess, sys, tempfile, time
 
 from . import proc, tools
 
@@ -121,6 +121,8 @@ class Known:
         self.place = tempfile.mkdtemp(prefix="data-", dir=options.place)
         self.stroms = dict(text.split("=", 1) if "=" in text else ("strom", text) for text in options.strom or [binary()])
         self.running = {}
+        # Seconds of warm-up so far, by the name of a running broker and the size of its cluster.
+        self.warmed = collections.Counter()
         self.registries = dict(text.split("=", 1) for text in options.registry)
         for text in options.broker or []:
             name, _, rest = text.partition("=")

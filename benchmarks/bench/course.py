@@ -28,8 +28,8 @@ class Course:
             self.step("start", self.start)
         if holds:
             self.step("ceilings", self.look)
-        for case in to_come:
-            self.step(case.key, lambda: self.case(case, timetable))
+        for workload in dict.fromkeys(case.workload for case in to_come):
+            self.step(workload, lambda: self.lanes([case for case in to_come if case.workload == workload], timetable))
         if holds and to_come and self.pace.name != "check":
             self.step("ceilings", self.look)
 
@@ -72,12 +72,13 @@ class Course:
         self.result["start"], path = starts[judged], self.known.stroms[judged]
         self.result["binary_mib"], self.result["stripped_mib"] = (size / 2**20 for size in (os.path.getsize(path), stripped_size(path)))
 
-    def case(self, case, timetable):
+    def lanes(self, cases, timetable) -> None:
         pinned = self.options.pinned
-        brokers, failures = rounds.run_case(case, self.pace, self.known, timetable, pinned)
-        self.result["cases"][case.key] = {"key": case.key, "id": case.id, "title": case.title, "lane": case.lane,
-                                          "pinned": case.pinned or pinned, "brokers": brokers, "failures": failures}
-        self.result["left_out"] = [name for name in self.result["left_out"] if name != case.name]
+        found = rounds.run_lanes(cases, self.pace, self.known, timetable, pinned)
+        for case in cases:
+            self.result["cases"][case.key] = {"key": case.key, "id": case.id, "title": case.title, "lane": case.lane,
+                                              "pinned": case.pinned or pinned, **found[case.key]}
+            self.result["left_out"] = [name for name in self.result["left_out"] if name != case.name]
 
 
 def stripped_size(path):

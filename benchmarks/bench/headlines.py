@@ -29,6 +29,11 @@ class Headline:
         return str(figures.number(self.values[broker], self.form))
 
 
+def cpu_case(result: Result) -> str:
+    """Beside another broker each has its defaults. Strom's defaults are those of lane F."""
+    return "w2-large-h" if "w2-large-h" in result["cases"] else "w2-large"
+
+
 def of(result: Result) -> list[Headline]:
     brokers, starts = result["brokers"], result.get("starts", {})
 
@@ -36,8 +41,7 @@ def of(result: Result) -> list[Headline]:
         return {broker: starts[broker][name]["median"] if broker in starts else None for broker in brokers}
 
     first_ack = at_start("exec to first ack, ms")
-    # Beside another broker each has its defaults. Strom's defaults are those of lane F.
-    key = "w2-large-h" if "w2-large-h" in result["cases"] else "w2-large"
+    key = cpu_case(result)
     cpu = {broker: goals.Results(result).case(key, "per.broker_cpu_per_gib", broker) for broker in brokers}
     return [
         Headline("start until the first record is acknowledged, median", "{:,.0f} ms", first_ack),
@@ -56,7 +60,11 @@ def text(result: Result, chart_link: str | None = None) -> str:
     picture = chart_link and f"![The figures of the table as bars]({chart_link})"
     machine = result["machine"].partition(", load")[0]
     origin = f"Measured on {result['date']} with Strom {result['version']}, on {machine}."
-    conditions = "\n".join(filter(None, [origin, result.get("remark")]))
+    warm_ups = [
+        f"{name.capitalize()} had {seconds:.0f} s of load before its CPU time was measured."
+        for name, seconds in result["cases"].get(cpu_case(result), {}).get("warmed", {}).items()
+    ]
+    conditions = "\n".join(filter(None, [origin, result.get("remark"), *warm_ups]))
     return "\n\n".join(filter(None, [table, picture, conditions]))
 
 

@@ -100,6 +100,9 @@ class Report:
         out = [MARKS, *(f"**Failed**: {problem}" for problem in self.result.get("failures", []))]
         for case in self.result["cases"].values():
             out += [f"**Failed**: {case['id']} {case['title']} ({case['lane']}): {problem}" for problem in case["failures"]]
+        warmed = [f"{name} {seconds:.0f} s before `{key}`" for key, case in self.result["cases"].items() for name, seconds in case.get("warmed", {}).items()]
+        if warmed:
+            out.append(f"The warm-up of each running broker or cluster had lasted, in all: {', '.join(warmed)}.")
         if self.result["left_out"]:
             out.append("Left out of this pass: " + "; ".join(self.result["left_out"]) + ".")
         return "\n\n".join(out)

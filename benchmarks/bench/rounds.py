@@ -1,5 +1,5 @@
-"""The order of things: every case in its rounds, the brokers in turn and in turned order."""
-import dataclasses, os, shutil, time
+"""The order of things: the lanes of a workload and their brokers take turns in each round, and the next round reverses the order."""
+import contextlib, dataclasses, math, os, shutil, time
 
 from . import tools
 from .figures import believed, variation
@@ -23,37 +23,68 @@ class Pace:
     ceiling_bytes: int
     # The measured part on many partitions, whose background syncs come round less often.
     partitioned_seconds: float
+    # Seconds of load that a running broker gets before its first round. A JVM needs them to compile its code.
+    first_load: float
 
 
 PACES = {
-    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20, 0.2),
-    "short": Pace("short", 1, 3, None, 0, 2 << 30, 6, 100, 1 << 30, 6),
-    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30, 35),
+    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20, 0.2, 0.2),
+    "short": Pace("short", 1, 3, None, 0, 2 << 30, 6, 100, 1 << 30, 6, 120),
+    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30, 35, 120),
 }
 # How far the broker's CPU may vary from round to round, in percent, before there are more of them.
 VARIATION = 5
 # Seconds in which a disk must get room: Apache Kafka removes the files of a deleted topic after one minute.
 PATIENCE = 100
+# In parts of `first_load`: what a cluster gets, whose JVMs share the cores, and what is added before each further workload.
+CLUSTER_LOAD, FURTHER_LOAD = 1.5, 1 / 8
+# The longest round of a warm-up, in seconds. With several rounds, the JVM also sees topics come and go.
+WARMING_ROUND = 20
 
 
-def run_case(case, pace, known, timetable, pinned_always=False):
-    """{broker: [rounds]}, and what went wrong: a round that fails is told, and the others go on."""
-    names = (["twin"] if case.twin else []) + known.names_for(case)
-    found, failures = {name: [] for name in names}, []
-    timetable.begin(case)
-    for round in range(wanted(case, pace) + pace.spare):
-        waiting = [name for name in names if not is_enough(found[name], wanted(case, pace), case.varies)]
-        if waiting and not timetable.allows(case, round + 1):
-            tools.say(f"{case.key}: no time for another round")
-            break
-        for name in waiting if round % 2 == 0 else reversed(waiting):
-            tools.say(f"{case.key}, lane {case.lane}, round {round + 1}: {name}")
-            try:
-                found[name].append(run_round(case, pace, known, name, case.pinned or pinned_always))
-            except Exception as problem:  # whatever it is, hours of other figures are not to go with it
-                tools.say(f"  failed: {problem!r}")
-                failures.append(f"{name}: {problem!r}")
-    return found, failures
+def run_lanes(cases, pace, known, timetable, pinned=False) -> dict[str, dict]:
+    """Measures the lanes of one workload. Returns for each key the rounds of each broker, their warm-up, and what went wrong."""
+    turns = [(case, name) for case in cases for name in (["twin"] if case.twin else []) + known.names_for(case)]
+    found = {case.key: {"brokers": {name: [] for each, name in turns if each is case}, "warmed": {}, "failures": []} for case in cases}
+
+    @contextlib.contextmanager
+    def attempt(case, name: str, what: str):
+        """A round that fails is told, and the others go on: hours of other figures are not to go with it."""
+        tools.say(f"{case.key}, lane {case.lane}, {what}: {name}")
+        try:
+            yield found[case.key]
+        except Exception as problem:
+            tools.say(f"  failed: {problem!r}")
+            found[case.key]["failures"].append(f"{name}: {problem!r}")
+
+    for case in cases:
+        timetable.begin(case)
+    # The longest warm-up goes to a lane without syncs, where the broker serves the most requests. What is measured once is no load.
+    for case, name in sorted(turns, key=lambda turn: turn[0].lane == "F"):
+        if name in known.running and not case.once:
+            with attempt(case, name, "warm-up") as own:
+                own["warmed"][name] = warm_up(case, pace, known, name)
+    for round in range(max(wanted(case, pace) for case in cases) + pace.spare):
+        waiting = [(case, name) for case, name in turns if round < wanted(case, pace) + pace.spare and timetable.allows(case, round + 1)
+                   and not is_enough(found[case.key]["brokers"][name], wanted(case, pace), case.varies)]
+        for case, name in waiting if round % 2 == 0 else reversed(waiting):
+            with attempt(case, name, f"round {round + 1}") as own:
+                own["brokers"][name].append(run_round(case, pace, known, name, case.pinned or pinned))
+    return found
+
+
+def warm_up(case, pace, known, name: str) -> float:
+    """Gives a running broker rounds of this case that are not measured. Returns the seconds of all its warm-ups in this run."""
+    key = name, case.brokers
+    left = pace.first_load * (CLUSTER_LOAD if case.brokers > 1 else 1) * (FURTHER_LOAD if known.warmed[key] else 1)
+    while left > 0:
+        seconds, begun = min(math.ceil(left), pace.first_load, WARMING_ROUND), time.monotonic()
+        one = run_round(case, dataclasses.replace(pace, warm_up=0, seconds=seconds, partitioned_seconds=seconds), known, name, False)
+        # A feature's workload does not tell how long its load ran.
+        loaded = one.get("seconds") or time.monotonic() - begun
+        known.warmed[key] += loaded
+        left -= loaded
+    return known.warmed[key]
 
 
 def is_enough(rounds, wanted, varies=False):

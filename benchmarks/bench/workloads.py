@@ -1,5 +1,5 @@
 """The workloads: what each of them does, in which lane and where, and how often in the short pass."""
-import dataclasses
+import dataclasses, re
 from typing import Callable
 
 from . import partitioned, steps
@@ -41,6 +41,11 @@ class Case:
     @property
     def name(self):
         return f"{self.id} {self.title} ({self.lane})"
+
+    @property
+    def workload(self) -> str:
+        """The key without its lane. Cases that share it take turns."""
+        return re.sub(r"-(p|h|sync)$", "", self.key)
 
 
 def produce(key, id, title, lane, *words, work=steps.produce, **more):

@@ -21,7 +21,7 @@ Figures = Iterator[tuple[str, float]]
 SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
 FORMATS = ("bytes", "avro", "protobuf", "json")
 # The most that a parameter is with --pace check.
-SMALL = {"seconds": 1, "samples": 1, "warm_up": 0, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
+SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20}
 
 
@@ -74,9 +74,10 @@ FEATURES = [
               brokers=1, settings=SERVED[:1]) for size in (1_600, 1_000_000, 10_000_000)),
     feature("lake-requests", "lake_requests:measure", "requests to the store for a commit",
             dict(commits=16, keys=3_000_000, partitions=4, config="")),
-    feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100), brokers=1, own=False),
+    feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100),
+            brokers=1, own=False, once=True),
     feature("queues-rate", "queues:rates", "share consumers on one partition",
-            dict(consumers="1,16,256", records=3_000_000, batch=100, max_records=500, seconds=4, warm_up=60), 3,
+            dict(consumers="1,16,256", records=3_000_000, batch=100, max_records=500, seconds=4), 3,
             brokers=1, own=False, settings=("group.share.max.size=1000",)),
     feature("registry", "registry:measure", "look-ups of schemas by id", dict(schemas=10_000, connections=16, seconds=5), 3,
             brokers=1, settings=SERVED),

@@ -18,7 +18,6 @@ from conformance.lib.groups import UNKNOWN_MEMBER
 from conformance.lib.shares import ACCEPT, Queue, parts
 
 from .. import proc
-from ..brokers import Running
 from . import Figures
 
 SESSION_SECONDS = 45
@@ -112,10 +111,6 @@ def memory(run: Any, given: Any) -> Figures:
 
 
 def rates(run: Any, given: Any) -> Figures:
-    """A running broker first gets `warm_up` seconds of load for its compiler."""
     fill(run, given.records, given.batch)
-    end = time.monotonic() + given.warm_up
-    while isinstance(run.broker, Running) and time.monotonic() < end:
-        list(drain(run, 16, given))
     for consumers in given.consumers.split(","):
         yield from drain(run, int(consumers), given)
