@@ -4,6 +4,7 @@
 //
 // Each ten `#` in the request become a random number below KEYS. An answer must have LEAST_BYTES, so that an error or a
 // miss does not count. It prints the requests a second, and their p99 in milliseconds.
+// With 0 SECONDS, it asks for all keys in order, which fills a cache.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <err.h>
@@ -25,7 +26,8 @@ struct connection {
 
 static struct connection connections[CONNECTIONS];
 static char request[ROOM], *places[ROOM / DIGITS + 1];
-static long request_count, keys, latencies[BUCKETS];
+static long request_count, keys, asked, latencies[BUCKETS];
+static double seconds;
 
 static double now(void) {
     struct timespec time;
@@ -35,7 +37,7 @@ static double now(void) {
 
 static void ask(struct connection *connection) {
     for (char **place = places; *place; place++)
-        for (long digit = DIGITS, key = random() % keys; digit--; key /= 10)
+        for (long digit = DIGITS, key = (seconds ? random() : asked++) % keys; digit--; key /= 10)
             (*place)[digit] = '0' + key % 10;
     connection->count = 0;
     connection->sent = now();
@@ -62,6 +64,7 @@ int main(int count, char **words) {
     if (count != 6)
         errx(2, "usage: asker redis|kafka|http PORT KEYS SECONDS LEAST_BYTES < request");
     keys = atol(words[3]);
+    seconds = atof(words[4]);
     request_count = fread(request, 1, ROOM - DIGITS, stdin);
     for (long at = 0, found = 0; at < request_count; at++)
         if (strspn(request + at, "#") == DIGITS)
@@ -77,7 +80,7 @@ int main(int count, char **words) {
         ask(each);
     }
     long answers = 0, least = atol(words[5]), open = CONNECTIONS;
-    double begun = now(), end = begun + atof(words[4]);
+    double begun = now(), end = begun + seconds;
     while (open) {
         struct epoll_event events[CONNECTIONS];
         int ready = epoll_wait(poller, events, CONNECTIONS, 60000);
@@ -92,7 +95,7 @@ int main(int count, char **words) {
             long bucket = (now() - each->sent) * BUCKETS_A_SECOND;
             latencies[bucket < BUCKETS ? bucket : BUCKETS - 1]++;
             answers++;
-            if (now() < end)
+            if (seconds ? now() < end : asked < keys)
                 ask(each);
             else
                 open--;

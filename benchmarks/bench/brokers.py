@@ -1,5 +1,5 @@
 """What is measured: a Strom of ours, the twin, or a broker that somebody else has started."""
-import collections, contextlib, os, shutil, signal, subprocess, sys, tempfile, time
+import collections, contextlib, os, shutil, signal, subprocess, sys, tempfile
 
 from . import proc, tools
 
@@ -87,16 +87,8 @@ class Running:
         ours = [name for name in topics if f"-{os.getpid()}-" in name]
         if ours:
             self.ask("topic", "delete", *ours)
-            self.await_rest()
-
-    def await_rest(self, seconds=30):
-        """Waits while it deletes the topics, which would disturb the next round."""
-        until = time.monotonic() + seconds
-        while time.monotonic() < until:
-            before = proc.look(self.pids)
-            time.sleep(0.5)
-            if proc.between(before, proc.look(self.pids))["broker_cpu_seconds"] < 0.05 * len(self.pids):
-                return
+            # Deleting the topics would disturb the next round.
+            proc.await_rest(self.pids)
 
     def ask(self, *words):
         """Has a Strom's command line ask it."""
@@ -114,6 +106,22 @@ class Unmanaged:
         pass
 
 
+class Kept(contextlib.ExitStack):
+    """What a workload has prepared for all rounds of a build, such as a broker with its data."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.values: dict = {}
+
+    def get(self, name: str, run, prepare, *words):
+        """The value of the context manager `prepare(run, *words)`. It is entered once for each name, and left by `close`."""
+        key = name, prepare, words
+        if key not in self.values:
+            self.values[key] = self.enter_context(prepare(run, *words))
+            self.callback(self.values.pop, key)
+        return self.values[key]
+
+
 class Known:
     """All brokers of a run, by name, and how to get each for a case."""
 
@@ -121,6 +129,7 @@ class Known:
         self.place = tempfile.mkdtemp(prefix="data-", dir=options.place)
         self.stroms = dict(text.split("=", 1) if "=" in text else ("strom", text) for text in options.strom or [binary()])
         self.running = {}
+        self.kept = Kept()
         # Seconds of warm-up so far, by the name of a running broker and the size of its cluster.
         self.warmed = collections.Counter()
         self.registries = dict(text.split("=", 1) for text in options.registry)

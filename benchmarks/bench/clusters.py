@@ -17,9 +17,11 @@ class SameSessionBroker(Broker):
 
 
 @contextlib.contextmanager
-def started(count: int, program: str | None = None, place: str | None = None) -> Iterator[Any]:
+def started(
+    count: int, program: str | None = None, place: str | None = None, settings: Sequence[str] = ()
+) -> Iterator[Any]:
     """A new cluster of Strom whose brokers are all alive, with its data under `place`."""
-    with Cluster.configured(count, program=program, place=place) as cluster:
+    with Cluster.configured(count, settings, program=program, place=place) as cluster:
         until(lambda: len(ids(cluster.bootstrap)) == count, f"{count} brokers")
         yield cluster
 

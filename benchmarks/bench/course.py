@@ -74,7 +74,8 @@ class Course:
 
     def lanes(self, cases, timetable) -> None:
         pinned = self.options.pinned
-        found = rounds.run_lanes(cases, self.pace, self.known, timetable, pinned)
+        with self.known.kept:
+            found = rounds.run_lanes(cases, self.pace, self.known, timetable, pinned)
         for case in cases:
             self.result["cases"][case.key] = {"key": case.key, "id": case.id, "title": case.title, "lane": case.lane,
                                               "pinned": case.pinned or pinned, **found[case.key]}

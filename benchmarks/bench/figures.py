@@ -43,6 +43,12 @@ def spread(rounds, path, form="{:.2f}", scale=1):
     return middle if len(found) == 1 else f"{middle} ({form.format(min(found))}–{form.format(max(found))})"
 
 
+def cell(found: list[float]) -> str:
+    """The spread of plain numbers, with at least three digits."""
+    form = "{:,.0f}" if any(abs(value) >= 100 for value in found) else "{:.3g}"
+    return str(spread([{"value": value} for value in found], "value", form))
+
+
 def variation(rounds, path):
     """Standard deviation in percent of the mean."""
     found = values(rounds, path)

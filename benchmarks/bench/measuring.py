@@ -18,6 +18,8 @@ _numbers = itertools.count(1)
 
 class Measuring:
     """How long, where the load runs, and against which broker, in one round of a case."""
+    # `kept(prepare, *words)` gives what outlives the round: see brokers.Kept.
+    kept = None
 
     def __init__(self, broker, case, pace, load_cpu, place):
         self.broker, self.case, self.pace, self.load_cpu, self.place = broker, case, pace, load_cpu, place

@@ -60,6 +60,13 @@ def write_each(address: str, topic: str, partitions: int) -> None:
                   "--per-request", min(partitions, 100), "--bytes", partitions * SMALL_BATCH, "--seconds", 300)
 
 
+def create_wide(address: str, topic: str, partitions: int) -> None:
+    """Creates a topic on one broker, and writes each partition. As in Kafka, one request may make fewer than 10,000 of them."""
+    clusters.create([address], topic, partitions // 2)
+    clusters.grow(address, topic, partitions)
+    write_each(address, topic, partitions)
+
+
 def clients(run: Any) -> Figures:
     words = [*run.case.words, ",".join(run.broker.addresses), run.topic, run.pace.warm_up, run.pace.seconds]
     return dict(run.measure(tools.Run(sys.executable, "-I", f"{tools.HERE}/bench/clients.py", *words, limit=run.pace.seconds + 180)))
@@ -69,10 +76,7 @@ def restart(run: Any) -> Figures:
     """The time until a broker is ready after a clean stop, and after kill -9 while all partitions are written."""
     (partitions,) = run.case.words
     run.broker.seconds = 300
-    # As in Kafka, one request may make fewer than 10,000 partitions.
-    clusters.create([run.broker.address], run.topic, partitions // 2)
-    clusters.grow(run.broker.address, run.topic, partitions)
-    write_each(run.broker.address, run.topic, partitions)
+    create_wide(run.broker.address, run.topic, partitions)
     found = {"clean_seconds": steps.restart(run.broker, signal.SIGTERM)}
     write_each(run.broker.address, run.topic, partitions)
     words = ["--topic", run.topic, "--partitions", partitions, "--batch", 1, "--per-request", 100, "--connections", 4]

@@ -39,6 +39,25 @@ def cpu_seconds(pid):
     return (int(fields[11]) + int(fields[12])) / TICKS, exact / 1e9
 
 
+def cpu_clock(pid: int) -> float:
+    """Seconds on the CPU clock of a process, which Linux numbers so. Unlike /proc, it is exact for threads that have ended."""
+    return time.clock_gettime(~pid << 3 | 2)
+
+
+def write_calls(pid: int) -> int:
+    return int(_named(_read(f"/proc/{pid}/io"))["syscw"])
+
+
+def await_rest(pids: list[int], seconds: float = 30) -> None:
+    """Waits until these processes use less than a tenth of a core each, or the seconds are over."""
+    until = time.monotonic() + seconds
+    while time.monotonic() < until:
+        before = sum(map(cpu_clock, pids))
+        time.sleep(0.5)
+        if sum(map(cpu_clock, pids)) - before < 0.05 * len(pids):
+            return
+
+
 def memory(pid):
     """In MiB: resident now and at its highest, and what of it is not shared, or its share of it."""
     status = _named(_read(f"/proc/{pid}/status"))

@@ -1,5 +1,5 @@
 """The order of things: the lanes of a workload and their brokers take turns in each round, and the next round reverses the order."""
-import contextlib, dataclasses, math, os, shutil, time
+import contextlib, dataclasses, functools, math, os, shutil, time
 
 from . import tools
 from .figures import believed, variation
@@ -103,6 +103,7 @@ def run_round(case, pace, known, name, pinned):
         drop_caches()
     with serving(known.get(name, case, pinned)) as broker:
         run = Measuring(broker, case, paced(case, pace), 1 if pinned else None, os.path.abspath(known.place))
+        run.kept = functools.partial(known.kept.get, name, run)
         return case.work(run)
 
 

@@ -13,16 +13,18 @@ from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
-from ..figures import spread
+from ..figures import cell
 from ..page import table
 from ..workloads import Case
 
 Figures = Iterator[tuple[str, float]]
 SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
+ONE_LOOP = (*SERVED, "strom.loops=1")
 FORMATS = ("bytes", "avro", "protobuf", "json")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
-         "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20}
+         "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
+         "calls": 2, "few": 4}
 
 
 def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
@@ -65,7 +67,7 @@ FEATURES = [
               dict(format=name, orders=100_000), 5, brokers=1, settings=SERVED) for name in FORMATS),
     feature("keys", "keys:measure", "building an index, and look-ups beside Redis",
             dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=2, index="key", redis="redis-server"), 3,
-            brokers=1, settings=(*SERVED, "strom.loops=1"), pinned=True),
+            brokers=1, settings=ONE_LOOP, pinned=True),
     feature("lake-producer", "lake:tails", "what writing a table costs a producer", dict(seconds=3), 5),
     feature("lake-live", "lake:loads", "loading a table of `live`", dict(samples=10)),
     *(feature(f"lake-columns-{name}", "lake_columns:measure", "a million orders from batches to Parquet, beside pyarrow",
@@ -82,6 +84,14 @@ FEATURES = [
     feature("registry", "registry:measure", "look-ups of schemas by id", dict(schemas=10_000, connections=16, seconds=5), 3,
             brokers=1, settings=SERVED),
     feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
+    feature("tables-rows", "rows:pages", "CPU for rows in Arrow, beside polars on one thread", dict(orders=400_000), 7),
+    feature("tables-lookups", "rows:lookups", "CPU for POST /lookups", dict(orders=200_000, calls=20), 5),
+    feature("tables-redis", "keys:batches", "look-ups in batches with a warm cache, beside Redis's GET",
+            dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=1, index="key", redis="redis-server"), 5, pinned=True),
+    feature("tables-brokers", "rows:spread", "CPU of three brokers for POST /lookups, beside one",
+            dict(orders=60_000, partitions=6, calls=10), 5),
+    feature("tables-partitions", "busy:measure", "CPU for a batch at many busy partitions, beside a few",
+            dict(partitions=10_000, few=100, seconds=3, samples=3, memory=4_000_000_000)),
     feature("tier", "tier:measure", "uploads and cold reads of segments of 32 MiB, beside curl", dict(segments=32, samples=15)),
     feature("tls", "tls:measure", "records and handshakes over TLS, beside a twin", dict(mebibytes=512, seconds=2, stalled=1000), 3),
     feature("unindexed", "unindexed:measure", "what a topic without an index pays", dict(keys=100_000, seconds=1), 7),
@@ -117,11 +127,6 @@ def chosen(options: Any) -> list[Case]:
 
 def described(title: str, given: dict[str, Any]) -> str:
     return f"{title} ({' '.join(f'{name}={value}' for name, value in given.items())})" if given else title
-
-
-def cell(values: list[float]) -> str:
-    form = "{:,.0f}" if any(abs(value) >= 100 for value in values) else "{:.3g}"
-    return str(spread([{"value": value} for value in values], "value", form))
 
 
 def tables(result: dict[str, Any]) -> Iterator[str]:

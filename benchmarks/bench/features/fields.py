@@ -9,7 +9,6 @@ import json
 import random
 import resource
 import subprocess
-import time
 from collections.abc import Callable
 from typing import Any
 
@@ -18,6 +17,7 @@ from confluent_kafka import Producer
 from lib.api import Api
 from lib.cluster import until
 
+from .. import proc
 from ..orders import FORMATS, order
 from . import Figures
 
@@ -44,9 +44,8 @@ class Trial:
 
     def seconds(self, step: Callable[[], int], expected: int) -> float:
         def used() -> float:
-            """Linux numbers the CPU clock of a process so. Unlike /proc, it is exact for threads that have ended."""
             commands = resource.getrusage(resource.RUSAGE_CHILDREN)
-            return time.clock_gettime(~self.broker.pid << 3 | 2) + commands.ru_utime + commands.ru_stime
+            return proc.cpu_clock(self.broker.pid) + commands.ru_utime + commands.ru_stime
 
         before, found = used(), step()
         assert found == expected, f"{self.broker.program} finds {found} records, not {expected}"

@@ -1,16 +1,18 @@
 """Look-ups a second beside Redis's GET, and the time and memory in which an index is built.
 
 Both servers run on the first core, and have the same keys of 10 bytes. One program on the second core asks them for random
-keys over 50 connections. `--seconds 0` only builds the index.
+keys over 50 connections, after it has read each of Strom's keys once. `--seconds 0` only builds the index.
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
 import contextlib
 import json
+import os
 import pathlib
 import socket
 import struct
 import subprocess
+from types import SimpleNamespace
 from typing import Any, Iterator, NamedTuple
 
 from conformance.lib import wire
@@ -18,8 +20,9 @@ from lib.api import Api
 from lib.cluster import free_ports, until
 from lib.strom import binary
 
-from .. import proc, tools
-from . import Figures
+from .. import proc, table_goals, tools
+from ..brokers import Strom
+from . import ONE_LOOP, Figures
 
 KEY = "#" * 10
 
@@ -85,19 +88,49 @@ def ways_of(broker: Any, partitions: int) -> Iterator[Way]:
     yield Way("Strom, HTTP", "http", broker.admin, 100, post.encode())
 
 
+def ask(run: Any, way: Way, given: Any, seconds: float) -> tuple[float, float]:
+    """The keys a second, and the p99 of a request in milliseconds. With 0 seconds, it reads each key once."""
+    if not os.path.exists(asker := f"{run.place}/asker"):
+        subprocess.run(["cc", "-O2", "-o", asker, f"{tools.HERE}/bench/asker.c"], check=True)
+    words = [way.protocol, way.address.rpartition(":")[2], given.keys, seconds, way.keys * given.value_bytes]
+    command = tools.pinned([asker, *map(str, words)], run.load_cpu)
+    rate, p99 = map(float, subprocess.check_output(command, input=way.request).split())
+    return rate * way.keys, p99
+
+
+def warm_ways(run: Any, broker: Any, given: Any) -> list[Way]:
+    """Reads each key once. The second way is LookUpKeys with 100 keys."""
+    ways = list(ways_of(broker, given.partitions))
+    ask(run, ways[1], given, 0)
+    return ways
+
+
 def compare(run: Any, given: Any) -> Figures:
-    asker, rates = f"{run.broker.home}/asker", []
-    subprocess.run(["cc", "-O2", "-o", asker, f"{tools.HERE}/bench/asker.c"], check=True)
+    rates = []
     with redis(run.broker.home, given) as first:
-        for way in first, *ways_of(run.broker, given.partitions):
-            words = [way.protocol, way.address.rpartition(":")[2], given.keys, given.seconds, way.keys * given.value_bytes]
-            command = tools.pinned([asker, *map(str, words)], run.load_cpu)
-            rate, p99 = map(float, subprocess.check_output(command, input=way.request).split())
-            rates.append(rate * way.keys)
+        for way in first, *warm_ways(run, run.broker, given):
+            rate, p99 = ask(run, way, given, given.seconds)
+            rates.append(rate)
             name = f"{way.name}, {way.keys} in a request"
-            yield f"{name}: keys/s", rates[-1]
-            yield f"{name}: × Redis", rates[-1] / rates[0]
+            yield f"{name}: keys/s", rate
+            yield f"{name}: × Redis", rate / rates[0]
             yield f"{name}: p99, ms", p99
+
+
+@contextlib.contextmanager
+def both_loaded(run: Any) -> Iterator[tuple[Way, Way]]:
+    given = SimpleNamespace(**run.case.given)
+    with contextlib.ExitStack() as stack:
+        broker = Strom("keys", run.broker.program, run.place, 0, ONE_LOOP).start()
+        stack.callback(broker.stop)
+        list(build(broker, given))
+        yield warm_ways(run, broker, given)[1], stack.enter_context(redis(broker.home, given))
+
+
+def batches(run: Any, given: Any) -> Figures:
+    """Only LookUpKeys with 100 keys and Redis. Both servers are loaded once, and serve all rounds."""
+    own, peer = (ask(run, way, given, given.seconds)[0] for way in run.kept(both_loaded))
+    yield from table_goals.beside(table_goals.BATCHES, own, peer)
 
 
 def measure(run: Any, given: Any) -> Figures:

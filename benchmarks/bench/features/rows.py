@@ -1,0 +1,154 @@
+"""The brokers' CPU time for Avro orders as rows in Arrow: pages beside polars, and POST /lookups on one broker and on three.
+
+Each order has eight fields and an Avro key. The brokers are loaded once, and serve all rounds.
+"""
+# The libraries of the benchmarks and tests are not typed.
+# mypy: disable-error-code="import-not-found,no-untyped-call"
+import contextlib
+import functools
+import http.client
+import importlib
+import json
+import os
+import random
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import fastavro
+import pyarrow.ipc
+from api.record_cases import register
+from confluent_kafka import Producer
+from lake.column_cases.table import zigzag
+from lib.api import Api
+from lib.cluster import until
+
+from .. import clusters, proc, table_goals, tools
+from ..orders import AVRO, Order, as_avro, order
+from ..origin import digest
+from . import SERVED, Figures
+
+KEY = {"type": "record", "name": "Key", "fields": [{"name": "id", "type": "long"}]}
+KEYED = ("--config", "cleanup.policy=compact", "--config", "strom.changes=true")
+# The most keys that a call may have.
+MAX_KEYS = 1000
+REQUIREMENTS = f"{tools.HERE}/requirements.txt"
+
+
+@functools.cache
+def orders(count: int) -> list[Order]:
+    rng = random.Random(1)
+    return [order(rng, number) for number in range(count)]
+
+
+class Loaded:
+    """Brokers with a copy each of a topic of orders. The key of an order is its number, and all calls go to the first broker."""
+
+    def __init__(self, cluster: Any, count: int, words: Sequence[str]) -> None:
+        self.pids, self.count, first = [node.pid for node in cluster.nodes], count, cluster.nodes[0]
+        self.connection = http.client.HTTPConnection(first.admin, timeout=120)
+        create = ["topic", "create", "orders", "--replicas", str(len(self.pids)), *words]
+        subprocess.run([first.program, *create, "-b", first.bootstrap], check=True, stdout=subprocess.DEVNULL)
+        key, value = (register(Api(first), f"orders-{part}", schema)[1] for part, schema in (("key", KEY), ("value", AVRO)))
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "queue.buffering.max.messages": 0, "linger.ms": 50})
+        for number, each in enumerate(orders(count)):
+            producer.produce("orders", value + as_avro(each), key + zigzag(number))
+        assert producer.flush(300) == 0
+
+    def call(self, path: str, body: object = None) -> tuple[int, Any]:
+        """The number of rows in the answer, and its headers."""
+        method, data = ("POST", json.dumps(body).encode()) if body else ("GET", None)
+        self.connection.request(method, f"/api/v1/topics/orders/{path}", data, {"Content-Type": "application/json"})
+        answer = self.connection.getresponse()
+        content = answer.read()
+        assert answer.status == 200, (path, answer.status, content[:300])
+        return pyarrow.ipc.open_stream(content).read_all().num_rows, answer.headers
+
+    def scan(self, columns: Sequence[str]) -> None:
+        offset = found = 0
+        while offset < self.count:
+            rows, headers = self.call(f"partitions/0/rows?from={offset}&columns={','.join(columns)}")
+            offset, found = int(headers["Strom-Next-Offset"]), found + rows
+        assert found == self.count, f"{found} rows of {self.count}"
+
+    def finds(self, keys: Sequence[int]) -> bool:
+        return self.call("lookups", {"by": ["__key_decoded.id"], "values": [[key] for key in keys]})[0] == len(keys)
+
+    def microseconds(self) -> float:
+        """The CPU time of all brokers so far."""
+        return 1e6 * sum(map(proc.cpu_clock, self.pids))
+
+    def cpu_of_call(self, keys: int, calls: int) -> float:
+        """The microseconds for a call with so many random keys."""
+        self.connection.close()  # the broker may have closed it since the last round
+        before = self.microseconds()
+        for _ in range(calls):
+            assert self.finds(random.sample(range(self.count), keys)), "a key is missing"
+        return (self.microseconds() - before) / calls
+
+
+@contextlib.contextmanager
+def log(run: Any, count: int) -> Iterator[Loaded]:
+    with clusters.started(1, run.broker.program, run.place, SERVED) as cluster:
+        loaded = Loaded(cluster, count, ["--partitions", "1"])
+        loaded.scan(Order._fields)
+        yield loaded
+
+
+@contextlib.contextmanager
+def keyed(run: Any, count: int, brokers: int, partitions: int) -> Iterator[Loaded]:
+    """Every key has been read once, and the brokers have finished their indexes."""
+    with clusters.started(brokers, run.broker.program, run.place, SERVED) as cluster:
+        loaded = Loaded(cluster, count, ["--partitions", str(partitions), *KEYED])
+        for first in range(0, count, MAX_KEYS):
+            until(functools.partial(loaded.finds, range(count)[first:first + MAX_KEYS]), "the index", 300, pause=0.2)
+        proc.await_rest(loaded.pids)
+        yield loaded
+
+
+@functools.cache
+def polars() -> Any:
+    """The module, with one thread."""
+    place = f"{tools.SCRATCH}/packages-{digest(REQUIREMENTS)}"
+    if not os.path.exists(place):
+        pip = [sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps"]
+        subprocess.run([*pip, "--target", place, "-r", REQUIREMENTS], check=True)
+    sys.path.append(place)
+    os.environ["POLARS_MAX_THREADS"] = "1"
+    return importlib.import_module("polars")
+
+
+@functools.cache
+def avro_file(place: str, count: int) -> str:
+    with open(path := f"{place}/orders.avro", "wb") as file:
+        fastavro.writer(file, AVRO, (each._asdict() for each in orders(count)), sync_interval=1 << 20)
+    polars().read_avro(path)
+    return path
+
+
+def pages(run: Any, given: Any) -> Figures:
+    loaded, path = run.kept(log, given.orders), avro_file(run.place, given.orders)
+    loaded.connection.close()
+    for name, columns in (table_goals.ROW, Order._fields), (table_goals.TWO_COLUMNS, ("id", "price")):
+        before = loaded.microseconds()
+        loaded.scan(columns)
+        own, before = (loaded.microseconds() - before) / given.orders, time.process_time()
+        assert polars().read_avro(path, columns=list(columns)).shape == (given.orders, len(columns))
+        peer = (time.process_time() - before) * 1e6 / given.orders
+        yield from table_goals.beside(name, own, peer)
+
+
+def lookups(run: Any, given: Any) -> Figures:
+    loaded = run.kept(keyed, given.orders, 1, 1)
+    yield table_goals.KEY, loaded.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS
+    yield table_goals.CALL, loaded.cpu_of_call(1, 25 * given.calls)
+
+
+def spread(run: Any, given: Any) -> Figures:
+    both = [run.kept(keyed, given.orders, brokers, given.partitions) for brokers in (3, 1)]
+    three, one = (each.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS for each in both)
+    yield from table_goals.beside(table_goals.THREE_BROKERS, three, one)
+    three, one = (each.cpu_of_call(1, 10 * given.calls) for each in both)
+    yield from table_goals.beside("a call with one key on three brokers, µs", three, one)
