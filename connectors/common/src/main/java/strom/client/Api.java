@@ -2,11 +2,13 @@ package strom.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -19,11 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -31,6 +31,8 @@ import java.util.concurrent.TimeoutException;
  * thread may use it.
  */
 public final class Api {
+    record Answer(HttpHeaders headers, byte[] body) {}
+
     /**
      * The thread of an HttpClient ends only when that is collected, and keeps a job's classes
      * loaded until then. So only those who use a client hold it.
@@ -42,6 +44,9 @@ public final class Api {
     /** A broker that has not answered is avoided for so long. */
     private static final Duration REST = Duration.ofSeconds(10);
 
+    /** The headers may take so long, and so may the body. A broker holds no call as long. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(45);
+
     private final Connection connection;
     private final HttpClient http;
     private final CopyOnWriteArrayList<String> urls;
@@ -51,12 +56,17 @@ public final class Api {
     private Api(Connection connection) {
         this.connection = connection;
         urls = new CopyOnWriteArrayList<>(connection.urls());
-        http =
+        HttpClient.Builder client =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .connectTimeout(Duration.ofSeconds(5))
-                        .sslContext(connection.sslContext())
-                        .build();
+                        .sslContext(connection.sslContext());
+        // Handing an answer to a pool costs more than reading it, unless it must be decrypted.
+        http = (usesTls() ? client : client.executor(Runnable::run)).build();
+    }
+
+    private boolean usesTls() {
+        return urls.get(0).regionMatches(true, 0, "https:", 0, 6);
     }
 
     /** Returns the one client that the tasks of a process share. */
@@ -86,8 +96,7 @@ public final class Api {
     void learn(Map<String, String> advertised) {
         advertised.forEach(
                 (broker, url) -> {
-                    if (url.startsWith("https:")
-                            || !urls.get(0).regionMatches(true, 0, "https:", 0, 6)) {
+                    if (url.startsWith("https:") || !usesTls()) {
                         urlsOfBrokers.put(broker, url);
                         urls.addIfAbsent(url);
                     }
@@ -123,12 +132,11 @@ public final class Api {
     /**
      * Returns a successful answer; it asks the broker with the given id first, if its URL is known.
      */
-    HttpResponse<byte[]> send(String method, String path, Object body, String broker) {
+    Answer send(String method, String path, Object body, String broker) {
         return send(method, path, body, broker, connection.retryTimeout());
     }
 
-    private HttpResponse<byte[]> send(
-            String method, String path, Object body, String broker, Duration patience) {
+    private Answer send(String method, String path, Object body, String broker, Duration patience) {
         Instant end = Instant.now().plus(patience);
         List<String> order = new ArrayList<>(urls);
         Instant now = Instant.now();
@@ -157,23 +165,22 @@ public final class Api {
         }
     }
 
-    private HttpResponse<byte[]> exchange(String method, String url, String path, Object body)
+    private Answer exchange(String method, String url, String path, Object body)
             throws InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url + path))
+                        .timeout(TIMEOUT)
                         .header("Content-Type", "application/json");
         request.method(
                 method,
                 HttpRequest.BodyPublishers.ofString(body == null ? "" : new Json(body).toString()));
         connection.authorization().ifPresent(value -> request.header("Authorization", value));
-        // A request's own timeout ends with the headers, and would not notice a broker that stops
-        // within a body.
-        CompletableFuture<HttpResponse<byte[]>> call =
-                http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-        HttpResponse<byte[]> answer;
+        HttpResponse<PendingBody> answer;
+        byte[] bytes;
         try {
-            answer = call.get(45, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException error) {
+            answer = http.send(request.build(), head -> new PendingBody());
+            bytes = answer.body().await(TIMEOUT);
+        } catch (IOException | ExecutionException | TimeoutException error) {
             restEnds.put(url, Instant.now().plus(REST));
             throw new StromException(
                     "Cannot reach Strom's HTTP API at "
@@ -181,13 +188,11 @@ public final class Api {
                             + ": "
                             + Objects.requireNonNullElse(error.getCause(), error),
                     error);
-        } finally {
-            call.cancel(true);
         }
         if (answer.statusCode() < 300) {
-            return answer;
+            return new Answer(answer.headers(), bytes);
         }
-        String text = new String(answer.body(), UTF_8).strip();
+        String text = new String(bytes, UTF_8).strip();
         if (text.startsWith("{")) {
             Json json = Json.parse(text);
             Json error = json.has("error") ? json.get("error") : json;

@@ -1,6 +1,5 @@
 package strom.client;
 
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -48,7 +47,7 @@ public final class PageReader {
      * given time.
      */
     public Page next(int maxWaitMs) {
-        HttpResponse<byte[]> answer = api.send("GET", path(maxWaitMs), null, leader);
+        Api.Answer answer = api.send("GET", path(maxWaitMs), null, leader);
         UnaryOperator<String> header =
                 name ->
                         answer.headers()

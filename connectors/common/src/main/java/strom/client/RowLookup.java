@@ -1,11 +1,11 @@
 package strom.client;
 
 import java.io.Serializable;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,6 +26,11 @@ public final class RowLookup implements Serializable {
     /** The positions of the index's fields among the compared ones. */
     private final int[] indexed;
 
+    /** The scan's fields, the compared ones, and the position of the key that has found a row. */
+    private final ArrayList<TableField> fields;
+
+    private final String path;
+
     public RowLookup(RowScan scan, List<TableField> compared) {
         this.scan = scan;
         splits = new SplitMembers(scan.table());
@@ -45,6 +50,12 @@ public final class RowLookup implements Serializable {
         }
         indexNames = new ArrayList<>(index.get().getKey());
         indexed = index.get().getValue().stream().mapToInt(compared::indexOf).toArray();
+        fields = new ArrayList<>(scan.fieldsAnd(compared));
+        fields.add(TableField.LOOKUP);
+        path =
+                Api.topicPath(scan.table().topic())
+                        + "/lookups"
+                        + scan.query(fields, Condition.ALWAYS);
     }
 
     public RowScan scan() {
@@ -53,57 +64,70 @@ public final class RowLookup implements Serializable {
 
     /**
      * Returns the rows for each list of values, and tells how many it has skipped. A null equals
-     * nothing.
+     * nothing. Lists with equal values in the index's fields are asked for once.
      */
     public List<List<Object[]>> find(List<Object[]> wanted, LongConsumer skipped) {
-        List<TableField> fields = new ArrayList<>(scan.fieldsAnd(compared));
-        fields.add(TableField.LOOKUP);
-        List<List<Object>> values =
-                wanted.stream()
-                        .map(
-                                each ->
-                                        Arrays.stream(indexed)
-                                                .mapToObj(
-                                                        at ->
-                                                                compared.get(at)
-                                                                        .column()
-                                                                        .json(each[at]))
-                                                .toList())
-                        .toList();
-        String path =
-                Api.topicPath(scan.table().topic())
-                        + "/lookups"
-                        + scan.query(fields, Condition.ALWAYS);
-        List<List<Object[]>> found = new ArrayList<>();
-        HttpResponse<byte[]> answer;
+        Map<List<Object>, List<Object[]>> rowsOfKeys = new LinkedHashMap<>();
+        List<List<Object[]>> found = new ArrayList<>(wanted.size());
+        for (Object[] values : wanted) {
+            found.add(rowsOfKeys.computeIfAbsent(key(values), key -> new ArrayList<>(1)));
+        }
+        ask(List.copyOf(rowsOfKeys.keySet()), List.copyOf(rowsOfKeys.values()), skipped);
+        for (int position = 0; position < wanted.size(); position++) {
+            Object[] values = wanted.get(position);
+            List<Object[]> rows = new ArrayList<>(found.get(position));
+            rows.removeIf(row -> !matches(row, values));
+            found.set(position, rows);
+        }
+        return found;
+    }
+
+    /** The values of the index's fields, as in JSON. */
+    private List<Object> key(Object[] values) {
+        List<Object> key = new ArrayList<>(indexed.length);
+        for (int at : indexed) {
+            key.add(compared.get(at).column().json(values[at]));
+        }
+        return key;
+    }
+
+    /** Adds the rows of each key to the list at the same position. */
+    private void ask(List<List<Object>> keys, List<List<Object[]>> rows, LongConsumer skipped) {
+        Api.Answer answer;
         try {
             answer =
                     scan.table()
                             .api()
-                            .send("POST", path, Map.of("by", indexNames, "values", values), "");
+                            .send("POST", path, Map.of("by", indexNames, "values", keys), "");
         } catch (StromException error) {
-            if (error.status() != 413 || wanted.size() == 1) {
+            if (error.status() != 413 || keys.size() == 1) {
                 throw error;
             }
-            found.addAll(find(wanted.subList(0, wanted.size() / 2), skipped));
-            found.addAll(find(wanted.subList(wanted.size() / 2, wanted.size()), skipped));
-            return found;
+            int half = keys.size() / 2;
+            ask(keys.subList(0, half), rows.subList(0, half), skipped);
+            ask(keys.subList(half, keys.size()), rows.subList(half, keys.size()), skipped);
+            return;
         }
         answer.headers().allValues("Strom-Warning").forEach(scan.table()::warn);
         answer.headers().firstValueAsLong("Strom-Skipped-Rows").ifPresent(skipped);
-        wanted.forEach(each -> found.add(new ArrayList<>()));
         for (Object[] row : new ArrowBatch(answer.body(), splits).rows(fields)) {
-            int position = ((Long) row[row.length - 1]).intValue();
-            // The index may have only some of the fields, and a delta join does not compare them
-            // again.
-            Object[] own = Arrays.copyOfRange(row, scan.fields().size(), row.length - 1);
-            boolean isBad = Arrays.stream(own).anyMatch(StromException.class::isInstance);
-            if (isBad
-                    || Arrays.deepEquals(own, wanted.get(position))
-                            && !Arrays.asList(own).contains(null)) {
-                found.get(position).add(row);
-            }
+            rows.get(((Long) row[row.length - 1]).intValue()).add(row);
         }
-        return found;
+    }
+
+    /**
+     * The index may have only some of the fields, and a delta join does not compare them again. A
+     * row with a value that cannot be read counts as a match, so that the caller sees its error.
+     */
+    private boolean matches(Object[] row, Object[] values) {
+        boolean isEqual = true;
+        for (int at = 0; at < values.length; at++) {
+            Object own = row[scan.fields().size() + at];
+            if (own instanceof StromException) {
+                return true;
+            }
+            isEqual &= own != null && Objects.deepEquals(own, values[at]);
+        }
+        return isEqual;
     }
 }
