@@ -1,6 +1,7 @@
 package strom.flink;
 
 import org.apache.flink.metrics.Counter;
+import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.metrics.ThreadSafeSimpleCounter;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.functions.AsyncLookupFunction;
@@ -10,34 +11,40 @@ import org.apache.flink.util.concurrent.ExecutorThreadFactory;
 import strom.client.RowLookup;
 import strom.client.StromException;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
-/** Looks rows up for a join. The keys that arrive while a call is under way share the next call. */
+/**
+ * Looks rows up for a join. A thread of its own makes one call at a time, for all keys that wait.
+ *
+ * <p>A key never shares a call that has begun, because a delta join needs the rows as they are
+ * after its own row was written.
+ */
 public final class StromLookupFunction extends AsyncLookupFunction {
     private static final long serialVersionUID = 1L;
 
-    /** A second call lets the broker work while an answer is read. */
-    private static final int CALLS = 2;
+    /** A task fills Flink's default buffer within this time, unless it is busy with other work. */
+    private static final Duration MAX_WAIT = Duration.ofMillis(10);
 
-    /** A call waits for more keys at most so often, half a millisecond each time. */
-    private static final int GATHERINGS = 10;
+    /** The functions of one operator know each other by its group of metrics. */
+    private static final Map<MetricGroup, Lock> TURNS =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     private record Request(Object[] values, CompletableFuture<Collection<RowData>> result) {}
 
     private final RowLookup lookup;
     private final Converter keys;
     private final Converter rows;
-    private transient BlockingQueue<Request> waiting;
-    private transient ExecutorService threads;
+    private transient BatchQueue<Request> waiting;
+    private transient Thread thread;
     private transient Counter skippedRows;
 
     StromLookupFunction(RowLookup lookup, Converter keys, Converter rows) {
@@ -48,45 +55,48 @@ public final class StromLookupFunction extends AsyncLookupFunction {
 
     @Override
     public void open(FunctionContext context) {
-        waiting = new LinkedBlockingQueue<>();
-        threads = Executors.newFixedThreadPool(CALLS, new ExecutorThreadFactory("strom-lookup"));
+        Lock turn =
+                TURNS.computeIfAbsent(
+                        context.getMetricGroup(), operator -> new ReentrantLock(true));
+        waiting = new BatchQueue<>(RowLookup.MAX_BATCH, MAX_WAIT, turn);
         skippedRows =
                 context.getMetricGroup()
                         .addGroup("topic", lookup.scan().table().topic())
                         .counter("numRecordsInErrors", new ThreadSafeSimpleCounter());
+        thread = new ExecutorThreadFactory("strom-lookup").newThread(this::run);
+        thread.start();
     }
 
     @Override
     public CompletableFuture<Collection<RowData>> asyncLookup(RowData key) {
         Request request = new Request(keys.values(key), new CompletableFuture<>());
         waiting.add(request);
-        threads.execute(this::answerWaiting);
         return request.result();
     }
 
-    private void answerWaiting() {
-        List<Request> batch = new ArrayList<>();
-        // A call costs the broker as much as dozens of keys, so it waits while more of them keep
-        // coming.
-        synchronized (waiting) {
-            for (int turn = 0;
-                    turn < GATHERINGS
-                            && waiting.drainTo(batch, RowLookup.MAX_BATCH - batch.size()) > 0;
-                    turn++) {
-                LockSupport.parkNanos(500_000);
-            }
-        }
-        if (batch.isEmpty()) {
-            return;
-        }
+    private void run() {
         try {
-            Iterator<List<Object[]>> found =
-                    lookup.find(batch.stream().map(Request::values).toList(), skippedRows::inc)
-                            .iterator();
-            for (Request request : batch) {
-                request.result().complete(converted(found.next()));
+            while (true) {
+                waiting.serve(this::answer);
             }
-        } catch (RuntimeException error) {
+        } catch (InterruptedException closed) {
+            // The task has ended, so nobody waits for the other keys.
+        }
+    }
+
+    private void answer(List<Request> batch) {
+        try {
+            // The first result wakes the task, which should then find the others ready.
+            List<List<RowData>> found =
+                    lookup
+                            .find(batch.stream().map(Request::values).toList(), skippedRows::inc)
+                            .stream()
+                            .map(this::converted)
+                            .toList();
+            for (int position = 0; position < batch.size(); position++) {
+                batch.get(position).result().complete(found.get(position));
+            }
+        } catch (RuntimeException | Error error) {
             batch.forEach(request -> request.result().completeExceptionally(error));
         }
     }
@@ -108,8 +118,8 @@ public final class StromLookupFunction extends AsyncLookupFunction {
 
     @Override
     public void close() {
-        if (threads != null) {
-            threads.shutdownNow();
+        if (thread != null) {
+            thread.interrupt();
         }
     }
 }
