@@ -4,9 +4,9 @@ import re
 
 import pytest
 from api.record_cases import stored
-from api.row_cases import INDEXED, Topic
+from api.row_cases import CHANGES, INDEXED, Topic
 
-from .shells import BOUNDED, failure
+from .shells import BOUNDED, FORCE, failure
 from .test_flink_jobs import rows
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
@@ -69,15 +69,25 @@ def test_a_cache_answers_a_repeated_look_up(flink):
     assert "PARTIAL" in failure(flink.sql, "ALTER TABLE names SET ('lookup.cache' = 'FULL')")
 
 
-def test_a_materialized_table_gets_a_delta_join_and_a_table_with_a_cache_gets_none(flink):
+def test_a_materialized_table_gets_a_delta_join(flink):
     options = "'strom.changes' = 'true', 'strom.deletes' = 'refuse'"
     flink.sql(f"CREATE TABLE plain (id BIGINT PRIMARY KEY NOT ENFORCED, name STRING) WITH ({options})",
-              f"CREATE TABLE cached WITH ({options}, 'lookup.cache' = 'PARTIAL', 'lookup.partial-cache.max-rows' = '9') LIKE plain (EXCLUDING OPTIONS)",
               f"CREATE MATERIALIZED TABLE derived (PRIMARY KEY (id) NOT ENFORCED) WITH ({options}) FRESHNESS = INTERVAL '5' SECOND AS SELECT id, name FROM plain",
               "CREATE TABLE both_ (id BIGINT PRIMARY KEY NOT ENFORCED, a STRING, b STRING)")
     assert [line for line in flink.warnings() if "No job fills the materialized table derived" in line]
-    for name, gets in ("derived", flink.version >= "2.2"), ("cached", False):
-        assert ("DeltaJoin" in flink.plan(f"INSERT INTO both_ SELECT p.id, p.name, o.name FROM plain p JOIN {name} o ON p.id = o.id")) == gets
+    assert ("DeltaJoin" in flink.plan("INSERT INTO both_ SELECT p.id, p.name, o.name FROM plain p JOIN derived o ON p.id = o.id")) == (flink.version >= "2.2")
+
+
+def test_a_delta_join_ignores_the_cache_of_a_table_and_that_of_a_hint(flink):
+    near, far = (Topic(flink.api, name, {"id": "long", "n": "long"}, *CHANGES, "strom.deletes=refuse", key=["id"]) for name in ("near", "far"))
+    cache = "'lookup.cache' = 'PARTIAL', 'lookup.partial-cache.max-rows' = '9'"
+    flink.sql(f"ALTER TABLE near SET ({cache})", "CREATE TABLE met (id BIGINT PRIMARY KEY NOT ENFORCED, a BIGINT, b BIGINT)")
+    join = f"INSERT INTO met SELECT near.id, near.n, far.n FROM near JOIN far /*+ OPTIONS({cache}) */ ON near.id = far.id"
+    far.write([{"id": 1, "n": 0}])
+    with flink.start(join, settings={"table.exec.delta-join.cache-enabled": "false"} | (FORCE if flink.version >= "2.2" else {})) as job:
+        for topic, n, joined in (near, 0, (0, 0)), (far, 1, (0, 1)), (near, 1, (1, 1)), (far, 2, (1, 2)):
+            topic.write([{"id": 1, "n": n}])
+            job.until(lambda: rows(flink, "met", "a", "b") == [joined], f"the row {joined}")
 
 
 def test_another_parallelism_keeps_the_order_of_each_key(flink):

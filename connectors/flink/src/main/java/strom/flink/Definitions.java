@@ -9,7 +9,6 @@ import org.apache.flink.table.catalog.ResolvedCatalogMaterializedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
-import org.apache.flink.table.connector.source.lookup.LookupOptions;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -102,10 +101,7 @@ final class Definitions {
         text.putAll(more);
         // A compiled plan finds the factory of its sink by this.
         text.put(FactoryUtil.CONNECTOR.key(), StromTableFactory.IDENTIFIER);
-        // A delta join would get old rows from a cache.
-        if (text.getOrDefault(LookupOptions.CACHE_TYPE.key(), "NONE").equalsIgnoreCase("NONE")) {
-            declareIndexes(text, table);
-        }
+        declareIndexes(text, table);
         return text.remove(MATERIALIZED) != null
                 ? CatalogPropertiesUtil.deserializeCatalogMaterializedTable(text)
                 : CatalogPropertiesUtil.deserializeCatalogTable(text);

@@ -131,6 +131,7 @@ final class StromTableSource extends StromScanSource
         var function =
                 new StromLookupFunction(
                         new RowLookup(scan(List.of()), compared), keys, converter());
+        // For a delta join, Flink's planner takes the function out of the cache again.
         return StromOptions.hasCache(options)
                 ? PartialCachingAsyncLookupProvider.of(
                         function, DefaultLookupCache.fromConfig(options))
