@@ -64,7 +64,7 @@ def test_a_batch_that_fails_leaves_no_rows(spark):
     assert "prefix" in failure(spark.save, "SELECT 1L AS n", "atomic", **{"sink.delivery-guarantee": "exactly-once"})
 
 
-@pytest.mark.parametrize("call, count, survivors", [("prepare", 3, 0), ("offsets", 1, 0), ("commit?", 2, 40)])
+@pytest.mark.parametrize("call, count, survivors", [("prepare", 3, 0), ("offsets", 2, 0), ("commit?", 2, 40)])
 def test_the_next_run_ends_what_a_dead_driver_has_left(spark, call, count, survivors):
     name = "cut_" + call.strip("?")
     Topic(spark.api, name, {"n": "long"})
@@ -73,6 +73,20 @@ def test_the_next_run_ends_what_a_dead_driver_has_left(spark, call, count, survi
     assert open_ids(spark)
     spark.save("SELECT 99L AS n", name, **exactly_once(name))
     assert numbers(spark, name) == [*range(survivors), 99] and not open_ids(spark)
+
+
+def test_a_run_fails_if_the_decision_about_open_transactions_is_gone(spark):
+    Topic(spark.api, "expired", {"n": "long"})
+    with killing(spark, "commit?", 2) as url, pytest.raises(ValueError):
+        spark.save("SELECT id AS n FROM range(0, 40, 1, 4)", "expired", url=url, **exactly_once("expired"))
+    spark.api.delete("/groups/expired-commits")
+    assert "strom txn abort --prefix expired" in failure(spark.save, "SELECT 99L AS n", "expired", **exactly_once("expired"))
+    assert len(left := open_ids(spark)) == 3
+    for name in left:
+        found = spark.api.get(f"/transactions/{name}")
+        spark.api.post(f"/transactions/{name}/commit", {member: found[member] for member in ("producer", "producerEpoch")})
+    spark.save("SELECT 99L AS n", "expired", **exactly_once("expired"))
+    assert numbers(spark, "expired") == [*range(40), 99]
 
 
 @pytest.mark.parametrize("count", [1, 2])

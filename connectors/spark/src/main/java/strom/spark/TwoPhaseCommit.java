@@ -19,6 +19,9 @@ import java.util.List;
  * offset of the group PREFIX-commits. The next run with that prefix finds it there and commits the
  * rest; without it, it aborts what is open. The text also names a stream's last micro-batch, which
  * Spark runs again if the driver has died before it could note its success.
+ *
+ * <p>Offsets expire, and prepared transactions do not. So the group gets an offset before the first
+ * task begins. Open transactions without any offset then show that a decision may have been lost.
  */
 final class TwoPhaseCommit {
     private static final Logger LOG = LoggerFactory.getLogger(TwoPhaseCommit.class);
@@ -44,8 +47,17 @@ final class TwoPhaseCommit {
     long settle() {
         List<String> open = new ArrayList<>(transactions.listOpen(prefix));
         long written = NO_EPOCH;
+        List<GroupOffsets.Entry> entries = decisions.read();
+        if (entries.isEmpty()) {
+            if (!open.isEmpty()) {
+                throw new StromException(
+                        "The transactions %1$s of an earlier write are open, but the decision about them in the group %2$s-commits has expired or was deleted. The other transactions of that write may be committed, so look at its topic. Then commit these with POST /api/v1/transactions/ID/commit, or discard their rows with `strom txn abort --prefix %2$s`. In both cases, a stream writes its last micro-batch again."
+                                .formatted(open, prefix));
+            }
+            storeDone(NO_EPOCH);
+        }
         // A job may write to several topics in turn with one prefix.
-        for (GroupOffsets.Entry entry : decisions.read()) {
+        for (GroupOffsets.Entry entry : entries) {
             Decision last = Decision.parse(entry.note(), prefix);
             if (!last.pending().isEmpty()) {
                 last = finish(last, entry, open);
@@ -101,7 +113,11 @@ final class TwoPhaseCommit {
         prepared.forEach(each -> transactions.prepare(each, null));
         store(new Decision(query, epoch, ids), table.topic(), 0);
         prepared.forEach(transactions::commit);
-        // The offset means nothing; at the partition's end, the group shows no lag.
+        storeDone(epoch);
+    }
+
+    /** The offset means nothing; at the partition's end, the group shows no lag. */
+    private void storeDone(long epoch) {
         store(
                 new Decision(query, epoch, List.of()),
                 table.topic(),
