@@ -1,26 +1,46 @@
-"""What rows cost: the broker's CPU for Arrow beside Parquet and for a keyed table, the bytes after pushdown, and the state of a delta join.
+"""What rows cost: the broker's CPU for Arrow beside Parquet and for a keyed table, the bytes after pushdown, Flink's keyed writes, and its delta join.
 
-    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|keyed|bytes|checkpoint]
+    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|keyed|bytes|join]
 
-It fails if a size misses its goal. CPU times are only printed, and need an idle machine.
+It fails if a size misses its goal, or the joins differ. Times are only printed, and need an idle machine.
+With the broker of the last release in $STROM_BEFORE, the keyed writes are compared with those of that release.
 """
 
 import argparse
+import functools
+import os
 import pathlib
 import random
 import statistics
 import time
+from typing import NamedTuple
 
 from api.record_cases import request, served, write
-from api.row_cases import CHANGES, Topic, read
+from api.row_cases import Topic, read
 from bench.orders import AVRO_TYPES, Order, as_avro, order
-from build import FLINK_VERSIONS
+from build import FLINK_21, FLINK_VERSIONS
 from lake.column_cases.table import zigzag
+from lib.cluster import until
 from lib.commands import strom
 
-from .shells import FORCE, REGULAR, Flink, brokers
+from .shells import FORCE, REGULAR, RELEASED, Flink, brokers, released_connector
 
 FIELDS = dict(zip(Order._fields, AVRO_TYPES))
+#: The columns of a join's result besides the id, and where they come from.
+JOINED = {f"{side}_{field}": f"{side}.{field}" for side in "ab" for field in Order._fields[1:]}
+#: The options of a table that a job fills. Neither an index nor compaction takes the broker's time there.
+UNINDEXED = "WITH ('strom.index' = '', 'topic.min.compaction.lag.ms' = '86400000')"
+#: Each join runs on so many rows first, so that neither pays for loading and compiling Flink's classes.
+WARMING_ROWS = 20_000
+
+
+class Cost(NamedTuple):
+    seconds: float
+    broker: float
+    flink: float
+
+    def __str__(self):
+        return "{:.1f} s, with {:.1f} CPU seconds of the broker and {:.1f} of Flink".format(*self)
 
 
 def fill(api, name, orders, *settings, more=0):
@@ -31,13 +51,17 @@ def fill(api, name, orders, *settings, more=0):
     tail = b"".join(map(zigzag, extra.values()))
     write(api, name, ({"key": key + zigzag(each.id), "value": value + as_avro(each) + tail} for each in orders),
           queue_buffering_max_messages=0, batch_size=65536, linger_ms=1000)
+    return topic
+
+
+def cpu_time(process):
+    return time.clock_gettime(~process.pid << 3 | 2)
 
 
 def cpu_seconds(api, work):
-    clock = ~api.broker.pid << 3 | 2
-    before = time.clock_gettime(clock)
+    before = cpu_time(api.broker)
     work()
-    return time.clock_gettime(clock) - before
+    return cpu_time(api.broker) - before
 
 
 def measure_cpu(orders):
@@ -69,6 +93,7 @@ def measure_keyed(orders):
             records, snapshot = (cpu_seconds(api, lambda: sum(map(len, read(api, "orders", stream=True, all_records=way)))) for way in (True, False))
             rounds.append((records, snapshot, snapshot / records, cpu_seconds(api, place) / len(some) * 1e6))
     print("CPU seconds: {:.2f} for all records, {:.2f} for the current rows, {:.2f} ×; {:.1f} µs to place a key".format(*map(statistics.median, zip(*rounds))))
+    measure_writes(orders)
 
 
 def measure_bytes(orders):
@@ -87,37 +112,93 @@ def measure_bytes(orders):
     assert sent <= 0.03 * stored
 
 
-def checkpoint_bytes(flink, name, way, count):
-    def is_joined():
-        """A delta join finds each pair from both sides."""
-        return flink.api.get(f"/topics/{name}/table")["estimatedRows"] >= count * (2 if way is FORCE else 1)
+def cost(flink, work):
+    """The seconds that some work takes, and the CPU seconds of the broker and of Flink's JobManager and TaskManagers."""
+    def clocks():
+        return time.monotonic(), cpu_time(flink.api.broker), sum(map(cpu_time, flink.servers.processes))
 
-    others = [f"{side}.{field} AS {side}_{field}" for side in "ab" for field in Order._fields[1:]]
-    query = f"SELECT a.id, {', '.join(others)} FROM placed a JOIN shipped b ON a.id = b.id"
-    began = time.monotonic()
-    with flink.start(f"CREATE TABLE {name} (PRIMARY KEY (id) NOT ENFORCED) WITH ('strom.index' = '', 'topic.min.compaction.lag.ms' = '86400000') AS {query}",
-                     settings=way | {"execution.checkpointing.interval": "20 s", "execution.checkpointing.num-retained": "100",
-                                     "table.exec.async-lookup.buffer-capacity": "1000"}) as job:
-        job.until(is_joined, "the join", 1800, pause=2)
-        print(f"the {name} join took {time.monotonic() - began:.0f} s")
-        last = job.checkpoint()
-        job.until(lambda: job.checkpoint() != last, "the next checkpoint")
-        sizes = [sum(file.stat().st_size for file in folder.iterdir()) for folder in (flink.home / job.name).glob("chk-*")]
-    assert len(read(flink.api, name, "id", all_records=True)["id"].unique()) == count
-    return max(sizes)
+    before = clocks()
+    work()
+    return Cost(*(end - start for start, end in zip(before, clocks())))
 
 
-def measure_checkpoint(orders):
+def record_count(api, topic):
+    """It is asked while a job is measured, so it avoids the table's description, which costs the broker more."""
+    return api.send("GET", f"/topics/{topic}")[1]["records"]
+
+
+def await_records(job, topic, count):
+    """Returns the cost of a job from its start until it has written so many records."""
+    return cost(job.flink, lambda: job.until(lambda: record_count(job.flink.api, topic) >= count, f"the rows of {topic}", 1800))
+
+
+def measure_writes(orders):
+    """Flink copies the orders into a keyed table, with today's jar and broker, and with those of the last release."""
+    def copy(jar, program):
+        with brokers(1, has_logins=True, program=program) as cluster, Flink(cluster, FLINK_21, jar=jar) as flink:
+            fill(flink.api, "orders", orders)
+            rounds = []
+            for name in "warming", "round1", "round2", "round3":
+                with flink.start(f"CREATE TABLE {name} (PRIMARY KEY (id) NOT ENFORCED) {UNINDEXED} AS {query}", has_checkpoints=False) as job:
+                    rounds.append(await_records(job, name, len(orders)))
+            return Cost(*map(statistics.median, zip(*rounds[1:])))
+
+    # A primary key must not be nullable.
+    query = f"SELECT COALESCE(id, 0) AS id, {', '.join(Order._fields[1:])} FROM orders"
+    print(f"keyed writes: {(today := copy(None, None))}")
+    if program := os.environ.get("STROM_BEFORE"):
+        released = copy(released_connector(), program)
+        print(f"keyed writes of {RELEASED}: {released}; today's take {today.seconds / released.seconds:.2f} × the time")
+
+
+def fill_sides(flink, prefix, orders):
+    """Makes both tables of a join, and returns the cost of building their indexes."""
+    def build():
+        for topic in topics:
+            topic.configure({"strom.changes": "true"})
+        for topic in topics:
+            until(functools.partial(topic.look_up, ["__key_decoded.id"], [[orders[-1].id]], columns="id"), "the index", 1800, 0.1)
+
+    topics = [fill(flink.api, f"{prefix}_{side}", orders, "cleanup.policy=compact", "strom.deletes=refuse") for side in "ab"]
+    return cost(flink, build)
+
+
+def start_join(flink, name, prefix, way):
+    others = [f"{source} AS {column}" for column, source in JOINED.items()]
+    query = f"SELECT a.id, {', '.join(others)} FROM {prefix}_a a JOIN {prefix}_b b ON a.id = b.id"
+    return flink.start(f"CREATE TABLE {name} (PRIMARY KEY (id) NOT ENFORCED) {UNINDEXED} AS {query}",
+                       settings=way | {"execution.checkpointing.interval": "20 s", "execution.checkpointing.num-retained": "100"})
+
+
+def largest_checkpoint(job):
+    """The bytes of the largest one, up to the next that completes."""
+    last = job.checkpoint()
+    job.until(lambda: job.checkpoint() != last, "the next checkpoint")
+    return max(sum(file.stat().st_size for file in folder.iterdir()) for folder in (job.flink.home / job.name).glob("chk-*"))
+
+
+def measure_join(orders):
     with brokers(1, has_logins=True) as cluster, Flink(cluster, FLINK_VERSIONS[-1]) as flink:
-        for name in "placed", "shipped":
-            fill(flink.api, name, orders, *CHANGES, "strom.deletes=refuse")
-        delta, regular = (checkpoint_bytes(flink, name, way, len(orders)) for name, way in (("delta", FORCE), ("regular", REGULAR)))
-    print(f"largest checkpoint: {delta:,} bytes of the delta join, {regular:,} of the regular join, {delta / regular:.3%}")
-    assert delta < 0.01 * regular
+        fill_sides(flink, "few", few := orders[:WARMING_ROWS])
+        print(f"building both indexes: {fill_sides(flink, 'all', orders)}")
+        costs, sizes = {}, {}
+        # A delta join finds each pair from both sides, and so writes it twice.
+        for name, way, copies in ("delta", FORCE, 2), ("regular", REGULAR, 1):
+            with start_join(flink, f"{name}_warming", "few", way) as job:
+                await_records(job, f"{name}_warming", copies * len(few))
+            with start_join(flink, name, "all", way) as job:
+                costs[name] = await_records(job, name, copies * len(orders))
+                print(f"the {name} join: {costs[name]}")
+                sizes[name] = largest_checkpoint(job)
+        delta, regular = (read(flink.api, name, "id", *JOINED).sort_by("id") for name in costs)
+    assert len(delta) == len(orders) and delta.equals(regular), "the joins have different results"
+    print(f"the delta join takes {costs['delta'].seconds / costs['regular'].seconds:.2f} × the time, and has the same rows")
+    print(f"largest checkpoint: {sizes['delta']:,} bytes of the delta join, {sizes['regular']:,} of the regular join, {sizes['delta'] / sizes['regular']:.3%}")
+    assert sizes["delta"] < 0.01 * sizes["regular"]
 
 
 def main():
-    figures = {"cpu": measure_cpu, "keyed": measure_keyed, "bytes": measure_bytes, "checkpoint": measure_checkpoint}
+    figures = {"cpu": measure_cpu, "keyed": measure_keyed, "bytes": measure_bytes, "join": measure_join}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--only", choices=figures, action="append")

@@ -19,10 +19,12 @@ from api.row_cases import EAGER, EVERY_TYPE, read_lake
 from lib.api import Api
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import strom
+from lib.strom import ROOT
 
 from .jvms import SessionCluster, java
 
 HERE = Path(__file__).parent
+RELEASED = "a78bd698"
 #: The user of the connectors and of the tests' HTTP calls. The tests' own producers use a listener without logins.
 LOGIN = {"username": "ann", "password": "se=cret;7"}
 # Flink's settings for a delta join and a regular one, and its hint for a scan that ends.
@@ -63,8 +65,8 @@ def rows_of_lake(api, topic):
 
 
 @contextlib.contextmanager
-def brokers(count, has_logins=False):
-    """Brokers that keep their addresses over a restart, and advertise them."""
+def brokers(count, has_logins=False, program=None):
+    """Brokers that keep their addresses over a restart, and advertise them. `program` is another build than the one under test."""
     ports = list(free_ports(count))
     voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports, 1))
     shared = [*EAGER, f"controller.quorum.voters={voters}", "strom.admin.services=all", "log.retention.ms=-1", "num.partitions=3",
@@ -78,6 +80,8 @@ def brokers(count, has_logins=False):
     with tempfile.TemporaryDirectory() as lake, Cluster([
         node(lake, number, *own) for number, own in enumerate(zip(ports, free_ports(count), free_ports(count)), 1)
     ]) as cluster:
+        for each in cluster.nodes:
+            each.program = program
         cluster.start()
         if has_logins:
             (secret := Path(cluster.nodes[0].home, "secret")).write_text(LOGIN["password"])
@@ -101,6 +105,16 @@ def connector(engine):
     return build.build(engine, scratch())
 
 
+@functools.cache
+def released_connector():
+    """Flink's jar of the last release."""
+    folder = scratch()
+    subprocess.run(["tar", "-x"], input=subprocess.check_output(["git", "archive", RELEASED, "connectors"], cwd=ROOT), cwd=folder, check=True)
+    (folder / "connectors/.jars").symlink_to(build.HERE / ".jars")
+    subprocess.run([folder / "connectors/build.py", folder, "flink"], check=True)
+    return folder / "strom-flink.jar"
+
+
 def scratch():
     """A folder that lasts as long as this process."""
     atexit.register(shutil.rmtree, folder := Path(tempfile.mkdtemp(prefix="strom-engines-")))
@@ -110,11 +124,11 @@ def scratch():
 class Shell(contextlib.AbstractContextManager):
     """The JVM starts with the first request, and again after it was killed. The brokers must have logins."""
 
-    def __init__(self, cluster, engine, version, properties, has_connector=True):
+    def __init__(self, cluster, engine, version, properties, has_connector=True, jar=None):
         self.cluster, self.version, self.process = cluster, version, None
         self.api = Api(cluster.nodes[0], ":".join(LOGIN.values()))
         self.home = Path(tempfile.mkdtemp(dir=cluster.nodes[0].home))
-        self.jars = [*[connector(engine)] * has_connector, compiled(engine, version), *getattr(build, engine)(version)]
+        self.jars = [*[jar or connector(engine)] * has_connector, compiled(engine, version), *getattr(build, engine)(version)]
         self.command = java(self.home, "shell", self.jars, *(f"-D{name}={value}" for name, value in properties.items()), f"{engine.title()}Shell")
 
     def ask(self, **request):
@@ -149,8 +163,8 @@ class Flink(Shell):
 
     SETTINGS = {"parallelism.default": "2", "restart-strategy.type": "none", "table.local-time-zone": "Asia/Kolkata", "execution.target": "remote"}
 
-    def __init__(self, cluster, version, has_connector=True):
-        super().__init__(cluster, "flink", version, {}, has_connector)
+    def __init__(self, cluster, version, **options):
+        super().__init__(cluster, "flink", version, {}, **options)
         self.servers = SessionCluster(self.home, self.jars)
 
     def kill(self):

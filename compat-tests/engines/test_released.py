@@ -1,31 +1,18 @@
 """The jar of the last release on today's brokers, and its savepoints under today's jar."""
 
-import subprocess
-
 import build
 import pytest
 from api.row_cases import CHANGES, Topic
-from lib.strom import ROOT
 
-from .shells import connector
+from .shells import connector, released_connector
 from .test_flink_jobs import exactly_once, rows
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
-RELEASED = "a78bd698"
-
-
-@pytest.fixture(scope="module")
-def released(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("released")
-    subprocess.run(["tar", "-x"], input=subprocess.check_output(["git", "archive", RELEASED, "connectors"], cwd=ROOT), cwd=folder, check=True)
-    (folder / "connectors/.jars").symlink_to(build.HERE / ".jars")
-    subprocess.run([folder / "connectors/build.py", folder, "flink"], check=True)
-    return folder / "strom-flink.jar"
 
 
 @pytest.mark.parametrize("bare_flink", [build.FLINK_21], indirect=True)
-def test_a_job_of_the_released_jar_goes_on_with_the_new_one(bare_flink, released):
-    flink, old, new = bare_flink, {"jars": [released]}, {"jars": [connector("flink")]}
+def test_a_job_of_the_released_jar_goes_on_with_the_new_one(bare_flink):
+    flink, old, new = bare_flink, {"jars": [released_connector()]}, {"jars": [connector("flink")]}
     stock = Topic(flink.api, "stock", {"id": "long", "n": "long"}, *CHANGES, key=["id"], partitions=3)
     stock.write({"id": n, "n": 1} for n in range(20))
     flink.sql(f"CREATE TABLE sums (g BIGINT PRIMARY KEY NOT ENFORCED, total BIGINT NOT NULL) WITH ({exactly_once('sums')})", **old)
