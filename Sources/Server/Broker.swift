@@ -269,6 +269,7 @@ extension Broker {
             environment.openFiles = descriptors.forLogs
             environment.descriptors = DescriptorLimit(descriptors.limit)
             environment.journalLimits.segments = { descriptors.forJournalFile }
+            environment.journalLimits.sharedSegments = { descriptors.forJournal }
             environment.connect(with: security)
             environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,

@@ -23,9 +23,15 @@ final class DescriptorBudget: Sendable {
     /// Half of the unused descriptors, and at least 512, stay free for a burst of connections, because the journal must sync
     /// files before it can release theirs.
     var forJournalFile: Int {
-        let used = connections.withLock { $0 }?.total ?? 0
-        let unused = max(limit - min(limit / 2, 1024) - used, 0)
+        let unused: Int = unused
         return min(unused / 4, max(unused - 512, 0) / 2, limit / 8)
+    }
+
+    /// How many both files may keep open together, where the limit is so high that thousands stay free.
+    var forJournal: Int { max(unused - max(8192, limit / 2 - 8192), 0) }
+
+    private var unused: Int {
+        max(limit - min(limit / 2, 1024) - (connections.withLock { $0 }?.total ?? 0), 0)
     }
 
     /// Counts these connections from now on.

@@ -103,8 +103,11 @@ package final class MemoryLedger: Sendable {
         inUse >= limit / 2
     }
 
-    /// Whether another log may keep its newest records in memory; together they take a sixteenth of the ceiling.
-    package var hasRoomForTail: Bool { self[.tails] < ceiling / 16 }
+    /// The memory in which all logs together may keep their newest records.
+    package var tailBytes: Int { ceiling / 16 }
+
+    /// Whether another log may keep its newest records in memory.
+    package var hasRoomForTail: Bool { self[.tails] < tailBytes }
 
     /// What an account holds.
     package subscript(account: MemoryAccount) -> Int {

@@ -19,6 +19,7 @@ final class BufferedFile: DiskFile {
         var bytes: ByteBuffer = ByteBuffer()
         /// Where the capacity of the buffer is entered.
         var ledger: MemoryLedger?
+        var pieceBytes: Int = 0
         /// Whether its last write has failed.
         var isRefused: Bool = false
     }
@@ -35,17 +36,21 @@ final class BufferedFile: DiskFile {
 
     /// Adds bytes at the end of the file's batches, where the disk has promised room.
     ///
-    /// The tail is written up to multiples of `pieceBytes`, for which the page cache can take large pages.
+    /// A tail keeps the `pieceBytes` with which it began. It is written up to multiples of that size, for which the page
+    /// cache can take large pages.
     ///
     /// - Returns: false if they must be written instead: they are many, memory is short, or the disk refuses.
     func append(_ bytes: RawSpan, at position: Int, pieceBytes: Int, _ ledger: MemoryLedger) -> Bool
     {
-        guard bytes.byteCount <= pieceBytes / 2, !ledger.isCrowded else { return false }
+        guard !ledger.isCrowded else { return false }
         return tail.withLock { tail in
+            let pieceBytes: Int = hasTail ? tail.pieceBytes : pieceBytes
+            guard bytes.byteCount <= pieceBytes / 2 else { return false }
             if !hasTail {
                 guard ledger.hasRoomForTail else { return false }
                 tail.bytes = ByteBuffer(capacity: pieceBytes + pieceBytes / 2)
                 tail.ledger = ledger
+                tail.pieceBytes = pieceBytes
                 ledger.enter(tail.bytes.capacity, in: .tails)
                 tailStart.publish(position)
             }

@@ -3,6 +3,8 @@ struct FullJournalFiles: Sendable {
     private var files: [Full] = []
     /// How many segments of the oldest file the sync that is under way covers.
     private var syncing = 0
+    /// The segments that keep a descriptor only for these files.
+    private var open: Set<JournalKey> = []
 
     private struct Full {
         let file: JournalFile
@@ -18,6 +20,11 @@ struct FullJournalFiles: Sendable {
 
     var pending: [JournaledSegment] { files.flatMap(\.pending) }
 
+    var openCount: Int { open.count }
+
+    /// Notes that a segment now keeps its descriptor for a later file.
+    mutating func handOver(_ key: JournalKey) { open.remove(key) }
+
     func segment(with key: JournalKey) -> JournaledSegment? {
         files.lazy.compactMap { $0.segments[key] }.first
     }
@@ -30,6 +37,7 @@ struct FullJournalFiles: Sendable {
         let all = segments.values.sorted { $0.key < $1.key }
         let pending = all.filter { !open.contains($0.key) } + all.filter { open.contains($0.key) }
         files.append(Full(file: file, segments: segments, pending: pending))
+        self.open.formUnion(open)
     }
 
     /// Returns the next segments of the oldest file to sync.
@@ -49,6 +57,7 @@ struct FullJournalFiles: Sendable {
     /// - Returns: the oldest file, if these were its last ones.
     mutating func endSync() -> JournalFile? {
         guard !files.isEmpty else { return nil }
+        open.subtract(files[0].pending.suffix(syncing).map(\.key))
         files[0].pending.removeLast(syncing)
         syncing = 0
         return files[0].pending.isEmpty ? files.removeFirst().file : nil
@@ -56,6 +65,7 @@ struct FullJournalFiles: Sendable {
 
     /// Gives up segments that cannot be synced.
     mutating func remove(_ failed: [JournaledSegment]) {
+        open.subtract(failed.map(\.key))
         for index in files.indices {
             files[index].pending.removeAll { segment in failed.contains { $0 === segment } }
         }

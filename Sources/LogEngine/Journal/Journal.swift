@@ -19,12 +19,14 @@ package final class Journal: Sendable {
         package var fileBytes = 512 << 20
         /// How many segments with entries in a file may keep a descriptor just now; the others are written twice.
         package var segments: @Sendable () -> Int = { 1024 }
+        /// How many may do so in both files together, if that is more; a segment with entries in both counts once.
+        package var sharedSegments: @Sendable () -> Int = { 0 }
         /// A larger append is synced in its segment, which costs less than writing it twice.
         package var maxEntryBytes = 128 << 10
         /// The journal turns on at this many small syncs per second, counting only those of another log than the sync
         /// before.
         package var smallSyncs = 100
-        /// The segments of logs that use the journal are written in pieces of this size.
+        /// The segments of logs that use the journal are written in pieces of this size, unless the logs are many.
         package var pieceBytes: Int = 64 << 10
         /// Counts and limits the memory in which those pieces wait.
         package var ledger: MemoryLedger = MemoryLedger(ceiling: 256 << 20)
@@ -73,6 +75,9 @@ package final class Journal: Sendable {
 
         var endsLap: Bool { lap.endsEarly(at: demand) }
 
+        /// How many segments keep a descriptor for this lap, and for any.
+        var openCounts: (own: Int, all: Int) { (lap.open.count, lap.open.count + full.openCount) }
+
         var confirms: Bool { lap.needsEndMark(at: demand) }
 
         var clears: Bool { !keepsFiles && free.needsClearing }
@@ -105,6 +110,11 @@ package final class Journal: Sendable {
     private let log: Log
     private let state: Lock<State>
     private let writer: Lock<Writer>
+    /// How many segments have entries in this lap or had in the last, whichever is more.
+    private let busySegments: PublishedNumber = PublishedNumber(0)
+
+    /// A write of less than a page saves nothing.
+    private static let minPieceBytes: Int = 4096
 
     // MARK: Start and stop
 
@@ -240,6 +250,16 @@ package final class Journal: Sendable {
 
     var pieceBytes: Int { limits.pieceBytes }
 
+    /// The largest pieces with which the tails of all busy logs fit into their share of the memory.
+    var tailPieceBytes: Int {
+        let share: Int = limits.ledger.tailBytes / max(busySegments.value, 1)
+        var pieceBytes: Int = limits.pieceBytes
+        while pieceBytes > Self.minPieceBytes, pieceBytes + pieceBytes / 2 > share {
+            pieceBytes /= 2
+        }
+        return pieceBytes
+    }
+
     var ledger: MemoryLedger { limits.ledger }
 
     func makeKey() -> JournalKey { JournalKey(rawValue: state.withLock { $0.random.next() }) }
@@ -361,22 +381,27 @@ package final class Journal: Sendable {
         try sync(file)
         let byteCount = file.position - start
         writer.file = file
-        var openCount = state.withLock { $0.lap.open.count }
+        let maxShared: Int = limits.sharedSegments()
+        var open: (own: Int, all: Int) = state.withLock { $0.openCounts }
         for growth in growths.prefix(count) {
             entryEnd += JournalEntry.byteCount(for: growth)
-            let keepsFile = openCount < maxOpen
+            let keepsFile = open.own < maxOpen || open.all < maxShared
             let isFirst = growth.segment.noteEntry(
                 writer.buffer.bytes.extracting(entryEnd - growth.range.count..<entryEnd),
                 at: growth.range.lowerBound, in: growth.file, lap: file.lap,
                 keepsFile: keepsFile)
             guard isFirst else { continue }
-            state.withLock { $0.lap.add(growth.segment, keepsFile: keepsFile) }
-            if keepsFile { openCount += 1 }
+            open = state.withLock { state in
+                state.lap.add(growth.segment, keepsFile: keepsFile)
+                if keepsFile { state.full.handOver(growth.segment.key) }
+                busySegments.publish(max(busySegments.value, state.lap.segments.count))
+                return state.openCounts
+            }
         }
         state.withLock { state in
             state.lap.isUnconfirmed = true
             // The margin keeps a few new connections from ending each lap.
-            if state.lap.open.count > maxOpen + maxOpen / 4 {
+            if state.lap.open.count > max(maxOpen, maxShared) * 5 / 4 {
                 state.lap.release()
                 state.isDue = true
             }
@@ -414,6 +439,7 @@ package final class Journal: Sendable {
         guard let file = writer.file.take() else { return }
         state.withLock { state in
             state.full.add(file, with: state.lap.segments, open: state.lap.open)
+            busySegments.publish(state.lap.segments.count)
             state.lap = JournalLap()
             state.free.isBusy = isFull
             state.isDue = true

@@ -14,7 +14,7 @@ extension PartitionLog {
         markDirty()
         guard let file = unsynced[unsynced.count - 1].writer else { return false }
         return whileRoomIsKept {
-            file.append(bytes, at: position, pieceBytes: journal.pieceBytes, journal.ledger)
+            file.append(bytes, at: position, pieceBytes: journal.tailPieceBytes, journal.ledger)
         }
     }
 

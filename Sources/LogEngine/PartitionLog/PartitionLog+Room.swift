@@ -120,6 +120,9 @@ extension PartitionLog {
         guard (try? giveBack(segment)) != nil else { return }
         forgetRoom()
         // A log that gets a record now and then does not take the room again each time.
-        if isReserved { postponeReservation(behind: segment.size) }
+        guard isReserved else { return }
+        // Without room it has no tail, so after a pause a busy log that uses the journal must get it back soon.
+        let pieceBytes: Int? = link.isInUse ? journal?.pieceBytes : nil
+        active?.reservedTo = segment.size + (pieceBytes.map { $0 / 4 } ?? Self.minStepBytes)
     }
 }

@@ -42,9 +42,9 @@ package final class OpenFiles: Sendable {
 
         /// Looks at the next file, which must be there, and closes it if it is cold.
         @discardableResult
-        mutating func closeNext() -> Bool {
+        mutating func closeNext(sparingShared: Bool = false) -> Bool {
             if hand >= files.count { hand = 0 }
-            guard files[hand].withLock({ $0.closeIfCold() }) else {
+            guard files[hand].withLock({ $0.closeIfCold(sparingShared: sparingShared) }) else {
                 hand += 1
                 return false
             }
@@ -128,9 +128,9 @@ package final class OpenFiles: Sendable {
 
     private func trim(_ ring: inout Ring, maxVisits: Int) {
         for _ in 0..<min(2 * ring.files.count, maxVisits) {
-            let most: Int = descriptors.isTight ? min(limit, Self.minCount) : limit
-            guard ring.files.count >= most else { return }
-            ring.closeNext()
+            let isTight: Bool = descriptors.isTight
+            guard ring.files.count >= (isTight ? min(limit, Self.minCount) : limit) else { return }
+            ring.closeNext(sparingShared: !isTight)
         }
     }
 

@@ -24,13 +24,19 @@ package final class SegmentFile: Sendable {
         }
 
         /// Closes the file unless it is pinned, has a tail, or was used since it was asked last.
-        mutating func closeIfCold() -> Bool {
+        ///
+        /// Closing a file that somebody else holds frees no descriptor yet, and the next append would open a second one.
+        mutating func closeIfCold(sparingShared: Bool) -> Bool {
             guard !isPinned, writer?.hasTail != true else { return false }
             guard !wasUsed else {
                 wasUsed = false
                 return false
             }
             file = nil
+            if sparingShared, writer != nil, !isKnownUniquelyReferenced(&writer) {
+                file = writer
+                return false
+            }
             writer = nil
             return true
         }

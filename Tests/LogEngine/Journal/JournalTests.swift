@@ -2,6 +2,7 @@ import Bytes
 import KafkaProtocol
 import StorageSimulation
 import Syscalls
+import Telemetry
 import Testing
 
 @testable import LogEngine
@@ -124,6 +125,26 @@ struct JournalTests {
         #expect(test.journal.counts.syncs == 1)
         try test.crash(.powerLoss)
         #expect(try test.reopen() == Array(repeating: 2, count: 10))
+    }
+
+    @Test func `ST5 One file may keep as many segments open as both share`() throws {
+        let test = try JournaledLogs(10) {
+            $0.segments = { 3 }
+            $0.sharedSegments = { 8 }
+        }
+        try test.appendToAll()
+        #expect(test.members.count { $0.log.link.segment?.unsyncedFile != nil } == 8)
+    }
+
+    @Test(arguments: [(2, 65_536), (8, 16_384), (100, 4_096)])
+    func `The tails of many logs are written in smaller pieces`(count: Int, pieceBytes: Int) throws
+    {
+        let test = try JournaledLogs(count) {
+            $0.fileBytes = 1 << 20
+            $0.ledger = MemoryLedger(ceiling: 4 << 20)
+        }
+        try test.appendToAll()
+        #expect(test.journal.tailPieceBytes == pieceBytes)
     }
 
     @Test func `ST5 It lets go of its segments when descriptors are short`() throws {

@@ -61,6 +61,18 @@ import Testing
         #expect(ledger[.tails] == 0)
     }
 
+    @Test func `A log that has paused soon has a tail again`() throws {
+        test.rest()
+        for _ in 0..<3 {
+            if let checkpoint = log.takeCheckpoint() { log.checkpointed(checkpoint) }
+        }
+        for _ in 0..<6 {
+            try test.append(to: 0, policy: .deferred)
+            test.queue.runRound()
+        }
+        #expect(ledger[.tails] > 0)
+    }
+
     @Test(arguments: [Errno.inputOutput, .noSpace])
     func `ST3 A tail that cannot be written keeps the journal`(error: Errno) throws {
         test.disk.refuse(Refusal(of: [.write], with: error, count: 100))

@@ -27,6 +27,16 @@ import Testing
         #expect(more.allSatisfy { $0.log.isDirty })
     }
 
+    @Test func `a file that somebody else holds is not opened a second time`() throws {
+        let disk = SimulatedDisk(seed: 1)
+        let files = OpenFiles(on: disk, limit: 2)
+        let all = (0..<8).map { SegmentFile("file-\($0)", in: files) }
+        let held = try all[0].opened(.create)
+        for file in all[1...] { _ = try file.opened(.create) }
+        #expect(files.count < 4)
+        #expect(try all[0].opened() === held)
+    }
+
     @Test func `without a free descriptor files that are not dirty give up theirs`() throws {
         let disk = SimulatedDisk(seed: 1)
         let files = OpenFiles(on: disk)

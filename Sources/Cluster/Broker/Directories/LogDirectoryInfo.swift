@@ -67,6 +67,7 @@ extension BrokerEnvironment {
         let segments = limits.segments
         let count = all.count
         limits.segments = { max(segments() / count, 2) }
+        limits.sharedSegments = { [shared = limits.sharedSegments] in shared() / count }
         for (number, directory) in all.enumerated() {
             let journal = try Journal(
                 recovering: directory.disk, at: directory.path,
