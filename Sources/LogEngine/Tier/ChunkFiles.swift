@@ -10,12 +10,15 @@ import Syscalls
 struct ChunkFiles: Sendable {
     private let directory: String
     private let files: OpenFiles
+    /// Chunks stay for hours, and most are read once, so only a few keep a descriptor.
+    private let openChunks: OpenFiles
     /// No name is used twice: a reader may still have a slice of an earlier file of the chunk.
     private let fileCount = Lock(0)
 
     init(in directory: String, _ files: OpenFiles) throws(Errno) {
         self.directory = directory
         self.files = files
+        openChunks = OpenFiles(on: files.disk, limit: 16, within: files.descriptors)
         try files.disk.removeTree(directory)
         try files.disk.makeDirectory(directory)
     }
@@ -26,9 +29,10 @@ struct ChunkFiles: Sendable {
     func store(
         _ bytes: [UInt8], from baseOffset: Offset, to endOffset: Offset
     ) throws(Errno) -> ClosedSegment? {
-        let file = SegmentFile(try newPath(), in: files)
+        let file = SegmentFile(try newPath(), in: openChunks)
         do throws(Errno) {
-            let opened = try file.opened(.truncate)
+            // If no descriptor is free, the logs give up one of theirs.
+            let opened = try files.open(file.path, .truncate)
             try opened.write(bytes, at: 0)
             var scan = BatchScan(opened, from: 0, to: bytes.count)
             var next = baseOffset
