@@ -1,4 +1,5 @@
 import Bytes
+import Encoding
 import KafkaProtocol
 package import Parquet
 
@@ -7,7 +8,11 @@ package import Parquet
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
 package struct ArrowWriter: ~Copyable {
+    package let columns: [PlacedField]
+    /// The message that describes the columns.
+    private let schema: [UInt8]
     private var takesAllRows: Bool = false
+    /// The last stream, whose memory the next one takes unless its reader still has it.
     private var body: [UInt8] = []
     /// The slots and the nulls of each field, and the position and the size of each buffer, depth first.
     private var nodes: [(Int, Int)] = []
@@ -17,24 +22,37 @@ package struct ArrowWriter: ~Copyable {
     private var offsets: ByteBuffer = ByteBuffer()
     private var values: ByteBuffer = ByteBuffer()
 
-    /// Returns the stream with some columns of the chosen rows, which take less than 2 GiB.
-    package static func stream(
-        of columns: [PlacedField], in rows: borrowing RowGroup, where isChosen: [Bool]
-    ) -> [UInt8] {
-        var writer: ArrowWriter = ArrowWriter()
-        writer.takesAllRows = !isChosen.contains(false)
-        // Memory that is not written costs nothing, but each copy of a large block costs its page faults.
-        writer.body.reserveCapacity(rows.byteCount * 3 / 2)
-        for column in columns { writer.add(column, of: rows, isChosen) }
+    /// Prepares the streams of some columns.
+    package init(_ columns: [PlacedField]) {
         var head: ByteBuffer = ByteBuffer()
-        append(message: 1, [nil, .tables(columns.map(\.description))], bodyBytes: 0, to: &head)
-        let batch: [FlatValue?] = [
-            .number(isChosen.count { $0 }), .pairs(writer.nodes), .pairs(writer.buffers),
-        ]
-        append(message: 3, batch, bodyBytes: writer.body.count, to: &head)
-        writer.body += [255, 255, 255, 255, 0, 0, 0, 0]
-        writer.body.insert(contentsOf: head.bytes.array, at: 0)
-        return writer.body
+        Self.append(
+            message: 1, [nil, .tables(columns.map(\.description))], bodyBytes: 0, to: &head)
+        self.columns = columns
+        schema = head.bytes.array
+    }
+
+    /// The memory that it keeps between two streams.
+    package var memoryByteCount: Int {
+        schema.count + body.capacity + validity.capacity + offsets.capacity + values.capacity
+    }
+
+    /// Returns the stream of the chosen rows, which take less than 2 GiB.
+    package mutating func stream(of rows: borrowing RowGroup, where isChosen: [Bool]) -> [UInt8] {
+        let rowCount: Int = isChosen.count { $0 }
+        takesAllRows = rowCount == isChosen.count
+        nodes.removeAll(keepingCapacity: true)
+        buffers.removeAll(keepingCapacity: true)
+        body.removeAll(keepingCapacity: true)
+        // Memory that is not written costs nothing, but each copy of a large block costs its page faults.
+        body.reserveCapacity(rows.byteCount * 3 / 2 + 2 * schema.count)
+        for column in columns { add(column, of: rows, isChosen) }
+        var head: ByteBuffer = ByteBuffer(capacity: 2 * schema.count)
+        unsafe head.append(schema.span.bytes)
+        let batch: [FlatValue?] = [.number(rowCount), .pairs(nodes), .pairs(buffers)]
+        Self.append(message: 3, batch, bodyBytes: body.count, to: &head)
+        body += [255, 255, 255, 255, 0, 0, 0, 0]
+        body.insert(contentsOf: head.bytes.array, at: 0)
+        return body
     }
 
     /// Appends a message of version 5, behind the continuation mark and its size.
@@ -120,6 +138,9 @@ package struct ArrowWriter: ~Copyable {
         leaf column: PlacedField, _ levels: RawSpan, _ plain: PlainValues, _ isChosen: [Bool]
     ) -> Int {
         let isDecimal: Bool = if case .decimal = column.field.type { true } else { false }
+        if plain.width == 0, takesAllRows, column.entry.definition == 0 {
+            return collect(texts: plain.bytes, levels, definition: column.definition)
+        }
         let bytes: RawSpan = plain.bytes
         let width: Int = plain.width
         var row: Int = -1
@@ -150,6 +171,69 @@ package struct ArrowWriter: ~Copyable {
         }
         return nullCount
     }
+
+    /// Does the same for all rows of a text outside lists, which is the commonest leaf that needs any work.
+    private mutating func collect(texts: RawSpan, _ levels: RawSpan, definition: Int) -> Int {
+        let count: Int = levels.byteCount / 2
+        var nullCount: Int = 0
+        validity.append(upTo: count) { flags in
+            for row in 0..<count {
+                let isNull: Bool = levels.levels(ofEntry: row).definition < definition
+                flags.storeBytes(of: isNull ? 0 : 1, toByteOffset: row, as: UInt8.self)
+                nullCount &+= isNull ? 1 : 0
+            }
+            return count
+        }
+        Self.split(texts, validity, into: &offsets, &values)
+        return nullCount
+    }
+
+    /// Parquet has a length before each text, and Arrow has their offsets apart.
+    private static func split(
+        _ texts: RawSpan, _ validity: borrowing ByteBuffer, into offsets: inout ByteBuffer,
+        _ values: inout ByteBuffer
+    ) {
+        let flags: RawSpan = validity.bytes
+        offsets.append(Int32(0))
+        offsets.append(upTo: 4 * flags.byteCount) { ends in
+            values.append(upTo: texts.byteCount) { room in
+                var start: Int = 0
+                var end: Int = 0
+                for row in 0..<flags.byteCount {
+                    if flags.integer(at: row, as: UInt8.self) != 0 {
+                        let size: Int = Int(texts.integer(at: start, as: UInt32.self).byteSwapped)
+                        room.copy(size, from: texts, at: start &+ 4, to: end)
+                        start &+= 4 &+ size
+                        end &+= size
+                    }
+                    ends.storeBytes(
+                        of: Int32(end).littleEndian, toByteOffset: 4 &* row, as: Int32.self)
+                }
+                return end
+            }
+            return 4 * flags.byteCount
+        }
+    }
+}
+
+extension MutableRawSpan {
+    /// Copies bytes to the same or an earlier position, and may overwrite up to 16 bytes behind them.
+    @inline(always) @_lifetime(self: copy self) fileprivate mutating func copy(
+        _ count: Int, from source: RawSpan, at start: Int, to position: Int
+    ) {
+        precondition(position <= start && start &+ count <= Swift.min(source.byteCount, byteCount))
+        let isShort: Bool = count <= 16 && start &+ 16 <= Swift.min(source.byteCount, byteCount)
+        unsafe withUnsafeMutableBytes { room in
+            unsafe source.withUnsafeBytes { source in
+                guard let to = room.baseAddress, let from = source.baseAddress else { return }
+                // A copy of a constant size needs no call.
+                guard isShort else {
+                    return unsafe (to + position).copyMemory(from: from + start, byteCount: count)
+                }
+                unsafe (to + position).copyMemory(from: from + start, byteCount: 16)
+            }
+        }
+    }
 }
 
 extension RawSpan {
@@ -166,7 +250,7 @@ extension [UInt8] {
     fileprivate mutating func add(_ part: RawSpan) -> (Int, Int) {
         let start: Int = count
         unsafe part.withUnsafeBytes { unsafe append(contentsOf: $0) }
-        while count % 8 != 0 { append(0) }
+        append(contentsOf: repeatElement(0, count: -count & 7))
         return (start, part.byteCount)
     }
 
@@ -174,14 +258,14 @@ extension [UInt8] {
 
     /// The same with a bit for each byte, which is 0 or 1.
     fileprivate mutating func add(bitsOf flags: borrowing ByteBuffer) -> (Int, Int) {
-        var bits: ByteBuffer = ByteBuffer()
-        for first in stride(from: 0, to: flags.count, by: 64) {
-            var word: UInt64 = 0
-            for bit in 0..<Swift.min(64, flags.count - first) {
-                word |= UInt64(flags.bytes.integer(at: first + bit, as: UInt8.self)) &<< UInt64(bit)
-            }
-            bits.append(word.byteSwapped)
+        let bytes: RawSpan = flags.bytes
+        let start: Int = count
+        for first in stride(from: 0, to: flags.count, by: 8) {
+            // The product gathers the lowest bit of each byte in the highest byte.
+            let bits: UInt64 = (bytes.word(at: first) &* 0x0102_0408_1020_4080) >> 56
+            append(UInt8(truncatingIfNeeded: bits))
         }
-        return add(bits)
+        append(contentsOf: repeatElement(0, count: -count & 7))
+        return (start, count - start)
     }
 }

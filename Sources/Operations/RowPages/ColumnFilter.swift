@@ -60,7 +60,7 @@ package indirect enum ColumnFilter: FilterTree {
     }
 
     /// The memory to reserve for its compiled patterns.
-    var byteCount: Int {
+    package var byteCount: Int {
         switch self {
         case .all(let parts), .any(let parts): parts.reduce(0) { $0 + $1.byteCount }
         case .isNull, .order: 0

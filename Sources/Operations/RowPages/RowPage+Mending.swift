@@ -27,7 +27,9 @@ extension RowPage {
     /// Gives a field of the key the values of a column of the same type where it has none, and returns the rows in which
     /// the two differ.
     package func fill(_ key: PlacedField, fromTwin column: PlacedField) -> [Int] {
-        guard column.children.isEmpty else { return [] }
+        guard column.children.isEmpty, !rows.hasEqualValues(key.leaf, column.leaf) else {
+            return []
+        }
         var missing: [Int: Bound] = [:]
         var differing: [Int] = []
         for case (let row, (let own, let value?)) in zip(

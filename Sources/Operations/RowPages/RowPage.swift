@@ -7,6 +7,8 @@ package import Parquet
 package import SchemaFormats
 
 /// The rows of one answer: the columns of a topic's table, and some that say why each row is there.
+///
+/// A *narrow* page fills only the columns that its reader wants. It cannot tell what is wrong with a record, so it takes only good ones.
 package final class RowPage {
     /// What a row means to a reader who keeps a copy of the table.
     package enum Change: String {
@@ -15,6 +17,9 @@ package final class RowPage {
         case updateAfter = "+U"
         case delete = "-D"
     }
+
+    /// A narrow page has met a record that it cannot decode.
+    package struct NeedsAllColumns: Error {}
 
     /// The columns that follow those of the table; the last is the index of the value that a look-up has found.
     package static let ownFields: [Field] = [
@@ -36,23 +41,50 @@ package final class RowPage {
     let firstOwnLeaf: Int
     /// What a row takes in Arrow at least, where a null has the size of a value.
     private let minArrowBytes: Int
-    private let reserve: (Int) throws -> Void
+    private let isNarrow: Bool
+    /// Which of ``ownFields`` it fills.
+    private let fills: (change: Bool, offset: Bool, timestamp: Bool, lookup: Bool)
+    private var reserve: (Int) throws -> Void = { _ in }
     private var reservedBytes: Int = 0
 
-    /// `reserve` is told how much memory the page needs, before it grows and between longer steps; it may throw.
+    /// With `only`, the page is narrow unless it needs other columns to fill those with these ids.
     package init(
-        _ table: TableColumns, modes: ColumnModes, _ supplier: (RecordPart) -> any TableSupplier,
-        reserve: @escaping (Int) throws -> Void
+        _ table: TableColumns, modes: ColumnModes, only ids: Set<Int>? = nil,
+        _ supplier: (RecordPart) -> any TableSupplier
     ) {
         let fields: [Field] = table.fields + Self.ownFields
+        let needsAll: Bool =
+            ids?.isDisjoint(with: [RecordColumn.value.id, RecordColumn.error.id]) != true
+        // A change event with a placeholder is bad, and these columns name such a row and mend its update.
+        let forEvents: [Int] = [
+            RecordColumn.partition.id, RecordColumn.offset.id, Self.ownFields[0].id,
+        ]
+        let wanted: Set<Int>? = needsAll ? nil : ids?.union(table.unwraps ? forEvents : [])
+        let own: [Bool] = Self.ownFields.map { wanted?.contains($0.id) ?? true }
         self.table = table
-        self.reserve = reserve
+        isNarrow = wanted != nil
+        fills = (own[0], own[1], own[2], own[3])
         columns = PlacedField.all(of: fields)
         firstOwnLeaf = columns[fields.count - Self.ownFields.count].leaf
-        rows = RowGroup(fields: fields)
-        minArrowBytes = rows.leaves.reduce(0) { $0 + $1.type.slotBytes }
-        writer = RowWriter(table, modes: modes, supplier)
+        let rows: RowGroup = RowGroup(fields: fields, only: wanted)
+        let leaves: [Leaf] = rows.leaves
+        minArrowBytes = rows.filledLeaves.reduce(0) { $0 + leaves[$1].type.slotBytes }
+        self.rows = rows
+        writer = RowWriter(table, modes: modes, only: wanted, supplier)
     }
+
+    /// Removes all rows, and keeps the buffers and the compiled plans.
+    ///
+    /// `reserve` is told how much memory the page needs, before it grows and between longer steps; it may throw.
+    package func begin(reserve: @escaping (Int) throws -> Void) {
+        self.reserve = reserve
+        reservedBytes = 0
+        lookup = 0
+        rows.removeAll()
+    }
+
+    /// The memory that it keeps until it begins again.
+    package var memoryByteCount: Int { rows.memoryByteCount + writer.byteCount }
 
     package var isFull: Bool {
         rows.byteCount >= Self.usualBytes || rows.rowCount * minArrowBytes >= 2 * Self.usualBytes
@@ -73,13 +105,15 @@ package final class RowPage {
 
     /// Adds the row of a record; `cause` is the record that has made the change.
     ///
-    /// - Throws: `MissingColumns` if the table must first evolve, or the error of a supplier or of `reserve`.
+    /// - Throws: `MissingColumns` if the table must first evolve, ``NeedsAllColumns``, or the error of a supplier or of `reserve`.
     package func add(
         _ record: borrowing Record, at place: RowPlace, as change: Change, causedBy cause: RowPlace
     ) throws {
         try writer.prepare(record, at: place)
         try fill(change, offset: cause.offset, microseconds: cause.microseconds)
-        _ = writer.append(record, at: place, to: &rows)
+        guard writer.append(record, at: place, to: &rows) || !isNarrow else {
+            throw NeedsAllColumns()
+        }
     }
 
     /// Where a row is in its topic.
@@ -99,6 +133,7 @@ package final class RowPage {
     package func add(
         stored: borrowing RowGroup, found: [(lookup: Int, positions: [Position])]? = nil
     ) throws {
+        precondition(!isNarrow, "stored rows may be bad")
         let starts: RowStarts = RowStarts(of: stored)
         let offsets: [Int64] = stored.integers(of: column(.offset).leaf)
         var times: [Int64?] = offsets.map { _ in nil }
@@ -133,15 +168,17 @@ package final class RowPage {
             // The rows, Arrow's buffers and the answer exist at the same time.
             try reserve(3 * reservedBytes)
         }
-        let sign = change.rawValue.utf8
-        unsafe rows.append(sign.span.bytes, to: firstOwnLeaf)
-        rows.append(offset, to: firstOwnLeaf + 1)
-        if let microseconds {
+        if fills.change {
+            let sign = change.rawValue.utf8
+            unsafe rows.append(sign.span.bytes, to: firstOwnLeaf)
+        }
+        if fills.offset { rows.append(offset, to: firstOwnLeaf + 1) }
+        if fills.timestamp, let microseconds {
             rows.append(microseconds, to: firstOwnLeaf + 2)
-        } else {
+        } else if fills.timestamp {
             rows.appendNull(to: firstOwnLeaf + 2..<firstOwnLeaf + 3)
         }
-        rows.append(lookup, to: firstOwnLeaf + 3)
+        if fills.lookup { rows.append(lookup, to: firstOwnLeaf + 3) }
     }
 
     func column(_ own: RecordColumn) -> PlacedField {
@@ -163,10 +200,11 @@ package final class RowPage {
 
     /// The rows that lack a value in the columns with these ids, as when a record is damaged or names no schema of the table.
     package func badRows(in used: Set<Int>) throws -> [BadRow] {
+        var reasons: [Int: String] = table.unwraps ? unavailableValues(in: used) : [:]
+        guard !isNarrow else { return badRows(reasons) }
         let parts: [RecordPart] = RecordPart.allCases.filter {
             table[$0].contains { used.contains($0.id) }
         }
-        var reasons: [Int: String] = table.unwraps ? unavailableValues(in: used) : [:]
         for part in parts {
             let raw: ColumnFilter = .isNull(column(part == .key ? .key : .value), false)
             guard try results(of: raw).contains(true) else { continue }
@@ -211,16 +249,16 @@ package final class RowPage {
         return reasons
     }
 
-    /// Returns an Arrow stream with some columns of the rows that meet a filter.
+    /// Returns an Arrow stream with the writer's columns of the rows that meet a filter.
     package func stream(
-        of chosen: [PlacedField], where filter: ColumnFilter, without skipped: [BadRow]
+        by arrow: inout ArrowWriter, where filter: ColumnFilter, without skipped: [BadRow]
     ) throws -> [UInt8] {
         var isChosen: [Bool] = try results(of: filter)
         for row in skipped { isChosen[row.index] = false }
         mendUpdates(without: Set(skipped.map(\.index)))
         // A struct can be chosen together with its fields, so the stream may be many times the rows.
-        try reserve(rows.byteCount + 2 * arrowBytes(of: chosen))
-        return ArrowWriter.stream(of: chosen, in: rows, where: isChosen)
+        try reserve(rows.byteCount + 2 * arrowBytes(of: arrow.columns))
+        return arrow.stream(of: rows, where: isChosen)
     }
 
     /// Calls `body` with the bytes of each value of a plain column that is not null.

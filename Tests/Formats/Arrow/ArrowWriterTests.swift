@@ -50,9 +50,10 @@ import Testing
     func `the chosen rows of a column have Arrow's layout`(
         column: Int, skipped: Int?, nodes: [Int64], body: [Int64]
     ) {
-        let stream: [UInt8] = ArrowWriter.stream(
-            of: [PlacedField.all(of: Self.fields)[column]], in: rows(),
-            where: (0..<3).map { $0 != skipped })
+        var writer = ArrowWriter([PlacedField.all(of: Self.fields)[column]])
+        // An earlier stream leaves nothing behind.
+        _ = writer.stream(of: rows(), where: [true, true, false])
+        let stream: [UInt8] = writer.stream(of: rows(), where: (0..<3).map { $0 != skipped })
         var words = [Int64](repeating: 0, count: stream.count / 8)
         for (index, byte) in stream.enumerated() {
             words[index / 8] |= Int64(byte) << (index % 8 * 8)

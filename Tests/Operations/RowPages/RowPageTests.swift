@@ -29,10 +29,14 @@ import Testing
     }
 
     /// The page of these values, of which number N has the offset N, and is caused by the offset 10 + N.
-    private func page(_ values: [String?], reserve: @escaping (Int) -> Void = { _ in }) throws
+    private func page(
+        _ values: [String?], only ids: Set<Int>? = nil, reserve: @escaping (Int) -> Void = { _ in }
+    ) throws
         -> RowPage
     {
-        let page = RowPage(table, modes: modes, { _ in NoSchemas() }, reserve: reserve)
+        let page = RowPage(table, modes: modes, only: ids) { _ in NoSchemas() }
+        page.begin(reserve: reserve)
+        var failure: (any Error)?
         var builder = RecordBatchBuilder()
         for value in values {
             builder.append(timestamp: 0, key: [1], value: value.map { Array($0.utf8) })
@@ -49,10 +53,11 @@ import Testing
                     record, at: place(offset), as: deletes ? .delete : .insert,
                     causedBy: place(10 + offset))
             } catch {
-                Issue.record(error)
+                failure = error
             }
-            return true
+            return failure == nil
         }
+        if let failure { throw failure }
         return page
     }
 
@@ -70,10 +75,11 @@ import Testing
             rows.append(number, to: 0)
             rows.endRow()
         }
-        let wanted: [UInt8] = ArrowWriter.stream(
-            of: PlacedField.all(of: [offset.field]), in: rows, where: offsets.map { _ in true })
+        var plain = ArrowWriter(PlacedField.all(of: [offset.field]))
+        var writer = ArrowWriter([offset])
+        let wanted: [UInt8] = plain.stream(of: rows, where: offsets.map { _ in true })
         let found: [UInt8] = try page.stream(
-            of: [offset], where: ColumnFilter(text, find: column),
+            by: &writer, where: ColumnFilter(text, find: column),
             without: page.badRows(in: [table[.value][0].id]))
         #expect(found == wanted)
     }
@@ -84,6 +90,27 @@ import Testing
     {
         let bad = try page(["1", "{", nil]).badRows(in: [column(ColumnName(name)).field.id])
         #expect(bad.map(\.offset) == offsets)
+    }
+
+    @Test(arguments: [
+        "value", "__offset", "__key", "__headers", "__timestamp", "__change", "__change_offset",
+        "__value",
+    ])
+    func `a narrow page has the same column as a whole one`(name: String) throws {
+        let chosen: PlacedField = try column(ColumnName(name))
+        let streams: [[UInt8]] = try [nil, [chosen.field.id]].map { (ids: Set<Int>?) in
+            var writer = ArrowWriter([chosen])
+            return try page(["1", nil, "[2]"], only: ids).stream(
+                by: &writer, where: .all([]), without: [])
+        }
+        #expect(streams[0] == streams[1])
+    }
+
+    @Test func `a narrow page refuses a bad record only if it reads the damaged part`() throws {
+        #expect(throws: RowPage.NeedsAllColumns.self) {
+            try page(["1", "{"], only: [table[.value][0].id])
+        }
+        #expect(throws: Never.self) { try page(["1", "{"], only: [RecordColumn.offset.id]) }
     }
 
     @Test(arguments: [3, 4])

@@ -129,12 +129,18 @@ struct AvroFiller: ~Escapable {
     private mutating func record(_ index: Int, _ repetition: Int, _ cells: inout Cells)
         throws(DataError)
     {
-        for field in steps[index].parts {
+        var field: Int = steps[index].parts.lowerBound
+        let end: Int = steps[index].parts.upperBound
+        while true {
+            field = PlainFields(reader.bytes, steps: steps, texts: texts).fill(
+                field..<end, at: &reader.position, repetition, &cells)
+            guard field < end else { break }
             do {
                 try value(field, repetition, &cells)
             } catch {
                 throw error.inside(field: name(of: field))
             }
+            field &+= 1
         }
         for field in steps[index].defaults { try fill(default: field, repetition, &cells) }
         cells.end(index, of: steps, repetition)

@@ -55,8 +55,14 @@ package struct Cells: ~Copyable {
 
     /// Charges output to the budget, because a few bytes can expand to millions of nulls or symbols.
     @inline(__always) mutating func spend(_ byteCount: Int) throws(DataError) {
-        guard byteCount <= budget else { throw .bad("its cells would take too much memory") }
+        guard afford(byteCount) else { throw .bad("its cells would take too much memory") }
+    }
+
+    /// The same, but it returns false if the budget is too small.
+    @inline(__always) mutating func afford(_ byteCount: Int) -> Bool {
+        guard byteCount <= budget else { return false }
         budget &-= byteCount
+        return true
     }
 
     /// Charges the entries of a list or a map to the budget, at 8 bytes for each leaf of each entry.
@@ -93,7 +99,7 @@ package struct Cells: ~Copyable {
     @inline(__always) mutating func string(_ bytes: RawSpan, _ leaf: Int, _ repetition: Int)
         throws(DataError)
     {
-        guard bytes.isUTF8 else { throw .bad("the string is not UTF-8") }
+        guard bytes.isShortASCII || bytes.isUTF8 else { throw .bad("the string is not UTF-8") }
         put(bytes, leaf, repetition)
     }
 
@@ -180,6 +186,18 @@ extension RowGroup {
 
 extension Tape {
     fileprivate mutating func put(_ buffer: borrowing ByteBuffer) { put(buffer.bytes) }
+}
+
+extension RawSpan {
+    /// Whether it is ASCII of 4 to 16 bytes, as most cells are; two overlapping loads tell that without a loop.
+    @inline(always) var isShortASCII: Bool {
+        guard byteCount >= 4, byteCount <= 16 else { return false }
+        guard byteCount >= 8 else {
+            let last: UInt32 = littleEndian(UInt32.self, at: byteCount &- 4)
+            return (littleEndian(UInt32.self, at: 0) | last) & 0x8080_8080 == 0
+        }
+        return (word(at: 0) | word(at: byteCount &- 8)) & 0x8080_8080_8080_8080 == 0
+    }
 }
 
 extension DataError {

@@ -25,11 +25,15 @@ package final class Plan {
     let texts: [UInt8]
     private let labels: [Int]
     private let printers: [MappedSchema.Printer]
+    private let program: Program
 
-    /// Compiles a source whose fields `Evolution` has placed in these columns.
-    package convenience init(_ source: Source, columns: [Column], leaves: Range<Int>) {
+    /// Compiles a source whose fields `Evolution` has placed in these columns; with `only`, it fills those with these ids.
+    package convenience init(
+        _ source: Source, columns: [Column], leaves: Range<Int>, only wanted: Set<Int>? = nil
+    ) {
         self.init(
-            StepList(source, columns: columns, leaves: leaves), source.schema?.format ?? .plain)
+            StepList(source, columns: columns, leaves: leaves, only: wanted),
+            source.schema?.format ?? .plain)
     }
 
     /// Compiles a plan that fills nothing, and only checks that payloads fit a schema.
@@ -50,6 +54,8 @@ package final class Plan {
         texts = list.texts
         labels = list.labels
         printers = list.printers
+        program = Program(
+            format: format, steps: list.steps, texts: list.texts, printers: list.printers)
     }
 
     /// About the memory that it takes.
@@ -91,14 +97,18 @@ package final class Plan {
     ///
     /// After an error some leaves have cells already, and the caller must discard them.
     package func fill(_ payload: RawSpan, _ cells: inout Cells) throws(DataError) {
-        try fill(payload, steps, texts, printers, &cells)
+        try program.fill(payload, &cells)
     }
+}
 
-    /// The arrays are arguments, because a span of a class's property cannot be kept.
-    @inline(__always) private func fill(
-        _ payload: RawSpan, _ steps: [Step], _ texts: [UInt8], _ printers: [MappedSchema.Printer],
-        _ cells: inout Cells
-    ) throws(DataError) {
+/// What a filler needs of a plan; it cannot be copied, so that running it retains no array.
+private struct Program: ~Copyable {
+    let format: Source.Format
+    let steps: [Step]
+    let texts: [UInt8]
+    let printers: [MappedSchema.Printer]
+
+    @inline(never) func fill(_ payload: RawSpan, _ cells: inout Cells) throws(DataError) {
         let steps = steps.span
         let texts = unsafe texts.span.bytes
         let printers = printers.span
@@ -125,6 +135,7 @@ package final class Plan {
     private static func fill(_ step: Step, with payload: RawSpan, _ cells: inout Cells)
         throws(DataError)
     {
+        guard step.leaf >= 0 else { return }
         switch step.action {
         case .json:
             var scanner = JSONScanner(payload)

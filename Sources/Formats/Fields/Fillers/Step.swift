@@ -80,6 +80,8 @@ struct Step {
     var defaults: Range<Int> = 0..<0
     var payload: Range<Int> = 0..<0
     var isInDefault: Bool = false
+    /// Whether ``PlainFields`` decodes it.
+    var isPlain: Bool = false
     /// Whether a count, or a float of JSON, has 32 bits.
     var isShort: Bool = false
     /// The number of branches if the value is a union with at most one non-null branch; otherwise -1.

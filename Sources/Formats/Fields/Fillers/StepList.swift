@@ -33,12 +33,14 @@ struct StepList {
     private var row: Step?
 
     /// Compiles a source whose fields have their places in `columns`; the step of the whole payload is the last.
-    init(_ source: Source, columns: [Column], leaves: Range<Int>) {
+    ///
+    /// With `wanted`, it fills only the columns with these ids, and checks the fields of the others.
+    init(_ source: Source, columns: [Column], leaves: Range<Int>, only wanted: Set<Int>?) {
         let level = Level(schema: source.schema)
         var root = source.root.step
         root.place(in: leaves)
         root.name = add(Array(source.root.name.utf8))
-        addParts(of: source.root, to: &root, columns: columns, at: level)
+        addParts(of: source.root, to: &root, columns: columns, only: wanted, at: level)
         if let envelope = source.envelope {
             row = root
             root = step(of: envelope, column: nil, at: level)
@@ -69,6 +71,10 @@ struct StepList {
         step.kind = column?.kind ?? field.kind
         step.definition = level.definition
         step.isInDefault = level.isInDefault
+        step.isPlain =
+            step.leaf != Step.noted
+            && [.long, .int, .milliseconds, .double, .boolean, .string, .symbol].contains(
+                step.action)
         step.name = add(Array(field.name.utf8))
         step.hasPlainName =
             step.action != .extra
@@ -114,17 +120,20 @@ struct StepList {
 
     /// Adds the steps of sibling parts contiguously, after all steps that they refer to.
     private mutating func addParts(
-        of field: SourceField, to outer: inout Step, columns: [Column], at level: Level
+        of field: SourceField, to outer: inout Step, columns: [Column],
+        only wanted: Set<Int>? = nil, at level: Level
     ) {
         var leaves: [Range<Int>] = []
         for column in columns {
             let first = leaves.last?.upperBound ?? outer.leaf
             leaves.append(first..<first + column.leafCount)
         }
+        let isWanted: [Bool] = columns.map { wanted?.contains($0.id) ?? true }
         var isFilled = [Bool](repeating: false, count: columns.count)
         func compile(_ part: SourceField, _ place: Int?) -> Step {
             guard let place, !columns.isEmpty else { return step(of: part, column: nil, at: level) }
             isFilled[place] = true
+            guard isWanted[place] else { return step(of: part, column: nil, at: level) }
             return step(
                 of: part, column: columns[place], firstLeaf: leaves[place].lowerBound, at: level)
         }
@@ -141,7 +150,9 @@ struct StepList {
         let free = Evolution.match(field.defaults, columns) {
             !taken.contains($1.id) && $0.canFill($1)
         }
-        let used = zip(field.defaults, free).filter { $1 != nil || $0.step.leaf == Step.noted }
+        let used = zip(field.defaults, free).filter { part, place in
+            place.map { isWanted[$0] } == true || part.step.leaf == Step.noted
+        }
         let initial = used.map(compile)
         let ranks = own.indices.sorted {
             texts[own[$0].name].lexicographicallyPrecedes(texts[own[$1].name])
@@ -149,7 +160,8 @@ struct StepList {
         for index in own.indices { own[index].ranked = steps.count + ranks[index] }
         outer.parts = append(own)
         outer.defaults = append(initial)
-        outer.absent = append(Self.gaps(in: leaves, isFilled: isFilled, at: level))
+        let needsNoNull: [Bool] = zip(isFilled, isWanted).map { $0 || !$1 }
+        outer.absent = append(Self.gaps(in: leaves, isFilled: needsNoNull, at: level))
         for case (let step, (_, let place?)) in zip(outer.defaults, used) where !level.isInDefault {
             defaults.append(
                 ColumnDefault(

@@ -1,4 +1,5 @@
 import Bytes
+import Encoding
 import Fields
 import KafkaProtocol
 import Parquet
@@ -32,9 +33,17 @@ struct PartDecoder: ~Copyable {
     /// How that record is decoded; with neither a plan nor an error, its bytes are only kept.
     private var plan: Plan?
     private var error: DataError?
+    /// Avro of another schema can decode without an error, into the wrong fields.
+    private var isGuess: Bool = false
+    /// How many bytes that record has before its payload, and behind it.
+    private var margins: (front: Int, back: Int) = (0, 0)
+    /// The bits of its frame, if a record without headers that begins with them has the same route.
+    private var frame: (bits: UInt64, mask: UInt64)?
 
+    /// With `only`, it fills only the columns with these ids.
     init(
-        _ part: RecordPart, mode: ColumnMode, in table: TableColumns, _ supplier: any TableSupplier
+        _ part: RecordPart, mode: ColumnMode, in table: TableColumns, only wanted: Set<Int>?,
+        _ supplier: any TableSupplier
     ) {
         self.mode = mode
         leaves = table.leaves(of: part)
@@ -43,7 +52,9 @@ struct PartDecoder: ~Copyable {
             let use = SchemaUse(part, of: route)
             if !missing.contains(use) {
                 let lineage = try table.lineage(for: use, from: supplier)
-                if let plan = try table.plan(for: use, schema: route.schema, lineage: lineage) {
+                if let plan = try table.plan(
+                    for: use, schema: route.schema, lineage: lineage, only: wanted)
+                {
                     return plan
                 }
                 missing.insert(use)
@@ -58,7 +69,7 @@ struct PartDecoder: ~Copyable {
             versions = VersionChoice(supplier, compile: compile)
         } else if let source = Source(mode, for: part) {
             do throws(SchemaError) {
-                plan = try table.plan(source, for: part)
+                plan = try table.plan(source, for: part, only: wanted)
                 if plan == nil { error = DataError("the table has no column for it") }
             } catch {
                 self.error = DataError(error.description)
@@ -66,13 +77,38 @@ struct PartDecoder: ~Copyable {
         }
     }
 
+    /// About the memory of its compiled plans.
+    var byteCount: Int { router?.byteCount ?? 0 }
+
+    /// Whether the record that was prepared last has a plan, so that its columns say something about it.
+    var hasPlan: Bool { plan != nil }
+
     /// Finds the schema of a key or a value that is not null.
     @inline(__always) mutating func prepare(
         _ bytes: RawSpan, of record: borrowing Record, at timestamp: Int64
     ) throws {
+        if let frame, record.headerCount == 0, bytes.byteCount >= margins.front,
+            bytes.word(at: 0) & frame.mask == frame.bits
+        {
+            return
+        }
+        try findRoute(of: bytes, in: record, at: timestamp)
+    }
+
+    private mutating func findRoute(
+        of bytes: RawSpan, in record: borrowing Record, at timestamp: Int64
+    )
+        throws
+    {
         if let router {
+            frame = nil
             try router.find(bytes, of: record)
             if router.routeID != route.map(ObjectIdentifier.init) { take(router.route) }
+            margins = (router.payload.lowerBound, bytes.byteCount - router.payload.upperBound)
+            if 5...8 ~= margins.front, record.headerCount == 0, route?.frame != nil {
+                let mask: UInt64 = .max >> (64 - 8 * margins.front)
+                frame = (bytes.word(at: 0) & mask, mask)
+            }
             guard mode == .schema, route == nil else { return }
             error = router.problem ?? DataError("it has no id of a schema")
         } else if let versions {
@@ -86,6 +122,7 @@ struct PartDecoder: ~Copyable {
         route = found
         plan = found?.plan
         error = found?.error
+        isGuess = mode == .latest && plan?.format == .avro
         schemaID = found?.id
         hasSchemaName = found?.name != nil
         schemaName.removeAll()
@@ -100,12 +137,11 @@ struct PartDecoder: ~Copyable {
             return error.map { .bad($0) } ?? .kept
         }
         do {
-            try plan.fill(bytes.extracting(router?.payload ?? 0..<bytes.byteCount), &cells)
+            try plan.fill(bytes.extracting(payload(of: bytes.byteCount)), &cells)
         } catch {
             return refuse(error, &cells)
         }
-        // Avro of another schema can decode without an error, into the wrong fields.
-        return cells.isLossy || mode == .latest && plan.format == .avro ? .kept : .complete
+        return cells.isLossy || isGuess ? .kept : .complete
     }
 
     /// Does the same for a change event of Debezium, and refuses one that an upsert table cannot apply.
@@ -142,7 +178,11 @@ struct PartDecoder: ~Copyable {
     /// Whether those bytes have the null branch of a union in the place of a record.
     private func isNull(_ bytes: RawSpan) -> Bool {
         guard let plan else { return false }
-        return plan.isNull(bytes.extracting(router?.payload ?? 0..<bytes.byteCount))
+        return plan.isNull(bytes.extracting(payload(of: bytes.byteCount)))
+    }
+
+    @inline(__always) private func payload(of byteCount: Int) -> Range<Int> {
+        margins.front..<byteCount &- margins.back
     }
 
     private func refuse(_ error: DataError, _ cells: inout Cells) -> Outcome {

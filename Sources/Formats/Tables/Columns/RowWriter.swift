@@ -45,34 +45,60 @@ package struct RowWriter: ~Copyable {
     /// Whether the record of the last row was a delete that the table unwraps.
     package private(set) var wasDelete: Bool = false
     private let unwraps: Bool
-    private let hasSchemaName: Bool
+    /// A bit for each `RecordColumn` that it fills.
+    private let ownColumns: Int
+    private let decodesKey: Bool
+    private let decodesValue: Bool
+    /// Whether it leaves columns out.
+    private let isNarrow: Bool
     private var key: PartDecoder
     private var value: PartDecoder
     /// Between two records its rows are empty ones of its own.
     private var cells: Cells
+    /// What is wrong with the record that is being filled.
+    private var reasons: [String] = []
     /// The leaves outside lists and maps, by the ids of their fields.
     private var leavesByID: [Int: Int] = [:]
 
     /// The columns must have evolved for the modes.
+    ///
+    /// With `only`, it fills just the columns with these ids, which include neither `__value` nor `__error`. It then takes
+    /// any record for bad whose wanted columns it cannot decode.
     package init(
-        _ columns: TableColumns, modes: ColumnModes, _ supplier: (RecordPart) -> any TableSupplier
+        _ columns: TableColumns, modes: ColumnModes, only wanted: Set<Int>? = nil,
+        _ supplier: (RecordPart) -> any TableSupplier
     ) {
+        func wants(_ ids: [Int]) -> Bool { wanted.map { !$0.isDisjoint(with: ids) } ?? true }
         unwraps = columns.unwraps
-        hasSchemaName = columns.mapping > 1
-        key = PartDecoder(.key, mode: modes.key, in: columns, supplier(.key))
-        value = PartDecoder(.value, mode: modes.value, in: columns, supplier(.value))
+        isNarrow = wanted != nil
+        ownColumns = RecordColumn.all(mapping: columns.mapping).filter { wants([$0.id]) }
+            .reduce(0) { $0 | 1 << $1.rawValue }
+        decodesKey = wants(columns[.key].map(\.id))
+        decodesValue =
+            columns.unwraps
+            || wants(
+                columns[.value].map(\.id) + [RecordColumn.schemaID.id, RecordColumn.schemaName.id])
+        key = PartDecoder(.key, mode: modes.key, in: columns, only: wanted, supplier(.key))
+        value = PartDecoder(.value, mode: modes.value, in: columns, only: wanted, supplier(.value))
         cells = Cells(fields: columns.fields)
         for (index, leaf) in cells.rows.leaves.enumerated() where leaf.repetition == 0 {
             leavesByID[leaf.id] = index
         }
     }
 
+    /// About the memory of its compiled plans.
+    package var byteCount: Int { key.byteCount + value.byteCount }
+
     /// Finds the schemas of a record.
     ///
     /// - Throws: ``MissingColumns`` or the error of a supplier, if it cannot become a row yet.
     package mutating func prepare(_ record: borrowing Record, at place: RowPlace) throws {
-        if let bytes = record.value { try value.prepare(bytes, of: record, at: place.timestamp) }
-        if let bytes = record.key { try key.prepare(bytes, of: record, at: place.timestamp) }
+        if decodesValue, let bytes = record.value {
+            try value.prepare(bytes, of: record, at: place.timestamp)
+        }
+        if decodesKey, let bytes = record.key {
+            try key.prepare(bytes, of: record, at: place.timestamp)
+        }
     }
 
     /// Whether the record that was prepared last is a delete that the table unwraps.
@@ -118,65 +144,81 @@ package struct RowWriter: ~Copyable {
         column.leaf(around: key.leaves)
     }
 
+    @inline(__always) private func fills(_ column: RecordColumn) -> Bool {
+        ownColumns & (1 &<< column.rawValue) != 0
+    }
+
     @inline(__always) private mutating func null(_ column: RecordColumn) {
-        cells.rows.appendNull(to: leaf(column)..<leaf(column) &+ 1)
+        if fills(column) { cells.rows.appendNull(to: leaf(column)..<leaf(column) &+ 1) }
     }
 
     private mutating func fill(_ record: borrowing Record, at place: RowPlace) -> Bool {
-        var reasons: [String] = []
-        cells.rows.append(place.partition, to: leaf(.partition))
-        cells.rows.append(place.leaderEpoch, to: leaf(.leaderEpoch))
-        cells.rows.append(place.offset, to: leaf(.offset))
-        if let time = place.microseconds {
+        if fills(.partition) { cells.rows.append(place.partition, to: leaf(.partition)) }
+        if fills(.leaderEpoch) { cells.rows.append(place.leaderEpoch, to: leaf(.leaderEpoch)) }
+        if fills(.offset) { cells.rows.append(place.offset, to: leaf(.offset)) }
+        if fills(.timestamp), let time = place.microseconds {
             cells.rows.append(time, to: leaf(.timestamp))
         } else {
             null(.timestamp)
         }
         wasDelete = false
-        if let bytes = record.value {
-            let outcome: PartDecoder.Outcome
-            if unwraps {
-                (outcome, wasDelete) = value.fill(event: bytes, hasKey: record.key != nil, &cells)
-            } else {
-                outcome = value.fill(bytes, &cells)
-            }
-            if case .bad(let error) = outcome { reasons.append("value: \(error)") }
-            if case .complete = outcome {
-                null(.value)
-            } else {
-                cells.rows.append(bytes, to: leaf(.value))
-            }
-            if let id = value.schemaID {
-                cells.rows.append(id, to: leaf(.schemaID))
-            } else {
-                null(.schemaID)
-            }
-            if hasSchemaName { value.fill(schemaNameOf: bytes, leaf(.schemaName), &cells.rows) }
+        if decodesValue { fill(valueOf: record) }
+        if let bytes = record.key {
+            if fills(.key) { cells.rows.append(bytes, to: leaf(.key)) }
+            if decodesKey { note(key.fill(bytes, &cells), of: .key, hasPlan: key.hasPlan) }
         } else {
+            null(.key)
+            if decodesKey { cells.rows.appendNull(to: key.leaves) }
+        }
+        if fills(.headers), record.headerCount == 0 {
+            cells.rows.appendNull(to: leaf(.headers)..<leaf(.value), definition: 1)
+        } else if fills(.headers) {
+            Self.fill(headersOf: record, leaf(.headers), &cells.rows, &reasons)
+        }
+        guard !reasons.isEmpty else {
+            null(.error)
+            return true
+        }
+        let text = Array(reasons.joined(separator: "; ").utf8)
+        unsafe cells.rows.append(text.span.bytes, to: leaf(.error))
+        reasons = []
+        return false
+    }
+
+    @inline(__always) private mutating func fill(valueOf record: borrowing Record) {
+        guard let bytes = record.value else {
             cells.rows.appendNull(to: value.leaves)
             null(.value)
             null(.schemaID)
-            if hasSchemaName { null(.schemaName) }
+            return null(.schemaName)
         }
-        if let bytes = record.key {
-            cells.rows.append(bytes, to: leaf(.key))
-            if case .bad(let error) = key.fill(bytes, &cells) { reasons.append("key: \(error)") }
+        let outcome: PartDecoder.Outcome
+        if unwraps {
+            (outcome, wasDelete) = value.fill(event: bytes, hasKey: record.key != nil, &cells)
         } else {
-            null(.key)
-            cells.rows.appendNull(to: key.leaves)
+            outcome = value.fill(bytes, &cells)
         }
-        if record.headerCount == 0 {
-            cells.rows.appendNull(to: leaf(.headers)..<leaf(.value), definition: 1)
+        if case .complete = outcome {
+            null(.value)
         } else {
-            Self.fill(headersOf: record, leaf(.headers), &cells.rows, &reasons)
+            note(outcome, of: .value, hasPlan: value.hasPlan)
+            if fills(.value) { cells.rows.append(bytes, to: leaf(.value)) }
         }
-        guard reasons.isEmpty else {
-            let text = Array(reasons.joined(separator: "; ").utf8)
-            unsafe cells.rows.append(text.span.bytes, to: leaf(.error))
-            return false
+        if fills(.schemaID), let id = value.schemaID {
+            cells.rows.append(id, to: leaf(.schemaID))
+        } else {
+            null(.schemaID)
         }
-        null(.error)
-        return true
+        if fills(.schemaName) { value.fill(schemaNameOf: bytes, leaf(.schemaName), &cells.rows) }
+    }
+
+    @inline(__always)
+    private mutating func note(_ outcome: PartDecoder.Outcome, of part: RecordPart, hasPlan: Bool) {
+        if case .bad(let error) = outcome {
+            reasons.append("\(part.rawValue): \(error)")
+        } else if isNarrow, !hasPlan {
+            reasons.append("\(part.rawValue): it is only bytes")
+        }
     }
 
     /// A name that is not UTF-8 becomes Base64, and a reason says so.

@@ -15,8 +15,9 @@ package struct RowStarts {
         for leaf in rows.leaves.indices {
             var mark: Mark = (0, 0)
             cells.append((0, 0))
+            let isFilled: Bool = rows[leaf].rowCount >= rows.rowCount
             for _ in 0..<rows.rowCount {
-                mark = rows[leaf].end(ofRowAt: mark)
+                if isFilled { mark = rows[leaf].end(ofRowAt: mark) }
                 cells.append((UInt32(mark.levels), UInt32(mark.values)))
             }
         }

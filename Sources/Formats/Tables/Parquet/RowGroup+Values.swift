@@ -19,6 +19,18 @@ extension RowGroup {
         return found
     }
 
+    /// Whether two leaves of one type have the same bytes and the same nulls in every row.
+    package func hasEqualValues(_ leaf: Int, _ other: Int) -> Bool {
+        for place in stride(from: 1, to: 2 * rowCount, by: 2) {
+            let own: UInt8 = self[leaf].levels.bytes.integer(at: place)
+            let theirs: UInt8 = self[other].levels.bytes.integer(at: place)
+            guard (own == self[leaf].definition) == (theirs == self[other].definition) else {
+                return false
+            }
+        }
+        return self[leaf].values.bytes.array == self[other].values.bytes.array
+    }
+
     /// Gives some rows other values, which must fit the leaf's type.
     package mutating func replaceValues(of leaf: Int, by values: [Int: Bound]) {
         let type: ColumnType = leaves[leaf].type

@@ -9,6 +9,8 @@ internal import Bytes
     /// The buffers, in raw memory: an array cannot hold them, and objects would be retained for each value.
     @usableFromInline let columns: UnsafeMutableBufferPointer<ColumnBuffer>
     package let leaves: [Leaf]
+    /// The leaves that have all rows; the others must not be read.
+    package let filledLeaves: [Int]
     /// How many rows have ended.
     package private(set) var rowCount: Int = 0
     /// The size of those rows in the buffers.
@@ -19,9 +21,12 @@ internal import Bytes
 
     /// No rows of these fields, which lie at most 100 deep.
     ///
-    /// The buffers take no memory yet.
-    package init(fields: [Field]) {
+    /// The buffers take no memory yet. With `only`, rows need entries only in the topmost fields with these ids.
+    package init(fields: [Field], only wanted: Set<Int>? = nil) {
         leaves = Leaf.all(of: fields)
+        filledLeaves = fields.flatMap {
+            repeatElement(wanted?.contains($0.id) ?? true, count: $0.type.leafCount)
+        }.enumerated().compactMap { $1 ? $0 : nil }
         unsafe columns = .allocate(capacity: leaves.count)
         for (index, leaf) in leaves.enumerated() {
             precondition(leaf.definition <= UInt8.max, "fields lie too deep")
@@ -62,17 +67,20 @@ internal import Bytes
 
 extension RowGroup {
     /// Appends a `boolean`.
-    @inlinable package mutating func append(_ value: Bool, to leaf: Int, repetition: Int = 0) {
+    @inlinable @inline(always)
+    package mutating func append(_ value: Bool, to leaf: Int, repetition: Int = 0) {
         self[leaf].append(bits: value ? 1 : 0 as UInt8, repetition: repetition)
     }
 
     /// Appends an `int` or a `date`.
-    @inlinable package mutating func append(_ value: Int32, to leaf: Int, repetition: Int = 0) {
+    @inlinable @inline(always)
+    package mutating func append(_ value: Int32, to leaf: Int, repetition: Int = 0) {
         self[leaf].append(bits: value, repetition: repetition)
     }
 
     /// Appends a `long` or a timestamp.
-    @inlinable package mutating func append(_ value: Int64, to leaf: Int, repetition: Int = 0) {
+    @inlinable @inline(always)
+    package mutating func append(_ value: Int64, to leaf: Int, repetition: Int = 0) {
         self[leaf].append(bits: value, repetition: repetition)
     }
 
@@ -82,12 +90,14 @@ extension RowGroup {
     }
 
     /// Appends a `double`.
-    @inlinable package mutating func append(_ value: Double, to leaf: Int, repetition: Int = 0) {
+    @inlinable @inline(always)
+    package mutating func append(_ value: Double, to leaf: Int, repetition: Int = 0) {
         self[leaf].append(bits: value.bitPattern, repetition: repetition)
     }
 
     /// Appends `binary`, a part of a Variant, or a `string` that the caller has checked.
-    @inlinable package mutating func append(_ value: RawSpan, to leaf: Int, repetition: Int = 0) {
+    @inlinable @inline(always)
+    package mutating func append(_ value: RawSpan, to leaf: Int, repetition: Int = 0) {
         self[leaf].append(bytes: value, repetition: repetition)
     }
 
@@ -124,7 +134,8 @@ extension RowGroup {
     mutating func endRows(_ count: Int) {
         rowCount += count
         var sum = 0
-        for leaf in leaves.indices {
+        for index in filledLeaves.indices {
+            let leaf: Int = filledLeaves[index]
             precondition(self[leaf].rowCount == rowCount, "a leaf has another number of rows")
             sum &+= self[leaf].levels.count &+ self[leaf].values.count
         }

@@ -217,13 +217,18 @@ package struct TableColumns: Equatable, Sendable {
     }
 
     /// Compiles a schema; nil if the table must first evolve, and an error if it cannot have the columns.
-    func plan(for use: SchemaUse, schema: any Schema, lineage: Lineage?) throws(SchemaError)
-        -> Plan?
+    ///
+    /// With `only`, the plan fills only the columns with these ids.
+    func plan(
+        for use: SchemaUse, schema: any Schema, lineage: Lineage?, only wanted: Set<Int>? = nil
+    )
+        throws(SchemaError) -> Plan?
     {
         var source = try source(schema, for: use, lineage: lineage)
-        guard let plan = try plan(source, for: use.part),
-            newKeySchema(use, schema, lineage) == nil, knowsDefaults(of: use, plan)
+        guard let whole = try plan(source, for: use.part),
+            newKeySchema(use, schema, lineage) == nil, knowsDefaults(of: use, whole)
         else { return nil }
+        let plan: Plan? = wanted == nil ? whole : try plan(source, for: use.part, only: wanted)
         guard unwraps, use.part == .value else { return plan }
         // The committer must also hear of a schema that only lacks columns.
         var noted = try placing(&source.root, of: .value).altered
@@ -241,10 +246,12 @@ package struct TableColumns: Equatable, Sendable {
     }
 
     /// Does the same for a source.
-    func plan(_ source: Source, for part: RecordPart) throws(SchemaError) -> Plan? {
+    func plan(_ source: Source, for part: RecordPart, only wanted: Set<Int>? = nil)
+        throws(SchemaError) -> Plan?
+    {
         var placed = source
         guard try placing(&placed.root, of: part) == self else { return nil }
-        return Plan(placed, columns: self[part], leaves: leaves(of: part))
+        return Plan(placed, columns: self[part], leaves: leaves(of: part), only: wanted)
     }
 
     /// Returns the columns evolved for the root's fields, and sets the `column` of each field.
