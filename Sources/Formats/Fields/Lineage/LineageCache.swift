@@ -31,7 +31,9 @@ final class LineageCache {
     private static let leafBytes: Int = 512
     private static let minLeaves: Int = (32 << 20) / leafBytes
     /// A plan holds a record in all its versions at once, so a limit that ignored their number would save no memory.
-    private static let leavesPerVersion: Int = 1_024
+    ///
+    /// The widest table fits, together with its records.
+    private static let leavesPerVersion: Int = 2 * ColumnBudget.table.maxLeaves
 
     init(_ versions: [any Schema], mapping: MappingVersion) {
         schemas = versions.map { MappedSchema($0, version: mapping) }
