@@ -1,5 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
+import Scheduling
 import SchemaRegistry
 import Security
 import ServiceToolkit
@@ -13,6 +14,8 @@ struct RegistryReader: Sendable {
     let runner: ServiceRunner
     let copy: RegistryCopy
     let catchUp: CatchUp
+    /// Answers lists from a snapshot of the copy, so that no other request waits for them.
+    let lists: WorkQueue
 
     /// How long a read waits for a leader, which is enough for an ordinary failover.
     private static let timeoutMs: Int64 = 5000
@@ -40,22 +43,30 @@ struct RegistryReader: Sendable {
     {
         try await runner.result { done in
             catchUp.then { failure in
-                guard let failure else { return done(.success(audited(request, rights))) }
-                let answer = copy.use { known(request, rights, in: &$0) }
-                done(answer.map { .success($0) } ?? .failure(failure))
+                if let failure {
+                    let answer = copy.use { known(request, rights, in: &$0) }
+                    done(answer.map { .success($0) } ?? .failure(failure))
+                } else if request.isList {
+                    lists.add { [snapshot = copy.use { $0.registry }] in
+                        var registry: Registry = snapshot
+                        done(.success(Self.audited(request, rights, in: &registry)))
+                    }
+                } else {
+                    done(.success(copy.use { Self.audited(request, rights, in: &$0.registry) }))
+                }
             }
         }
     }
 
     /// Answers from a copy that has caught up, and writes the missing right of a refusal to the audit log.
-    private func audited(_ request: RegistryRequest, _ rights: RouteRights) -> RegistryResponse {
+    private static func audited(
+        _ request: RegistryRequest, _ rights: RouteRights, in registry: inout Registry
+    ) -> RegistryResponse {
         var lacking: RegistryRight?
-        let answer = copy.use { contents in
-            contents.registry.answer(request) { right in
-                guard !rights.shows(right) else { return true }
-                lacking = right
-                return false
-            }
+        let answer = registry.answer(request) { right in
+            guard !rights.shows(right) else { return true }
+            lacking = right
+            return false
         }
         if answer.status == 403, let lacking { _ = Change.Right(lacking).isGranted(by: rights) }
         return answer

@@ -94,6 +94,16 @@ package final class RegistryService: Service {
         registry(on: broker).schemas(done)
     }
 
+    /// Gives them at once if this broker leads `_schemas`, and its copy lacks nothing.
+    package func currentSchemas(on broker: BrokerCore) -> RecordSchemas? {
+        guard let copy = started?.copy, let log = SchemasLog(on: broker),
+            let position = copy.useIfFree({ $0.isServable(of: log.topicID) ? $0.position : nil }),
+            let page = try? log.page(after: position, leadingSince: log.epoch(for: position)),
+            !page.isFirst, position.nextOffset >= page.committedEnd
+        else { return nil }
+        return copy.recordSchemas
+    }
+
     /// Answers another service as it would a client with these rights; `done` is called at most once, on any thread.
     package func answer(
         _ request: RegistryRequest, _ rights: RouteRights, on broker: BrokerCore,
@@ -135,8 +145,7 @@ package final class RegistryService: Service {
     }
 
     package func stop() {
-        started?.validator.stop()
-        started?.runner.stop()
+        started?.stop()
     }
 
     private static let metrics = [

@@ -45,12 +45,20 @@ final class RunningRegistry: Sendable {
         alerts = RegistryAlerts(context.alerts, context.log)
         catchUp = CatchUp(copy, runner)
         validator = SchemaValidator(copy, catchUp, runner, alerts, context, memory)
-        reader = RegistryReader(runner: runner, copy: copy, catchUp: catchUp)
+        reader = RegistryReader(
+            runner: runner, copy: copy, catchUp: catchUp,
+            lists: WorkQueue(name: "strom-lists", .serial, execution: context.execution))
         decider = ChangeDecider(copy, runner, maxBytes: context.memory.ceiling / 2)
         router = ChangeRouter(runner: runner, copy: copy, catchUp: catchUp, decider: decider)
     }
 
     var waitingRequests: Int { waiting.withLock { $0.requests } }
+
+    func stop() {
+        validator.stop()
+        runner.stop()
+        reader.lists.stop()
+    }
 
     /// Follows the topic, so that schemas by id need not wait for the leader.
     func refresh() {

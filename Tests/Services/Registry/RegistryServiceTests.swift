@@ -30,6 +30,13 @@ import Testing
         #expect(broker.askRegistry([.subjects]) == [#"["a","b"]"#])
     }
 
+    @Test func `a look-up does not wait for a list that was asked for before it`() throws {
+        let broker = try LakeBroker()
+        _ = broker.askRegistry([.register("a")])
+        let versions = RegistryRequest(method: "GET", segments: ["subjects", "a", "versions"])
+        #expect(broker.askRegistry([.subjects, versions]) == ["[1]", #"["a"]"#])
+    }
+
     private static func id(in body: String) -> String {
         String(body.split(separator: #""id":"#).last?.prefix { $0.isNumber } ?? "")
     }

@@ -26,6 +26,12 @@ package struct RegistryRequest: Sendable {
     /// Whether only the leader of `_schemas` may answer it, with ``Registry/decide(_:allowing:)``.
     package var mayChange: Bool { (try? route.get())?.mayChange ?? false }
 
+    /// Whether its answer may take long, because it goes through all subjects.
+    package var isList: Bool {
+        [.listSubjects, .listSchemas, .listReferrers, .listContexts].contains(
+            try? route.get().action)
+    }
+
     /// Whether it could give an id another schema, or erase a field's earlier name.
     ///
     /// Permanent deletions, imports and aliases can.
