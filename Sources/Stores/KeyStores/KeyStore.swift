@@ -11,6 +11,9 @@ package protocol KeyStore: AnyObject, Sendable {
     /// It keeps to about `memoryBytes`. Whoever removes the folder of a closed store destroys it.
     init(in folder: String, on disk: any Disk, memoryBytes: Int) throws(KeyStoreError)
 
+    /// The size of a cache in front of such a store.
+    static func cacheLimits(memoryBytes: Int) -> KeyCacheLimits
+
     /// The value of a key.
     func get(_ key: [UInt8]) throws(KeyStoreError) -> [UInt8]?
 
@@ -32,6 +35,22 @@ package protocol KeyStore: AnyObject, Sendable {
 
     /// Closes the files without a sync; later calls throw.
     func close()
+}
+
+extension KeyStore {
+    /// The table takes up to a quarter of the memory, with 8 bytes for a key, and a usual entry has about 200 bytes.
+    package static func cacheLimits(memoryBytes: Int) -> KeyCacheLimits {
+        let slotCount: Int = 1 << (Int.bitWidth - 1 - max(memoryBytes / 32, 8).leadingZeroBitCount)
+        return KeyCacheLimits(
+            slotCount: slotCount, ringBytes: 200 * slotCount, pieceBytes: 64 << 10)
+    }
+
+    /// Opens such a store behind a cache of its values.
+    package static func cached(in folder: String, on disk: any Disk, memoryBytes: Int)
+        throws(KeyStoreError) -> any KeyStore
+    {
+        try CachedKeyStore<Self>(in: folder, on: disk, memoryBytes: memoryBytes)
+    }
 }
 
 /// Why a ``KeyStore`` does not work.
@@ -59,11 +78,16 @@ package struct KeyBatch: Sendable {
     package private(set) var shapes: [UInt32] = []
     /// The operands.
     package private(set) var bytes: [UInt8] = []
+    /// The numbers of the puts whose values are likely to be asked for.
+    private(set) var wanted: [Int] = []
 
     package init() {}
 
-    /// Gives a key its value.
-    package mutating func put(_ key: [UInt8], _ value: [UInt8]) { add(.put, key, value) }
+    /// Gives a key its value; a cache keeps one that `isWanted`.
+    package mutating func put(_ key: [UInt8], _ value: [UInt8], isWanted: Bool = false) {
+        if isWanted { wanted.append(shapes.count / 3) }
+        add(.put, key, value)
+    }
 
     /// Replaces a part of a key's value without reading it.
     ///

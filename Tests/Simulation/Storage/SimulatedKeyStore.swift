@@ -25,6 +25,11 @@ package final class SimulatedKeyStore: KeyStore {
         entries = Lock(try Self.entries(in: bytes ?? Self.checksum([])))
     }
 
+    /// So small that a few records fill the table, and go round the ring.
+    package static func cacheLimits(memoryBytes: Int) -> KeyCacheLimits {
+        KeyCacheLimits(slotCount: 16, ringBytes: 1024, pieceBytes: 256)
+    }
+
     package func get(_ key: [UInt8]) throws(KeyStoreError) -> [UInt8]? { try current()[key] }
 
     package func scan(

@@ -40,6 +40,7 @@ package final class KeyedWorld: SeededWorld {
             try world.diskless?.takeStep(in: world)
             try world.changeLake()
             if world.random.happens(0.08) { loseIndex(of: world.random.pick(world.nodes)) }
+            if world.random.happens(0.2) { damageCache(of: world.random.pick(world.nodes)) }
             try lookUp(in: topic)
         }
         try settle(topic)
@@ -141,6 +142,23 @@ package final class KeyedWorld: SeededWorld {
             if isRemoved { try? disk.removeTree(folder) }
             for path in disk.files.keys.sorted() where path.hasPrefix(folder) {
                 disk.corrupt(path) { if !$0.isEmpty { $0[$0.count / 2] ^= 1 } }
+            }
+        }
+    }
+
+    /// Flips a bit of the index's cache while its broker runs, or moves its entries to the places of others.
+    private func damageCache(of node: ClusterNode) {
+        let (place, isFlip) = (world.random.number(in: 0..<1024), world.random.happens(0.5))
+        for disk in node.disks {
+            for path in disk.files.keys where path.hasSuffix("/values.cache") {
+                disk.corrupt(path) { bytes in
+                    guard bytes.count > 256 else { return }
+                    if isFlip {
+                        bytes[place % bytes.count] ^= 1
+                    } else {
+                        bytes = Array(bytes[256...] + bytes[..<256])
+                    }
+                }
             }
         }
     }
