@@ -24,6 +24,8 @@ package final class BrokerConnection {
     private var isAdmitted = false
     /// Is asked whether there is memory for an answer of this size.
     var admits: ((Int) -> Bool)?
+    /// Memory that the next answer takes, so that a large one needs no new pages.
+    var spareFrame: ByteBuffer?
     /// When a new connection should take its place, because its login ends soon (KIP-368).
     var renewal: Instant = .distantFuture
     private var lastCorrelationID: Int32 = 0
@@ -105,10 +107,20 @@ package final class BrokerConnection {
     package func askKeepingFrame<Request: RequestMessage>(
         _ request: Request, atMost limit: Int16 = .max
     ) throws(ClientError) -> Answer<Request.Response> {
+        try receive(Request.self, version: post(request, atMost: limit))
+    }
+
+    /// Sends a request and returns its version; its answer must be received before the next one is sent.
+    func post<Request: RequestMessage>(_ request: Request, atMost limit: Int16) throws(ClientError)
+        -> Int16
+    {
         let version = try required(Request.self, atMost: limit)
         try send(request, version: version)
-        return try receive(Request.self, version: version)
+        return version
     }
+
+    /// The socket, which becomes readable when an answer begins.
+    var descriptor: CInt { socket.descriptor.rawValue }
 
     /// Sends a request whose records are ``KafkaMessages/Records/spliced(byteCount:)``, and waits for the answer.
     func ask<Request: RequestMessage>(
@@ -255,7 +267,7 @@ package final class BrokerConnection {
             address: address.description, reason: refusal.sentence, refusal.advice)
     }
 
-    private func receive<Request: RequestMessage>(
+    func receive<Request: RequestMessage>(
         _: Request.Type, version: Int16
     ) throws(ClientError) -> Answer<Request.Response> {
         let frame = try receiveAnswer(ApiKey(rawValue: Request.apiKey))
@@ -321,7 +333,9 @@ package final class BrokerConnection {
         guard admits?(size) ?? true else {
             throw .connectionLost(address: address.description, reason: "no memory for the answer")
         }
-        var frame = ByteBuffer(capacity: admits == nil ? 0 : size)
+        var frame = spareFrame.take() ?? ByteBuffer()
+        frame.removeAll()
+        if admits != nil, frame.capacity < size { frame = ByteBuffer(capacity: size) }
         try receive(into: &frame, upTo: size, api: api)
         return frame
     }

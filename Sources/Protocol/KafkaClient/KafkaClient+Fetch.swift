@@ -1,5 +1,5 @@
 import Bytes
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 
 /// The records that a consumer sees, numbered as on the wire.
@@ -7,6 +7,20 @@ package enum IsolationLevel: Int8, Sendable {
     case readUncommitted = 0
     /// Only what was written without a transaction, or in one that was committed.
     case readCommitted = 1
+}
+
+/// The memory of a fetch whose records were read, for the next one.
+package final class SpareFrame {
+    fileprivate var bytes: ByteBuffer?
+    package private(set) var byteCount: Int = 0
+
+    package init() {}
+
+    /// Takes the memory of these records.
+    package func keep(_ records: consuming FetchedRecords) {
+        byteCount = records.frame.capacity
+        bytes = records.intoFrame()
+    }
 }
 
 extension KafkaClient {
@@ -17,35 +31,83 @@ extension KafkaClient {
     package func fetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted,
-        currentEpoch: LeaderEpoch = .none, admits: ((Int) -> Bool)? = nil
+        currentEpoch: LeaderEpoch = .none, reusing spare: SpareFrame? = nil,
+        admits: ((Int) -> Bool)? = nil
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
-            var partition = FetchRequest.Topics.Partitions()
-            partition.partition = index
-            partition.currentLeaderEpoch = currentEpoch.rawValue
-            partition.fetchOffset = offset.rawValue
-            partition.partitionMaxBytes = maxBytes
-            var wanted = FetchRequest.Topics()
-            wanted.topic = name
-            wanted.topicId = topic.topicId
-            wanted.partitions = [partition]
-            var request = FetchRequest()
-            request.maxWaitMs = maxWaitMs
-            request.minBytes = 1
-            request.maxBytes = maxBytes
-            request.isolationLevel = isolation.rawValue
-            request.topics = [wanted]
-            broker.admits = admits
-            defer { broker.admits = nil }
-            // Versions after 12 name topics only by id, so they cannot be used if the id is unknown.
-            let answer = try broker.askKeepingFrame(
-                request, atMost: topic.topicId.isZero ? 12 : .max)
-            return try FetchedRecords(
-                answer, isolation, topic: name, partition: index, from: offset
-            ) { code throws(ClientError) in
-                try check(code, "partition \(index) of \(name)", nil)
-            }
+            var request = FetchRequest(
+                topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation)
+            request.topics[0].partitions[0].currentLeaderEpoch = currentEpoch.rawValue
+            let posted: PostedRequest<FetchRequest> = try broker.post(fetch: request)
+            broker.spareFrame = spare?.bytes.take()
+            return try records(of: posted, admits)
         }
+    }
+
+    /// Sends such a fetch without waiting for its answer.
+    package func postFetch(
+        topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
+        maxBytes: Int32, isolation: IsolationLevel
+    ) throws(ClientError) -> PostedRequest<FetchRequest> {
+        try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
+            try broker.post(
+                fetch: FetchRequest(
+                    topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation)
+            )
+        }
+    }
+
+    /// Waits for the answer to that fetch, and does not repeat it.
+    package func finish(_ fetch: PostedRequest<FetchRequest>, admits: ((Int) -> Bool)?)
+        throws(ClientError) -> FetchedRecords
+    {
+        try using(fetch.connection) { _ throws(ClientError) in try records(of: fetch, admits) }
+    }
+
+    private func records(of fetch: PostedRequest<FetchRequest>, _ admits: ((Int) -> Bool)?)
+        throws(ClientError) -> FetchedRecords
+    {
+        fetch.connection.admits = admits
+        defer { fetch.connection.admits = nil }
+        let name: String = fetch.request.topics[0].topic
+        let asked: FetchRequest.Topics.Partitions = fetch.request.topics[0].partitions[0]
+        return try FetchedRecords(
+            fetch.connection.receive(FetchRequest.self, version: fetch.version),
+            IsolationLevel(rawValue: fetch.request.isolationLevel) ?? .readUncommitted, topic: name,
+            partition: asked.partition, from: Offset(rawValue: asked.fetchOffset)
+        ) { code throws(ClientError) in
+            try check(code, "partition \(asked.partition) of \(name)", nil)
+        }
+    }
+}
+
+extension BrokerConnection {
+    fileprivate func post(fetch: FetchRequest) throws(ClientError) -> PostedRequest<FetchRequest> {
+        // Versions after 12 name topics only by id, so they cannot be used if the id is unknown.
+        let version: Int16 = try post(fetch, atMost: fetch.topics[0].topicId.isZero ? 12 : .max)
+        return PostedRequest(request: fetch, connection: self, version: version)
+    }
+}
+
+extension FetchRequest {
+    fileprivate init(
+        _ topic: MetadataResponse.Topics, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
+        maxBytes: Int32, _ isolation: IsolationLevel
+    ) {
+        var partition = Topics.Partitions()
+        partition.partition = index
+        partition.fetchOffset = offset.rawValue
+        partition.partitionMaxBytes = maxBytes
+        var wanted = Topics()
+        wanted.topic = topic.name ?? ""
+        wanted.topicId = topic.topicId
+        wanted.partitions = [partition]
+        self.init()
+        self.maxWaitMs = maxWaitMs
+        minBytes = 1
+        self.maxBytes = maxBytes
+        isolationLevel = isolation.rawValue
+        topics = [wanted]
     }
 }
 
@@ -79,7 +141,7 @@ package struct RecordPlace: Equatable, Sendable {
 
 /// The whole batches that a fetch has returned for one partition.
 package struct FetchedRecords: ~Copyable {
-    private let frame: ByteBuffer
+    fileprivate let frame: ByteBuffer
     private let range: Range<Int>
     private let topic: String
     private let partition: Int32
@@ -135,6 +197,8 @@ package struct FetchedRecords: ~Copyable {
     }
 
     package var isEmpty: Bool { range.isEmpty }
+
+    fileprivate consuming func intoFrame() -> ByteBuffer { frame }
 
     /// Measures the complete batches before `end`: their offsets including gaps, their total size, and the largest
     /// size.

@@ -141,7 +141,7 @@ package final class KafkaClient {
         try using(try connection(to: destination), body)
     }
 
-    private func using<Result: ~Copyable>(
+    func using<Result: ~Copyable>(
         _ connection: BrokerConnection, _ body: (BrokerConnection) throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         try waitForQuota(of: connection)

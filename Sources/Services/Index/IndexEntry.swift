@@ -15,33 +15,54 @@ struct IndexEntry {
     let offset: Offset
     let timestamp: Int64
     let isTombstone: Bool
-    /// See ``IndexKeys/term(_:ofField:)``.
-    private(set) var terms: [[UInt8]] = []
     /// The encoded entry.
     let bytes: ArraySlice<UInt8>
-    /// The record's value and headers; empty if they must be read from the log.
-    let body: ArraySlice<UInt8>
+    private let bodyStart: Int
+
+    private static let headBytes: Int = 33
 
     /// Bodies up to this size are copied into the entry, so that a look-up need not read and decompress a whole batch.
     private static let maxCopyBytes: Int = 1024
 
+    /// The record's value and headers; empty if they must be read from the log.
+    var body: ArraySlice<UInt8> { bytes[bodyStart...] }
+
+    /// See ``IndexKeys/term(_:ofField:)``.
+    var terms: [[UInt8]] {
+        var terms: [[UInt8]] = []
+        var start: Int = bytes.startIndex + Self.headBytes
+        while start < bodyStart {
+            let end: Int = start + 1 + Int(bytes[start])
+            terms.append(Array(bytes[start + 1..<end]))
+            start = end
+        }
+        return terms
+    }
+
     /// The digest of the key's identity, which is the first term; empty for a key that is only bytes.
     var identity: [UInt8] {
-        guard let first = terms.first, first[0] == IndexKeys.identityField else { return [] }
-        return Array(first[2...])
+        let start: Int = bytes.startIndex + Self.headBytes
+        guard start + 2 < bodyStart, bytes[start + 1] == IndexKeys.identityField else { return [] }
+        return Array(bytes[start + 3..<start + 1 + Int(bytes[start])])
     }
 
     /// The terms that have postings.
     var postedTerms: [[UInt8]] {
-        terms.firstIndex(of: IndexKeys.overflow).map { Array(terms[...$0]) } ?? terms
+        let terms: [[UInt8]] = terms
+        return terms.firstIndex(of: IndexKeys.overflow).map { Array(terms[...$0]) } ?? terms
     }
 
     /// The entries in a value of the store.
     static func all(in value: [UInt8]) -> [IndexEntry] {
         var entries: [IndexEntry] = []
-        var reader = ByteReader(unsafe value.span.bytes)
-        while reader.remaining > 0, let entry = IndexEntry(&reader, value) { entries.append(entry) }
+        forEach(in: value) { entries.append($0) }
         return entries
+    }
+
+    /// Shows them without an array.
+    static func forEach(in value: [UInt8], _ body: (IndexEntry) -> Void) {
+        var reader = ByteReader(unsafe value.span.bytes)
+        while reader.remaining > 0, let entry = IndexEntry(&reader, value) { body(entry) }
     }
 
     /// Reads the entry with which some bytes begin.
@@ -60,12 +81,12 @@ struct IndexEntry {
         isTombstone = reader.readBool()
         for _ in 0..<min(Int(reader.read(UInt32.self)), reader.remaining) {
             let count = Int(reader.read(UInt8.self))
-            terms.append(reader.readBytes(count).array)
+            reader.skip(count)
         }
         guard !reader.failed, reader.position <= end, end <= value.count else { return nil }
         bytes = value[start..<end]
-        body = value[reader.position..<end]
-        reader.skip(body.count)
+        bodyStart = reader.position
+        reader.skip(end - bodyStart)
     }
 
     /// Makes `slot` the entry of a record.

@@ -50,7 +50,7 @@ final class IndexStore: Sendable {
             if let failure = known.failure { throw failure }
             return store
         }
-        let store = try kind.init(in: Self.folder, on: disk, memoryBytes: memoryBytes)
+        let store = try kind.cached(in: Self.folder, on: disk, memoryBytes: memoryBytes)
         var topics: [Uuid: TopicMarks] = [:]
         var isKnown = true
         try store.scan(from: [0], below: [1]) { key, value in

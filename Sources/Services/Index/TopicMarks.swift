@@ -4,6 +4,8 @@ import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
+import SchemaFormats
+import ServiceMessages
 
 /// The progress of a partition's index, with the facts that detect whether the log has changed since.
 struct PartitionMark: Equatable {
@@ -66,12 +68,16 @@ struct TopicMarks: Equatable {
     var schemas: UsedSchemas = UsedSchemas()
     /// Whether the last review concerns the identities of keys, and not only fields.
     private(set) var reviewsKeys: Bool = false
+    /// What all keys have had in common since the first of the present runs began.
+    private var layout: KeyLayout = .empty
+    /// The number of partitions for which its hashes hold.
+    private var partitionCount: Int32 = 0
 
     /// The version of the store's layout; a store with an unknown one is built again.
     ///
     /// Version 1 lacks identities, long keys and typed terms, so it gets a review.
     private static let format: UInt8 = 3
-    /// The last byte of the marks, which Strom 0.3 neither reads nor writes.
+    /// The byte behind the numbers; Strom 0.3 neither reads nor writes it, nor the five of the layout that follow.
     ///
     /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get a review,
     /// because they do not tell of records that cannot be decoded.
@@ -95,9 +101,34 @@ struct TopicMarks: Equatable {
     /// Returns the mark of a new run from the log's start.
     mutating func begin(_ partition: Int32, in log: StableRecords) -> PartitionMark {
         runs &+= 1
+        if partitions.isEmpty { layout = .empty }
         return PartitionMark(
             partition: partition, run: runs, start: log.start, next: log.start, anchor: log.anchor,
             purge: log.purge, isFirstPass: true)
+    }
+
+    /// Notes a key that was found in one of so many partitions.
+    mutating func note(
+        _ key: RawSpan, _ spelling: KeyLayout.Spelling, in partition: Int32, of count: Int
+    ) {
+        if partitionCount != count, layout.spelling != .none { layout.partitioners = [] }
+        partitionCount = Int32(count)
+        layout.add(spelling)
+        for each in layout.partitioners
+        where count > 1 && each.partition(of: key, count: count) != partition {
+            layout.partitioners.removeAll { $0 == each }
+        }
+    }
+
+    /// What look-ups may rely on, now that the topic has so many partitions.
+    func layout(inPartitions count: Int) -> KeyLayout {
+        var known: KeyLayout = layout
+        if partitionCount != count, layout.spelling != .none { known.partitioners = [] }
+        // A key whose schema was missing gets its identity only in a review.
+        if layout.spelling == .plain ? schemas.hasKeys : schemas.missingCount(of: .key) > 0 {
+            known.spelling = .loose
+        }
+        return known
     }
 
     /// Begins a review of all indexed records.
@@ -143,7 +174,12 @@ struct TopicMarks: Equatable {
             partitions[mark.partition] = mark
         }
         if format == 1 { beginReview(ofKeys: true) }
-        guard reader.remaining == 0 else { return }
+        let hasRevision: Bool = reader.read(UInt8.self) == Self.revision
+        let first: UInt8 = reader.read(UInt8.self)
+        partitionCount = reader.read(Int32.self)
+        layout = reader.failed ? .unknown : KeyLayout([first] + (schemas.soleKeyFrame ?? []))
+        if layout.spelling == .framed([]) { layout.spelling = .loose }
+        guard !hasRevision else { return }
         if keepsChanges {
             partitions = [:]
             garbageGeneration += 1
@@ -169,7 +205,8 @@ struct TopicMarks: Equatable {
         bytes.append(reviewsKeys ? 1 : 0)
         schemas.append(to: &bytes)
         for number in numbers { bytes.append(number: number) }
-        bytes.append(Self.revision)
+        bytes += [Self.revision, layout.bytes[0]]
+        bytes.append(number: Int64(partitionCount), bytes: 4)
         return bytes
     }
 }

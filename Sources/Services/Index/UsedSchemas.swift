@@ -44,6 +44,12 @@ struct UsedSchemas: Equatable {
         ).count
     }
 
+    /// The frame that all keys with one have had; nil if there are several.
+    var soleKeyFrame: [UInt8]? {
+        let names: Set<[UInt8]> = Set(meanings.keys.filter { $0.part == .key }.map(\.name))
+        return names.count == 1 ? names.first : nil
+    }
+
     mutating func note(_ meaning: Int64, of use: Use) {
         let old = meanings.updateValue(meaning, forKey: use)
         let change = (meaning == Self.missing ? 1 : 0) - (old == Self.missing ? 1 : 0)

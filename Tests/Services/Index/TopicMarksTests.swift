@@ -3,6 +3,7 @@ import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import SchemaFormats
+import ServiceMessages
 import Testing
 
 @testable import KeyIndex
@@ -34,6 +35,25 @@ import Testing
             marks.schemas.note(5, of: .init(part: .key, identifier: identifier, mustBelong: true))
         }
         #expect(TopicMarks(marks.bytes) == marks)
+    }
+
+    @Test func `marks know what the keys have in common, unless an older release has written them`()
+        throws
+    {
+        let key: [UInt8] = [0, 0, 0, 0, 3, 2]
+        let frame: KeyLayout.Spelling = .framed(Array(key.prefix(5)))
+        var marks = try #require(TopicMarks(setting: "key"))
+        marks.schemas.note(5, of: .init(part: .key, identifier: .id(3), mustBelong: false))
+        unsafe marks.note(
+            key.span.bytes, frame, in: KeyPartitioner.crc32.partition(of: key, count: 1000),
+            of: 1000)
+        let stored = try #require(TopicMarks(marks.bytes))
+        #expect(stored.layout(inPartitions: 1000).spelling == frame)
+        #expect(stored.layout(inPartitions: 1000).partitioners == [.crc32])
+        #expect(stored.layout(inPartitions: 2000).partitioners == [])
+        #expect(TopicMarks(marks.bytes.dropLast(6))?.layout(inPartitions: 1000) == .unknown)
+        unsafe marks.note(key.span.bytes, .plain, in: 0, of: 1000)
+        #expect(marks.layout(inPartitions: 1000) == .unknown)
     }
 
     @Test func `an index outlasts a loss behind it, and no epoch that was given again`() throws {

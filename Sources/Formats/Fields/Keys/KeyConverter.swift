@@ -50,6 +50,9 @@ package final class KeyConverter {
         meaning(of: identity, as: nil)
     }
 
+    /// Whether the schema has a type that it rewrites.
+    var converts: Bool { root != nil }
+
     /// Whether the schema has a time that is stored as text.
     package var hasTimeText: Bool { root?.has { $0 == .timeText } ?? false }
 

@@ -28,13 +28,19 @@ package final class KeyIdentity {
     private let route: Route
     /// Nil if the payloads are JSON.
     private let shape: Shape?
+    /// Whether no two payloads have one identity, and each is the encoding that any writer chooses for its value.
+    package let isExact: Bool
+    /// Whether the printed text of a key is its identity, unless that has an escape or a null.
+    private let printsInOrder: Bool
     private var writer: JSONWriter = JSONWriter()
 
     package init(_ schema: any Schema, message: [Int], lineage: Lineage?) throws(SchemaError) {
         let versions = lineage.map { Array($0.versions[...$0.own]) } ?? [schema]
         let mapped = MappedSchema(schema, version: .first)
         route = Route(schema, frame: .init(.id(0), message: message), bytes: [])
+        isExact = (schema as? AvroSchema).map { Self.isExact($0.root, in: $0.types) } ?? false
         guard mapped.format != .json else {
+            printsInOrder = false
             typeName = try versions[0].recordName(message: []) ?? ""
             shape = nil
             return
@@ -44,7 +50,29 @@ package final class KeyIdentity {
         let earlier = try Relatives(
             of: type, in: mapped, Lineage(versions: versions, own: versions.count - 1))
         typeName = root.kind == .record ? (earlier.oldest?.field ?? root).label : ""
-        shape = try Self.shape(of: root, in: mapped, earlier)
+        let shape: Shape = try Self.shape(of: root, in: mapped, earlier)
+        let names: [[UInt8]] = root.parts.map { Array($0.name.utf8) }
+        self.shape = shape
+        printsInOrder =
+            isExact && zip(names, names.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }
+            && root.parts.allSatisfy { part in
+                let own: Shape? = shape.fields[part.name]
+                return part.parts.isEmpty && own?.firstName == part.name && own?.implied == "null"
+            }
+    }
+
+    private static func isExact(_ index: Int, in types: [AvroType], isInner: Bool = false) -> Bool {
+        let type: AvroType = types[index]
+        guard type.logical == nil else { return false }
+        switch type.kind {
+        case .null, .boolean, .int, .long, .string, .enum: return true
+        case .union:
+            return type.parts.count { types[$0].kind != .null } <= 1
+                && type.parts.allSatisfy { isExact($0, in: types, isInner: true) }
+        case .record:
+            return !isInner && type.fields.allSatisfy { isExact($0.type, in: types, isInner: true) }
+        default: return false
+        }
     }
 
     /// Whether equal keys of this schema have equal bytes, which only Avro without lists and maps ensures.
@@ -61,6 +89,7 @@ package final class KeyIdentity {
             writer.removeAll()
             writer.room = SchemaLimits.decodedSize
             try route.print(payload, into: &writer)
+            if printsInOrder, let text = Self.plainText(of: writer) { return text }
         }
         guard let json = shape == nil ? Self.json(payload) : Self.json(printedBy: writer) else {
             throw DataError("the key is not JSON")
@@ -78,6 +107,18 @@ package final class KeyIdentity {
         return json(key.extracting(payload)).map {
             Array(($0.string ?? canonical($0, nil).text).utf8)
         }
+    }
+
+    /// Nil unless the JSON has only printable ASCII, no escape, and no member that is null.
+    private static func plainText(of writer: borrowing JSONWriter) -> [UInt8]? {
+        let text: RawSpan = writer.bytes
+        for index in 0..<text.byteCount {
+            let byte: UInt8 = text[at: index]
+            guard byte >= 0x20, byte < 0x7f, byte != UInt8(ascii: "\\"),
+                byte != UInt8(ascii: ":") || text[at: index + 1] != UInt8(ascii: "n")
+            else { return nil }
+        }
+        return text.array
     }
 
     private static func json(_ text: RawSpan) -> JSON? {

@@ -19,6 +19,8 @@ package final class TopicKeys {
     package private(set) var converter: KeyConverter?
     /// How the last key was spelled.
     package private(set) var form: KeyForm = .bytes
+    /// Whether the last key begins with a frame under which no other bytes have its identity or its meaning.
+    package private(set) var isExact: Bool = false
     /// The name of the struct in Connect's JSON that a key without a name equals; the first that is met sets it.
     package var firstName: String?
 
@@ -71,6 +73,7 @@ package final class TopicKeys {
 
     private func identity(of key: RawSpan, _ outcome: FieldReader.Outcome) throws -> [UInt8]? {
         form = .bytes
+        isExact = false
         guard case .decoded = outcome, let route = reader.router.route, let frame = route.frame
         else {
             try connect.find(key, header: nil)
@@ -96,6 +99,12 @@ package final class TopicKeys {
                 like: key.extracting(reader.router.payload), frame: route.bytes,
                 isInHeader: isInHeader)
             : KeyForm(frame: route.bytes, isInHeader: isInHeader)
-        return identity.typeName.utf8 + [0] + bytes
+        isExact = identity.isExact && !isInHeader && converter?.converts != true
+        var whole: [UInt8] = []
+        whole.reserveCapacity(identity.typeName.utf8.count + 1 + bytes.count)
+        whole += identity.typeName.utf8
+        whole.append(0)
+        whole += bytes
+        return whole
     }
 }

@@ -1,9 +1,9 @@
 import Administration
 import Configuration
 import Fields
-package import KafkaClient
+import KafkaClient
 package import KafkaMessages
-import KafkaProtocol
+package import KafkaProtocol
 import SchemaFormats
 package import ServiceMessages
 import Syscalls
@@ -31,6 +31,8 @@ package final class KeyReader {
     package private(set) var missingPartitions: [Int32] = []
     /// How many current records a search by a field could not decode, and so may have missed; it counts up to 1,000.
     package private(set) var undecodableCount: Int = 0
+    /// What the keys had in common at the last look-up.
+    package private(set) var layout: KeyLayout = .unknown
     /// The field for which they were counted.
     private var countedField: String = ""
     /// What the last answers have said.
@@ -117,6 +119,25 @@ package final class KeyReader {
             rest.removeFirst(found.count)
         } while !rest.isEmpty
         if let failure { throw failure }
+    }
+
+    /// Looks up keys by their bytes alone, through another way to the leaders; nil unless these confirm what makes that enough.
+    ///
+    /// It returns as many of the first keys as the leaders answer at once. All of the topic's keys must have the `spelling`. If `ask` sends each key to one leader, it names the `partitioner`.
+    package func find(
+        exactly keys: [[UInt8]], _ spelling: KeyLayout.Spelling, _ partitioner: KeyPartitioner?,
+        by ask: (LookUpKeysRequest) throws -> [LookUpKeysResponse]
+    ) throws -> [FoundKey]? {
+        guard keys.allSatisfy({ $0.count <= WantedKey.maxWholeBytes }) else { return nil }
+        var request: LookUpKeysRequest = request
+        request.keys = keys.map { WantedKey(shortened: $0) }
+        let answers: [LookUpKeysResponse] = try ask(request)
+        layout = KeyLayout(of: answers)
+        guard answers.allSatisfy({ $0.code == .none }),
+            [spelling, .none].contains(layout.spelling),
+            partitioner.map(layout.partitioners.contains) ?? true
+        else { return nil }
+        return FoundKey.all(of: request, in: answers)
     }
 
     /// Shows current records in the order of their keys, and returns the cursor at which more may follow.
@@ -328,6 +349,7 @@ package final class KeyReader {
             undecodableCount = min(
                 answers.reduce(0) { $0 + Int($1.undecodableCount) }, LookUpKeysRequest.maxKeys)
         }
+        layout = KeyLayout(of: answers)
         hasSchemaKeys = answers.contains { $0.hasSchemaKeys }
         knowsSpellings = answers.allSatisfy { $0.knowsSpellings }
         let count: Int32 = answers.reduce(Int32(partitions.count)) { max($0, $1.partitionCount) }
@@ -344,64 +366,6 @@ package final class KeyReader {
     }
 }
 
-extension KafkaClient {
-    /// Sends the request to the leaders of all partitions, and retries while leaders change.
-    ///
-    /// The new leader of a diskless partition has no index, so it also waits for that one, as long as the client may.
-    /// A look-up that `isPartial` leaves out the partitions without a leader, unless none has one.
-    package func askLeaders(_ pattern: LookUpKeysRequest, isPartial: Bool = false)
-        throws(ClientError)
-        -> [LookUpKeysResponse]
-    {
-        var isRepeated = false
-        var unfinished: [LookUpKeysResponse]?
-        do throws(ClientError) {
-            return try retrying { () throws(ClientError) -> [LookUpKeysResponse] in
-                defer { isRepeated = true }
-                let answers: [LookUpKeysResponse] = try askLeadersOnce(
-                    pattern, fresh: isRepeated, isPartial: isPartial)
-                guard
-                    let late = answers.first(where: {
-                        $0.code == .offsetNotAvailable && $0.isRebuiltAfterMoves
-                    })
-                else { return answers }
-                unfinished = answers
-                throw late.refusal(of: pattern.topic)
-            }
-        } catch {
-            guard let unfinished, error.isRetriable else { throw error }
-            return unfinished
-        }
-    }
-
-    private func askLeadersOnce(_ pattern: LookUpKeysRequest, fresh: Bool, isPartial: Bool)
-        throws(ClientError)
-        -> [LookUpKeysResponse]
-    {
-        let partitions = try topic(pattern.topic, fresh: fresh).partitions
-        var answers: [LookUpKeysResponse] = []
-        var leaders: Set<Int32> = Set(partitions.map(\.leaderId))
-        // Older metadata may lack a leader that is back.
-        if isPartial, fresh, leaders.count > 1 { leaders.remove(-1) }
-        for leader in leaders.sorted() {
-            var request = pattern
-            request.partitions = partitions.filter { $0.leaderId == leader }.map(\.partitionIndex)
-            guard leader >= 0 else {
-                throw .noLeader(topic: request.topic, partition: request.partitions[0])
-            }
-            let answer = try ask(request, of: .broker(leader))
-            if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
-                throw answer.refusal(of: request.topic)
-            }
-            guard answer.partitionCount <= partitions.count else {
-                throw .noLeader(topic: request.topic, partition: Int32(partitions.count))
-            }
-            answers.append(answer)
-        }
-        return answers
-    }
-}
-
 extension FoundKey {
     /// Its current record in a listing, where a key with several spellings appears under that of its newest record.
     fileprivate var listedRecord: LookUpKeysResponse.Hits? {
@@ -410,9 +374,9 @@ extension FoundKey {
 }
 
 extension LookUpKeysResponse {
-    fileprivate var code: ErrorCode { ErrorCode(rawValue: errorCode) }
+    var code: ErrorCode { ErrorCode(rawValue: errorCode) }
 
-    fileprivate func refusal(of topic: String) -> ClientError {
+    func refusal(of topic: String) -> ClientError {
         .refused(code, subject: "topic \(topic)", message: errorMessage)
     }
 }

@@ -22,6 +22,7 @@ package struct LookUpKeysResponse: ResponseMessage {
     package var nextChange: Int64 = -1
     package var isRebuiltAfterMoves: Bool = false
     package var undecodableCount: Int32 = 0
+    package var keyLayout: [UInt8] = []
 
     package init() {}
 
@@ -43,6 +44,7 @@ package struct LookUpKeysResponse: ResponseMessage {
             case 3: nextChange = reader.int64()
             case 4: isRebuiltAfterMoves = reader.bool()
             case 5: undecodableCount = reader.int32()
+            case 6: keyLayout = reader.bytes(true)
             default: break
             }
         }
@@ -86,6 +88,11 @@ package struct LookUpKeysResponse: ResponseMessage {
         if undecodableCount != 0 {
             writer.begin(5, &tags)
             writer.int32(undecodableCount)
+            writer.end(&tags)
+        }
+        if !keyLayout.isEmpty {
+            writer.begin(6, &tags)
+            writer.bytes(keyLayout, true)
             writer.end(&tags)
         }
     }

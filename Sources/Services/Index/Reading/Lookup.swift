@@ -125,9 +125,11 @@ struct Lookup {
         try check(marks.schemas)
         response.knowsSpellings = true
         response.hasSchemaKeys = marks.schemas.hasKeys
+        let layout: KeyLayout = marks.layout(inPartitions: topic.partitions.count)
+        response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
-            terms: terms, schemas: marks.schemas, mayBlock: mayBlock)
+            terms: terms, schemas: marks.schemas, spelling: layout.spelling, mayBlock: mayBlock)
         if request.countsUndecodable, let searchedPart {
             guard mayBlock else { throw .later }
             response.undecodableCount = Int32(try search.countUndecodable(in: searchedPart))

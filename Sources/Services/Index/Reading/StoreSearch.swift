@@ -22,6 +22,7 @@ struct StoreSearch {
     /// For each value that is sought, the terms of which a record must have one; nil if the request names no field.
     let terms: [[[UInt8]]]?
     let schemas: UsedSchemas
+    let spelling: KeyLayout.Spelling
     let mayBlock: Bool
 
     /// A response ends after the key that brings it to this size.
@@ -102,6 +103,7 @@ struct StoreSearch {
     /// Adds the hits of the request's first keys.
     func find(into response: inout LookUpKeysResponse) throws(Stop) {
         var byteCount = 0
+        response.hits.reserveCapacity(request.keys.count)
         for asked in request.keys where byteCount < Self.usualBytes {
             let winner = response.hits.count
             let (candidates, isAmbiguous) = try newest(of: asked)
@@ -112,7 +114,7 @@ struct StoreSearch {
                 hit.offset = entry.offset.rawValue
                 hit.timestamp = entry.timestamp
                 hit.hasTerm =
-                    terms?[Int(asked.termIndex)].contains { entry.terms.contains($0) } ?? true
+                    terms?[Int(asked.termIndex)].contains(where: entry.terms.contains) ?? true
                 hit.identity = entry.identity
                 hit.isAmbiguous = isAmbiguous
                 hit.key = key == asked.key ? nil : key
@@ -139,7 +141,9 @@ struct StoreSearch {
 
     /// The newest entry of each partition among all spellings of a key, the winner first.
     private func newest(of asked: WantedKey) throws(Stop) -> (all: [Candidate], isAmbiguous: Bool) {
-        let found: [Candidate] = try candidates(at: asked.key)
+        var found: [Candidate] = try candidates(at: asked.key)
+        if found.count > 1 { found.sort(by: Self.isNewer) }
+        guard mayHaveOtherSpellings(asked) else { return (found, false) }
         var others = asked.spellings.map { $0.key }
         let identity =
             asked.identity.isEmpty && schemas.hasWrappedKeys
@@ -154,7 +158,7 @@ struct StoreSearch {
         }
         guard mayBlock || others.count < Self.fewSpellings else { throw .later }
         others.removeAll { $0 == asked.key }
-        guard !others.isEmpty else { return (found.sorted(by: Self.isNewer), false) }
+        guard !others.isEmpty else { return (found, false) }
         let name: String? = ConnectSchema.structName(of: asked.key)
         var named: [(name: String?, candidate: Candidate)] = found.map { (name, $0) }
         for key in others {
@@ -169,6 +173,14 @@ struct StoreSearch {
             }
         }
         return Self.newest(among: named)
+    }
+
+    private func mayHaveOtherSpellings(_ asked: WantedKey) -> Bool {
+        switch spelling {
+        case .none, .plain: !asked.spellings.isEmpty
+        case .framed(let frame): !asked.key.starts(with: frame)
+        case .loose: true
+        }
     }
 
     /// Offsets decide within a partition, and timestamps between partitions.
@@ -207,12 +219,14 @@ struct StoreSearch {
         do throws(KeyStoreError) { value = try store.get(keys.entries(of: key)) } catch {
             throw .store(error)
         }
-        return IndexEntry.all(in: value ?? []).compactMap { entry in
+        var found: [Candidate] = []
+        IndexEntry.forEach(in: value ?? []) { entry in
             guard let place = request.partitions.firstIndex(of: entry.partition),
                 sources[place].mark.counts(entry)
-            else { return nil }
-            return (entry, key, place)
+            else { return }
+            found.append((entry, key, place))
         }
+        return found
     }
 
     /// Reads the body of a hit from the log, and its key if that is long.

@@ -100,7 +100,11 @@ struct IndexChanges {
             link(entry, after: old?.run == entry.run ? old : nil, identity, in: history)
         }
         let before: [[UInt8]] = old?.postedTerms ?? []
-        if entries.isEmpty { batch.put(place, slot) } else { batch.merge(place, slot: slot) }
+        if entries.isEmpty {
+            batch.put(place, slot, isWanted: true)
+        } else {
+            batch.merge(place, slot: slot)
+        }
         let after = entry.postedTerms
         if before != after {
             var unused = Set(before)

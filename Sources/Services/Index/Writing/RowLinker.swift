@@ -1,4 +1,5 @@
 import Fields
+import KafkaMessages
 import KafkaProtocol
 import KeyStores
 import ServiceMessages
@@ -22,7 +23,7 @@ struct RowLinker {
 
     private let keys: IndexKeys
     private let store: any KeyStore
-    /// The keys that the batch has added to a partition, by the term of their identity.
+    /// The keys that the batch has added to a partition, by the digest of their identity.
     private var newKeys: [[UInt8]: [[UInt8]]] = [:]
     /// Whether each record that the batch has added or replaced is a row.
     private var rows: [Place: Bool] = [:]
@@ -35,7 +36,7 @@ struct RowLinker {
     /// Returns the other keys of the store that may have the identity of a new record's key.
     func otherKeys(than key: [UInt8], identity: [UInt8]) throws(KeyStoreError) -> [[UInt8]] {
         let term: [UInt8] = IndexKeys.term(ofIdentity: identity)
-        var found: Set<[UInt8]> = Set(newKeys[term] ?? [])
+        var found: Set<[UInt8]> = Set(newKeys[WantedKey.digest(ofIdentity: identity)] ?? [])
         // A string in Connect's JSON equals its characters, which as a key have no posting.
         if identity.first != UInt8(ascii: "{"), !identity.contains(0) {
             found.insert(WantedKey.shortened(identity))
@@ -70,8 +71,8 @@ struct RowLinker {
                 history.need(tombstone: last.offset, until: new.entry.offset, in: &batch)
             }
         }
-        if old == nil, let term = new.entry.terms.first, term[0] == IndexKeys.identityField {
-            newKeys[term, default: []].append(new.key)
+        if old == nil, case let identity = new.entry.identity, !identity.isEmpty {
+            newKeys[identity, default: []].append(new.key)
         }
         rows[Place(of: new.entry)] = !new.entry.isTombstone
         if let replaced { rows[Place(of: replaced.entry)] = false }

@@ -6,6 +6,7 @@ import Filtering
 import KafkaMessages
 import KafkaProtocol
 import SchemaFormats
+import ServiceMessages
 
 /// Finds the terms of a topic's records: the identity and the meaning of the key, and the values of the indexed fields.
 final class TermFinder {
@@ -18,6 +19,8 @@ final class TermFinder {
     private let inValues: PartFields
     /// The identity of the last record's key, unless no other spelling can have it.
     private(set) var looseIdentity: [UInt8]?
+    /// How that key was spelled.
+    private(set) var spelling: KeyLayout.Spelling = .none
 
     private struct PartFields {
         let part: RecordPart
@@ -55,7 +58,9 @@ final class TermFinder {
         looseIdentity = nil
         guard let key = record.key else { return [] }
         var terms: [[UInt8]] = []
+        spelling = .plain
         if let identity = try keys.identity(of: key, in: record) {
+            spelling = keys.isExact ? .framed(keys.form.frame) : .loose
             for case let name? in [identity, keys.converter?.meaning(of: identity)] {
                 terms.append(IndexKeys.term(ofIdentity: name))
             }

@@ -191,7 +191,7 @@ final class TopicIndexer {
                     if let notes { broker.service(KeyedTopics.self)?.watch.take(notes, of: topic) }
                 }
                 mark.next = try read(
-                    page, log, from: mark.next, inRun: mark.run, on: broker, wake
+                    page, log, from: mark.next, in: mark, on: broker, wake
                 ) {
                     [mark, finder] record, header, terms in
                     guard changes.hasRoom else { return false }
@@ -248,7 +248,7 @@ final class TopicIndexer {
         var lacksKey = false
         do throws(ReadError) {
             let page = try page(of: replica, log, at: start)
-            let next = try read(page, log, from: start, inRun: mark.run, on: broker, wake) {
+            let next = try read(page, log, from: start, in: mark, on: broker, wake) {
                 record, header, terms in
                 guard changes.hasRoom, header.baseOffset.advanced(by: record.offsetDelta) < end
                 else { return false }
@@ -284,20 +284,24 @@ final class TopicIndexer {
     ///
     /// It stops at a record that `take` refuses, or for whose schema it must ask the registry.
     private func read(
-        _ page: StablePage, _ log: StableRecords, from start: Offset, inRun run: Int32,
+        _ page: StablePage, _ log: StableRecords, from start: Offset, in mark: PartitionMark,
         on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void,
         _ take: (borrowing Record, RecordBatchHeader, [[UInt8]]) -> Bool
     ) throws(ReadError) -> Offset {
         var lacksSchema = false
+        let partitionCount: Int = broker.image.topics[topic]?.partitions.count ?? 0
         let next = try page.read { record, header, offset in
-            schemas.position = (run, offset)
+            schemas.position = (mark.run, offset)
             let terms = try? finder.terms(of: record)
             lacksSchema = terms == nil
             guard let terms else { return false }
+            if let key = record.key {
+                marks.note(key, finder.spelling, in: mark.partition, of: partitionCount)
+            }
             return take(record, header, terms)
         }
         guard lacksSchema else { return next }
-        schemas.ask(for: [run: log.end], on: broker, wake)
+        schemas.ask(for: [mark.run: log.end], on: broker, wake)
         if next == start, let problem = schemas.problem {
             throw .permanent("the schema registry is not available: \(problem)")
         }

@@ -29,6 +29,39 @@ import Testing
         #expect(try identity(payload, version: version, of: texts, .avro) == wanted)
     }
 
+    @Test(
+        arguments: [
+            ([2, 2, 97, 2, 4], #"{"a":1,"b":"a","c":2}"#), ([2, 2, 97, 0], #"{"a":1,"b":"a"}"#),
+            ([2, 2, 34, 2, 4], #"{"a":1,"b":"\"","c":2}"#),
+            ([2, 2, 127, 2, 4], #"{"a":1,"b":"\u007f","c":2}"#),
+        ] as [([UInt8], String)])
+    func `a key whose fields are in order has the same identity as any other`(
+        payload: [UInt8], wanted: String
+    ) throws {
+        let fields =
+            #"{"name":"a","type":"int"},{"name":"b","type":"string"},{"name":"c","type":["null","long"]}"#
+        let text = #"{"type":"record","name":"K","fields":[\#(fields)]}"#
+        #expect(try identity(payload, version: 0, of: [text], .avro) == wanted)
+    }
+
+    @Test(
+        arguments: [
+            (#""long""#, true), (#"["null","string"]"#, true), (#"["int","long"]"#, false),
+            (#""double""#, false),
+            (#"{"type":"map","values":"int"}"#, false),
+            (#"["null",{"type":"array","items":"int"}]"#, false),
+            (#"{"type":"bytes","logicalType":"decimal","precision":4}"#, false),
+            (#"["null","K"]"#, false),
+        ])
+    func `only a schema with one encoding for each value is exact`(type: String, isExact: Bool)
+        throws
+    {
+        let text = #"{"type":"record","name":"K","fields":[{"name":"a","type":\#(type)}]}"#
+        let identity = try KeyIdentity(
+            SchemaType.avro.parse(text, references: []), message: [], lineage: nil)
+        #expect(identity.isExact == isExact)
+    }
+
     @Test(arguments: [(0, [8, 1]), (1, [8, 1]), (1, [16, 0, 8, 1])] as [(Int, [UInt8])])
     func `a field of Protobuf may be renamed and widened, and a zero is left out`(
         version: Int, payload: [UInt8]

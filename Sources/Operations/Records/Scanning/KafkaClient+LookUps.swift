@@ -1,0 +1,126 @@
+package import KafkaClient
+package import KafkaMessages
+package import KafkaProtocol
+import ServiceMessages
+
+/// The index of the broker in which a client runs; it returns nil for a request that must wait.
+package typealias OwnIndex = (node: Int32, answer: (LookUpKeysRequest) -> LookUpKeysResponse?)
+
+extension KafkaClient {
+    /// Sends the request to the leaders of all partitions at once, and retries while leaders change.
+    ///
+    /// The new leader of a diskless partition has no index, so it also waits for that one, as long as the client may.
+    /// A look-up that `isPartial` leaves out the partitions without a leader, unless none has one. With a `partitioner`,
+    /// each leader gets only the keys of its partitions, and the caller must check the `KeyLayout` of the answers.
+    package func askLeaders(
+        _ pattern: LookUpKeysRequest, isPartial: Bool = false, partitioner: KeyPartitioner? = nil,
+        own: OwnIndex? = nil
+    ) throws(ClientError) -> [LookUpKeysResponse] {
+        var isRepeated = false
+        var unfinished: [LookUpKeysResponse]?
+        do throws(ClientError) {
+            return try retrying { () throws(ClientError) -> [LookUpKeysResponse] in
+                defer { isRepeated = true }
+                // Older metadata may lack a leader that is back.
+                let shares: [LeaderShare] = try LeaderShare.all(
+                    of: pattern, in: topic(pattern.topic, fresh: isRepeated).partitions,
+                    isPartial: isPartial && isRepeated, partitioner)
+                let answers: [LookUpKeysResponse] = try ask(shares, own)
+                guard
+                    let late = answers.first(where: {
+                        $0.code == .offsetNotAvailable && $0.isRebuiltAfterMoves
+                    })
+                else { return answers }
+                unfinished = answers
+                throw late.refusal(of: pattern.topic)
+            }
+        } catch {
+            guard let unfinished, error.isRetriable else { throw error }
+            return unfinished
+        }
+    }
+
+    private func ask(_ shares: [LeaderShare], _ own: OwnIndex?) throws(ClientError)
+        -> [LookUpKeysResponse]
+    {
+        // Making a connection can take a request on another, so all are made before the first is busy.
+        let connections: [BrokerConnection?] = try shares.map { share throws(ClientError) in
+            share.leader == own?.node ? nil : try connection(to: .broker(share.leader))
+        }
+        let posted = zip(shares, connections).map { share, connection in
+            connection.map { connection in
+                Result { () throws(ClientError) in try post(share.request, to: connection) }
+            }
+        }
+        let local: LookUpKeysResponse? = shares.first { $0.leader == own?.node }.flatMap {
+            own?.answer($0.request)
+        }
+        // Every answer is taken before an error is thrown, so that no connection keeps one.
+        let results: [Result<LookUpKeysResponse, ClientError>?] = posted.map { sent in
+            sent.map { sent in Result { () throws(ClientError) in try answer(to: sent.get()) } }
+        }
+        return try zip(shares, results).map { share, result throws(ClientError) in
+            if let answer = try result?.get() ?? local { return try share.whole(answer) }
+            return try share.whole(ask(share.request, of: .broker(share.leader)))
+        }
+    }
+}
+
+/// The part of a look-up that one leader gets.
+private struct LeaderShare {
+    let leader: Int32
+    var request: LookUpKeysRequest
+    let partitionCount: Int
+    /// The position of each key in the whole look-up, and then that look-up's size; nil if it has all keys.
+    var positions: [Int32]?
+
+    static func all(
+        of pattern: LookUpKeysRequest, in partitions: [MetadataResponse.Topics.Partitions],
+        isPartial: Bool, _ partitioner: KeyPartitioner?
+    ) throws(ClientError) -> [LeaderShare] {
+        var led: [Int32: [Int32]] = [:]
+        for partition in partitions {
+            led[partition.leaderId, default: []].append(partition.partitionIndex)
+        }
+        if isPartial, led.count > 1 { led[-1] = nil }
+        if let lacking = led[-1] { throw .noLeader(topic: pattern.topic, partition: lacking[0]) }
+        let places: [Int32]? = partitioner.map { partitioner in
+            pattern.keys.map { partitioner.partition(of: $0.key, count: partitions.count) }
+        }
+        return led.sorted { $0.key < $1.key }.map { leader, own in
+            var share: LeaderShare = LeaderShare(
+                leader: leader, request: pattern, partitionCount: partitions.count)
+            share.request.partitions = own
+            guard let places else { return share }
+            var isLed: [Bool] = partitions.map { _ in false }
+            for partition in own where isLed.indices.contains(Int(partition)) {
+                isLed[Int(partition)] = true
+            }
+            let positions: [Int] = places.indices.filter { isLed[Int(places[$0])] }
+            share.request.keys = positions.map { pattern.keys[$0] }
+            share.positions = (positions + [places.count]).map { Int32($0) }
+            return share
+        }
+    }
+
+    /// Returns the leader's answer as one to the whole look-up, or throws if the metadata is out of date.
+    func whole(_ answer: consuming LookUpKeysResponse) throws(ClientError) -> LookUpKeysResponse {
+        if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
+            throw answer.refusal(of: request.topic)
+        }
+        guard answer.partitionCount <= partitionCount else {
+            throw .noLeader(topic: request.topic, partition: Int32(partitionCount))
+        }
+        guard let positions else { return answer }
+        func position(_ index: Int32) -> Int32 {
+            positions[min(max(Int(index), 0), positions.count - 1)]
+        }
+        answer.answeredKeys = position(answer.answeredKeys)
+        for index in answer.hits.indices {
+            answer.hits[index].keyIndex = position(answer.hits[index].keyIndex)
+        }
+        // Its hashes hold for another number of partitions.
+        if answer.partitionCount < partitionCount { answer.keyLayout = [] }
+        return answer
+    }
+}
