@@ -12,6 +12,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -399,7 +400,30 @@ static int forget_read_only(struct dl_phdr_info *object, size_t size, void *noth
     return 0;
 }
 
-void shims_forget_code(void) { dl_iterate_phdr(forget_read_only, 0); }
+// The release's linker defines these. Swift marks its constants as writable, so they are in no such segment.
+extern const char strom_constants_start[] __attribute__((weak)), strom_constants_end[] __attribute__((weak));
+
+// Only the loader could have written a constant. Such a page would no longer be the file's, and must stay.
+static void forget_constants(void) {
+    enum { IS_PRESENT = 63, IS_SWAPPED = 62, IS_OF_FILE = 61 };
+    uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
+    uintptr_t first = ((uintptr_t)strom_constants_start + page - 1) / page, end = (uintptr_t)strom_constants_end / page;
+    if (first >= end) return;
+    size_t size = (end - first) * sizeof(uint64_t);
+    uint64_t *entries = malloc(size);
+    int map = open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
+    bool is_clean = entries && pread(map, entries, size, (off_t)(first * sizeof *entries)) == (ssize_t)size;
+    for (size_t i = 0; is_clean && i < end - first; i++)
+        is_clean = entries[i] >> IS_OF_FILE & 1 || !(entries[i] >> IS_PRESENT & 1 || entries[i] >> IS_SWAPPED & 1);
+    if (is_clean) madvise((void *)(first * page), (end - first) * page, MADV_DONTNEED);
+    if (map >= 0) close(map);
+    free(entries);
+}
+
+void shims_forget_code(void) {
+    dl_iterate_phdr(forget_read_only, 0);
+    forget_constants();
+}
 
 void shims_ignore_broken_pipes(void) { signal(SIGPIPE, SIG_IGN); }
 
