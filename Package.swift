@@ -58,11 +58,11 @@ let table: [Row] = [
     .library("Raft", in: "Cluster/Raft", [optimized], imports: "Scheduling"),
     .library("KafkaProtocol", in: "Protocol/KafkaProtocol", imports: "Encoding Bytes CZlib CSnappy CLZ4 CZstd"),
     .library("Parquet", in: "Formats/Tables/Parquet", [unchecked], imports: "Bytes KafkaProtocol CZlib"),
-    .library("Arrow", in: "Formats/Arrow", [unchecked], imports: "Bytes KafkaProtocol Parquet"),
+    .library("Arrow", in: "Formats/Arrow", [unchecked], imports: "Encoding Bytes KafkaProtocol Parquet"),
     .library("Fields", in: "Formats/Fields", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf JSONSchemas SchemaFormats KafkaProtocol Parquet SchemaClient"),
     .library("LakeColumns", in: "Formats/Tables/Columns", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf SchemaFormats KafkaProtocol Parquet Fields"),
     .library("KafkaMessages", in: "Protocol/KafkaMessages", without: "Schema", imports: "Encoding Bytes"),
-    .library("ServiceMessages", in: "Protocol/ServiceMessages", [small], imports: "Security KafkaMessages"),
+    .library("ServiceMessages", in: "Protocol/ServiceMessages", imports: "Security KafkaProtocol KafkaMessages"),
     .library("EventLoop", in: "Base/EventLoop", [unchecked], imports: "Syscalls"),
     .library("ObjectStorage", in: "Stores/ObjectStorage", [small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration COpenSSL HttpClient Scheduling"),
     .library("Iceberg", in: "Formats/Tables/Iceberg", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore Avro KafkaProtocol Parquet ObjectStorage CZlib"),
@@ -70,7 +70,7 @@ let table: [Row] = [
     .library("LogEngine", in: "LogEngine", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
     .library("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     .library("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
-    .library("KeyStores", in: "Stores/KeyStores", [unchecked], imports: "LogEngine CRocks"),
+    .library("KeyStores", in: "Stores/KeyStores", [unchecked], imports: "Bytes Syscalls KafkaProtocol LogEngine CRocks"),
     .library("Spooling", in: "Stores/Spooling", [unchecked], imports: "Bytes Syscalls Security LogEngine"),
     .library("KafkaClient", in: "Protocol/KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security Kerberos TLS OAuth KafkaProtocol KafkaMessages"),
     .library("ClusterMetadata", in: "Cluster/Metadata", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
@@ -101,7 +101,7 @@ let table: [Row] = [
     .library("RowFiltering", in: "Operations/Records/Rows", [small], imports: "Encoding SchemaCore SchemaFormats SchemaClient Avro Protobuf Parquet Fields LakeColumns Filtering RecordText"),
     .library("RowPages", in: "Operations/RowPages", [unchecked], imports: "Bytes Encoding SchemaFormats KafkaProtocol Parquet Arrow Fields LakeColumns Filtering"),
     .library("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Security OAuth HttpClient Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Fields Formats/Tables/* LogEngine KeyStores ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService ServiceMessages ServiceToolkit Administration Filtering RecordText RowFiltering Spooling KeyedService"),
-    .library("KeyIndex", in: "Services/Index", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration Formats/Schemas/* KafkaProtocol KafkaMessages LogEngine KeyStores ClusterMetadata ClusterReplication ClusterBroker SchemaService Filtering ServiceMessages ServiceToolkit Fields ClusterPeers ClusterTransactions KeyedService"),
+    .library("KeyIndex", in: "Services/Index", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration Formats/Schemas/* KafkaProtocol KafkaMessages LogEngine KeyStores ClusterMetadata ClusterReplication ClusterBroker SchemaService Filtering ServiceMessages ServiceToolkit Fields ClusterPeers ClusterTransactions KeyedService"),
     .library("Commands", in: "Operations/Commands", [small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration TLS HttpClient OAuth SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaMessages ServiceMessages KafkaClient ClusterMetadata ClusterGroups Administration Operations/Records/* ArgumentParser LogEngine Spooling Fields"),
     .library("AdminCommands", in: "Operations/AdminCommands", [cold], imports: "Encoding Bytes Syscalls Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages ServiceMessages LogEngine KafkaClient ClusterMetadata Administration Operations/Records/* Commands ArgumentParser"),
     .library("Catalog", in: "Services/Catalog", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService ServiceToolkit"),
@@ -173,7 +173,7 @@ let table: [Row] = [
     .tests("BalancingTests", in: "Services/Balancer/Planner", imports: "Balancing ClusterMetadata Configuration LogEngine KafkaProtocol"),
     .tests("SimulationTests", in: "Simulation/Tests", imports: "Simulation SimulationCore StorageSimulation QuorumSimulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
     .tests("SpoolingTests", in: "Stores/Spooling", imports: "Spooling StorageSimulation"),
-    .tests("KeyStoresTests", in: "Stores/KeyStores", imports: "KeyStores LogEngine Syscalls"),
+    .tests("KeyStoresTests", in: "Stores/KeyStores", imports: "KeyStores LogEngine Syscalls SimulationCore StorageSimulation"),
     .tests("ObjectStorageTests", in: "Stores/ObjectStorage", imports: "ObjectStorage HttpClient Configuration Security Telemetry Syscalls Encoding"),
     .tests("MessageCompilerTests", in: "Tools/MessageCompiler", imports: "MessageCompiler"),
     .tests("stromTests", in: "strom", imports: "strom Commands AdminCommands Administration KafkaClient KafkaMessages KafkaProtocol Security Syscalls Encoding Bytes"),
@@ -216,6 +216,9 @@ var releaseLinking: [LinkerSetting] {
         // The functions that every broker runs lie side by side, so that a start has fewer page faults.
         "-Xlinker", "--symbol-ordering-file=\(root)/scripts/function-order.txt",
         "-Xlinker", "--no-warn-symbol-ordering",
+        // After its start, a broker releases the pages of its constants.
+        "-Xlinker", "--defsym=strom_constants_start=ADDR(.rodata)",
+        "-Xlinker", "--defsym=strom_constants_end=ADDR(.rodata)+SIZEOF(.rodata)",
     ]
     // `make release` names the object file that takes the place of Foundation.
     // Swift Testing has no static library, so the build of `make test` asks for the static runtime only here.

@@ -41,6 +41,7 @@ package final class BrokerCore: Sendable {
     let member: ClusterMember
     let signal = SchedulerSignal()
     private let wallClock: Lock<Timestamp>
+    private let resolvedSettings: ResolvedSettings = ResolvedSettings()
     private let joined = Lock(false)
     private let registry = Lock<[ListenerEndpoint]>([])
 
@@ -143,7 +144,7 @@ package final class BrokerCore: Sendable {
 
     /// Returns the current settings of a topic.
     package func configuration(of topic: TopicImage) -> TopicConfiguration {
-        TopicConfigurations(image, on: nodeID, given: configuration)[topic]
+        resolvedSettings.configuration(of: topic, in: image, given: configuration)
     }
 
     /// How compaction runs now.

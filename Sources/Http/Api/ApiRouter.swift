@@ -28,6 +28,14 @@ package final class ApiRouter: Sendable {
     private let clients: ClientPool = ClientPool()
     private let pauses: QuotaPauses = QuotaPauses()
 
+    /// A call with the client that it has borrowed; only one thread at a time uses it.
+    private struct Running: @unchecked Sendable {
+        let endpoint: Endpoint
+        let call: ApiCall
+        let lease: ClientPool.Lease
+        let done: @Sendable (Result<HttpAnswer, any Error>) -> Void
+    }
+
     /// The limit of a body, which is kept in memory whole.
     private static let maxBodyBytes: Int = 16 << 20
 
@@ -80,8 +88,10 @@ package final class ApiRouter: Sendable {
                     return reply.send(answer.guarded)
                 }
                 try workers.start(in: endpoint.lane, for: request.user) { [self] in
-                    do { reply.send(try run(endpoint, request, parameters).guarded) } catch {
-                        reply.send(refusal(ApiError(error)))
+                    run(endpoint, request, parameters, beginPoll: reply.beginPoll) { result in
+                        do { reply.send(try result.get().guarded) } catch {
+                            reply.send(refusal(ApiError(error)))
+                        }
                     }
                 }
             } catch {
@@ -109,37 +119,62 @@ package final class ApiRouter: Sendable {
         return try result.mapError { ApiError($0) }.get()
     }
 
-    /// Runs an endpoint on a worker thread, and remembers any quota pause that it causes.
+    /// Runs an endpoint on a worker thread, and calls `done` once.
     private func run(
-        _ endpoint: Endpoint, _ request: RouteRequest, _ parameters: [String]
-    ) throws -> HttpAnswer {
+        _ endpoint: Endpoint, _ request: RouteRequest, _ parameters: [String],
+        beginPoll: @escaping () -> Bool,
+        done: @escaping @Sendable (Result<HttpAnswer, any Error>) -> Void
+    ) {
         let caller = Caller(principal: request.principal, address: request.address)
-        let delayMs = try pauses.delayMs(of: caller.principal, at: endpoint.name, now: .now())
-        if delayMs > 0 { Thread.sleep(milliseconds: delayMs) }
-        guard !workers.isStopping else { throw ApiError.stopping }
-        guard !request.hasLeft() else { throw ApiError.abandoned }
+        do {
+            let delayMs = try pauses.delayMs(of: caller.principal, at: endpoint.name, now: .now())
+            if delayMs > 0 { Thread.sleep(milliseconds: delayMs) }
+            guard !workers.isStopping else { throw ApiError.stopping }
+            guard !request.hasLeft() else { throw ApiError.abandoned }
+        } catch {
+            return done(.failure(error))
+        }
         let lease = client(of: caller)
         let call = ApiCall(request, parameters, lease.client, broker, access, memory, workers, log)
+        call.beginPoll = beginPoll
         // A change that has begun is finished.
         if !endpoint.changes { lease.client.isAbandoned = request.hasLeft }
-        defer {
-            let pauseMs = max(lease.client.quotaRemainingMs, call.pauseMs)
-            // The next call may get another client, so the pause is kept for the principal. A stream goes on using its
-            // client after this function has returned.
-            if pauseMs > 0 {
-                pauses.begin(pauseMs, of: caller.principal, at: endpoint.name, now: .now())
-            } else if !call.isStream {
-                clients.takeBack(lease)
-            }
-        }
-        do {
+        proceed(Running(endpoint: endpoint, call: call, lease: lease, done: done)) {
             if endpoint.changes, let topic = endpoint.topic(among: parameters) {
                 try call.requireMasksHold(changing: topic)
             }
             return try endpoint.run(call)
-        } catch ClientError.refused(.throttlingQuotaExceeded, _, _) {
-            throw ApiError(quotaOf: caller.principal, endsInMs: lease.client.quotaRemainingMs)
         }
+    }
+
+    /// Runs a call until it has its answer or begins a long poll, and remembers any quota pause that it causes.
+    private func proceed(_ running: Running, _ step: () throws -> HttpAnswer) {
+        let (call, lease) = (running.call, running.lease)
+        var result: Result<HttpAnswer, any Error> = Result(catching: step)
+        if case .failure(let poll as LongPoll) = result {
+            return workers.resume(poll, of: call.request, in: running.endpoint.lane) { [self] in
+                // The client is dropped, because its connection still waits for an answer.
+                guard !workers.isStopping else { return running.done(.failure(ApiError.stopping)) }
+                guard !running.call.request.hasLeft() else {
+                    return running.done(.failure(ApiError.abandoned))
+                }
+                proceed(running, poll.resume)
+            }
+        }
+        let principal: Principal = call.request.principal
+        if case .failure(ClientError.refused(.throttlingQuotaExceeded, _, _)) = result {
+            result = .failure(ApiError(quotaOf: principal, endsInMs: lease.client.quotaRemainingMs))
+        }
+        let pauseMs = max(lease.client.quotaRemainingMs, call.pauseMs)
+        // The next call may get another client, so the pause is kept for the principal. A stream goes on using its
+        // client after this function has returned.
+        if pauseMs > 0 {
+            pauses.begin(pauseMs, of: principal, at: running.endpoint.name, now: .now())
+        } else if !call.isStream {
+            clients.takeBack(lease)
+        }
+        call.releaseMemory()
+        running.done(result)
     }
 }
 

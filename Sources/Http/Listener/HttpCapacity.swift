@@ -21,6 +21,8 @@ package final class HttpCapacity: Sendable {
     let catalog: RouteLane
     /// The API's slots, which are fewer than the other half so that some always remain for the registry.
     let api: RouteLane
+    /// The calls of the API that wait for new records; together with any other lane, they leave slots for the registry.
+    let polls: RouteLane
     /// Where a ``DuplexStream`` waits for its client to read.
     let stalls: RouteLane
     package let apiSlots: Int
@@ -53,6 +55,7 @@ package final class HttpCapacity: Sendable {
         catalog = RouteLane(slots: connections / 4, nil, within: services)
         apiSlots = connections / 5
         api = RouteLane(slots: apiSlots, nil, within: services)
+        polls = RouteLane(slots: apiSlots, nil, within: services)
         stalls = RouteLane(
             slots: apiSlots / 4, WorkQueue(name: "strom-stalls", .serial, execution: execution),
             within: api)

@@ -25,6 +25,8 @@ package final class HttpExchange: Sendable {
         var request: RouteRequest
         var stream: AnswerStream?
         var answerReservation: HttpMemory.Reservation?
+        /// The library sends the answer from these bytes, until it releases the exchange.
+        var answerBody: [UInt8] = []
         /// The request's slot, which a stream with a queue of its own keeps until it ends.
         var slot: RouteLane.Slot?
         /// Decides on the request once its body has come.
@@ -154,7 +156,9 @@ package final class HttpExchange: Sendable {
             state.phase = .sending
             return answer
         }
-        return answer.map(accounted)
+        guard let answer = answer.map(accounted) else { return nil }
+        if answer.rest == nil { state.withLock { $0.answerBody = answer.body } }
+        return answer
     }
 
     private func checkBody() {
@@ -213,7 +217,13 @@ package final class HttpExchange: Sendable {
 
     private func ask(_ request: RouteRequest) {
         let hasSlot = capacity.lane(of: route).start { [self] slot in
-            let reply = HttpReply { [self] answer in
+            let held: Lock<RouteLane.Slot?> = Lock(slot)
+            let reply = HttpReply { [self] in
+                guard let other = capacity.polls.takeSlot() else { return false }
+                _ = held.withLock { exchange(&$0, with: other) }
+                return true
+            } to: { [self] answer in
+                let slot: RouteLane.Slot? = held.withLock { $0.take() }
                 if answer.queue != nil { state.withLock { $0.slot = slot } }
                 withExtendedLifetime(slot) { finish(with: answer) }
                 wake()

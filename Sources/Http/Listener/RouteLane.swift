@@ -39,7 +39,8 @@ final class RouteLane: Sendable {
         return true
     }
 
-    private func takeSlot() -> Slot? {
+    /// Nil if all slots are taken.
+    func takeSlot() -> Slot? {
         let around = outer?.takeSlot()
         guard outer == nil || around != nil else { return nil }
         let isFree = freeSlots.withLock { free in

@@ -15,6 +15,7 @@ import Telemetry
 package final class KeyedTopics: Service {
     package let watch: KeyWatch
     package let scans: ScanCache
+    package let plans: PlanPool
     package let workspace: KeyWorkspace
     private let nodeID: Int32
     private let log: Log
@@ -30,6 +31,7 @@ package final class KeyedTopics: Service {
         workspace = KeyWorkspace(context)
         watch = KeyWatch(context, workspace)
         scans = ScanCache(workspace)
+        plans = PlanPool(workspace)
     }
 
     package func follow(
@@ -53,6 +55,7 @@ package final class KeyedTopics: Service {
             PeriodicTask(everyMs: 1000) { [self] round in
                 watch.proceed(on: broker)
                 scans.tidy(now: round.now)
+                plans.tidy(now: round.now)
             }
         ]
     }

@@ -48,11 +48,7 @@ static void set_reply(http_reply *reply, unsigned status, const char *type,
 
 void http_fill(http_reply *reply, unsigned status, const char *type, const void *bytes,
                size_t count) {
-    void *body = malloc(count ? count : 1);
-    if (!body) return;
-    if (count) memcpy(body, bytes, count);
-    set_reply(reply, status, type, mhd.response(count, body, MUST_FREE));
-    if (!reply->response) free(body);
+    set_reply(reply, status, type, mhd.response(count, (void *)bytes, PERSISTENT));
 }
 
 static ssize_t read_stream(void *context, uint64_t position, char *room, size_t size) {

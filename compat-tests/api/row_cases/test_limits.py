@@ -2,9 +2,12 @@
 
 import json
 import os
+import select
 import socket
+from contextlib import ExitStack
 from pathlib import Path
 
+from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import strom
 
@@ -68,12 +71,33 @@ def test_a_call_that_waits_ends_when_its_caller_leaves(api):
 
     def waiting():
         tasks = Path(f"/proc/{api.broker.process.pid}/task").iterdir()
-        return sum((task / "comm").read_text().startswith("strom-rows") and "futex" not in (task / "wchan").read_text() for task in tasks)
+        return sum((task / "comm").read_text().startswith("strom-polls") and "futex" not in (task / "wchan").read_text() for task in tasks)
 
     with socket.create_connection(api.broker.admin.rsplit(":", 1)) as caller:
         caller.sendall(b"GET /api/v1/topics/idle/partitions/0/rows?maxWaitMs=10000 HTTP/1.1\r\nHost: localhost\r\n\r\n")
         until(waiting, "the wait")
     until(lambda: not waiting(), "the end of the call", 7)
+
+
+def test_fifty_calls_wait_for_rows_without_a_thread_each(broker_with):
+    api = Api(broker_with(SERVED))
+    topic = Topic(api, "awaited", {"n": "long"})
+    process = Path(f"/proc/{api.broker.process.pid}")
+
+    def watched():
+        """The numbers of descriptors that the broker's epoll instances watch."""
+        return [info.read_text().count("tfd:") for info in (process / "fdinfo").iterdir()]
+
+    with ExitStack() as stack:
+        callers = []
+        for count in range(1, 51):
+            callers.append(stack.enter_context(socket.create_connection(api.broker.admin.rsplit(":", 1))))
+            callers[-1].sendall(b"GET /api/v1/topics/awaited/partitions/0/rows?from=0&maxWaitMs=10000 HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            until(lambda: count + 1 in watched(), "the wait")  # noqa: B023
+        assert sum((task / "comm").read_text().startswith("strom-rows") for task in (process / "task").iterdir()) <= 16
+        assert not select.select(callers, [], [], 0)[0]
+        topic.write([{"n": 7}])
+        assert all(b"Strom-Next-Offset: 1\r\n" in caller.recv(4096) for caller in callers)
 
 
 def test_rows_of_the_lake_count_against_the_quota():

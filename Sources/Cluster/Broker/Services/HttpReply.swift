@@ -5,9 +5,15 @@ import Syscalls
 /// Only the first answer counts. A reply that is dropped without one answers 500.
 package final class HttpReply: Sendable {
     private let receiver: Lock<(@Sendable (HttpAnswer) -> Void)?>
+    /// Gives the request's slot to others, and takes one of those for long polls; it returns false if none is free.
+    package let beginPoll: @Sendable () -> Bool
 
     /// `receiver` is called once, on the thread that answers.
-    package init(to receiver: @escaping @Sendable (HttpAnswer) -> Void) {
+    package init(
+        beginPoll: @escaping @Sendable () -> Bool = { false },
+        to receiver: @escaping @Sendable (HttpAnswer) -> Void
+    ) {
+        self.beginPoll = beginPoll
         self.receiver = Lock(receiver)
     }
 

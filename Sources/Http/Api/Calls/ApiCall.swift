@@ -31,6 +31,8 @@ final class ApiCall {
     private(set) var isStream: Bool = false
     /// Whether the call may block; this is false on the listener's thread.
     var mayWait: Bool = true
+    /// Returns whether the call may throw a ``LongPoll``; the listener has a limit for them.
+    var beginPoll: () -> Bool = { false }
     /// Whether the call must be made again on a thread that may wait, whatever it has returned.
     private(set) var needsThread: Bool = false
 
@@ -65,6 +67,9 @@ final class ApiCall {
         if isStream { workers.endStream(of: request.principal) }
     }
 
+    /// Gives back what the call has reserved, unless it goes on as a stream.
+    func releaseMemory() { if !isStream { memory.giveBack(exchange(&heldBytes, with: 0)) } }
+
     var settings: AdminConfiguration { broker.configuration.admin }
 
     /// Whether the client has disconnected or the broker is stopping.
@@ -95,6 +100,11 @@ final class ApiCall {
     func beginWaiting() -> Bool {
         needsThread = !mayWait
         return mayWait
+    }
+
+    /// Throws unless the call may block.
+    func requireThread() throws {
+        guard beginWaiting() else { throw ApiError.mustWait }
     }
 
     /// Waits for the answer of the registry to what `ask` starts; nil if none comes in time.

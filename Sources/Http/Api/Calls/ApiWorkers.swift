@@ -14,7 +14,6 @@ final class ApiWorkers: Sendable {
         var scans: ScanTurns<@Sendable () -> Void> = ScanTurns()
         /// The user of each call for rows that runs or waits.
         var readers: [String] = []
-        var polls: Int = 0
         var isStopping: Bool = false
     }
 
@@ -22,18 +21,16 @@ final class ApiWorkers: Sendable {
     private let queues: [WorkQueue] = [
         queue("strom-api", threads: 16), queue("strom-scan", threads: 16),
         queue("strom-produce", threads: 16), queue("strom-keys", threads: 16),
-        queue("strom-rows", threads: maxPolls + 8),
+        queue("strom-rows", threads: 16),
     ]
     /// The pool for streams, which has a thread for each.
     let streams: WorkQueue
+    private let polls: LongPolls = LongPolls()
     private let maxStreams: Int
     private let maxInLane: Int
     /// The principal of each stream.
     private let followers: Lock<[Principal]> = Lock([])
     private let state: Monitor<State> = Monitor(State())
-
-    /// Each call that waits for rows holds a thread; their pool has eight more, for the calls that have rows.
-    private static let maxPolls: Int = 32
 
     /// Creates pools in which the streams and one lane together cannot take all `slots` that the listener gives the
     /// API.
@@ -89,16 +86,15 @@ final class ApiWorkers: Sendable {
         }
     }
 
-    /// Returns whether another call may wait for rows; half of their lane stays free for those that have some.
-    func beginPoll() -> Bool {
-        state.withLock { state in
-            guard state.polls < min(Self.maxPolls, maxInLane / 2) else { return false }
-            state.polls += 1
-            return true
+    /// Goes on with a call of a lane after its long poll; the listener's limit on those bounds how many can wait here.
+    func resume(
+        _ poll: LongPoll, of request: RouteRequest, in lane: Endpoint.Lane,
+        _ work: @escaping @Sendable () -> Void
+    ) {
+        polls.watch(poll, unless: request.hasLeft) { [self] in
+            if isStopping { work() } else { queues[lane.rawValue].add(work) }
         }
     }
-
-    func endPoll() { state.withLock { $0.polls -= 1 } }
 
     /// Counts a new stream, or throws 429.
     ///
@@ -126,6 +122,7 @@ final class ApiWorkers: Sendable {
     /// Stops the pools, after giving running calls two seconds to answer with what they have done.
     func stop() {
         state.withLock { $0.isStopping = true }
+        polls.stop()
         let _: Void? = state.wait(milliseconds: 2000) { $0.calls.max() == 0 ? () : nil }
         for queue in queues + [streams] { queue.stop(waitingMs: 250) }
     }

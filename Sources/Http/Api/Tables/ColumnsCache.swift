@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 import Encoding
 import KafkaProtocol
 import LakeColumns
@@ -34,6 +35,7 @@ final class ColumnsCache: Sendable {
 
     struct Entry {
         let origin: Origin
+        let settings: TableConfiguration
         let columns: TableColumns
         let learned: Learned
     }
@@ -43,6 +45,12 @@ final class ColumnsCache: Sendable {
     private static let maxBytes: Int = 4 << 20
 
     func entry(of topic: Uuid) -> Entry? { entries.withLock { $0[topic]?.entry } }
+
+    /// Parses a topic's settings, unless its entry has them.
+    func settings(of topic: Uuid, _ overrides: [String: String]) -> TableConfiguration {
+        entry(of: topic).flatMap { $0.origin.settings == overrides ? $0.settings : nil }
+            ?? TableConfiguration(assuming: overrides)
+    }
 
     /// Makes room by dropping arbitrary others, because readers of many topics take turns.
     func keep(_ entry: Entry, of topic: Uuid) {

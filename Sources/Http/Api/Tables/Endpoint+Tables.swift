@@ -1,3 +1,5 @@
+import ClusterBroker
+
 extension Endpoint {
     /// Reading topics as tables, for Flink, Spark and Python.
     static var tables: [Endpoint] {
@@ -20,9 +22,12 @@ extension Endpoint {
             ) {
                 try PartitionRows(OpenTable($0, cache)).answer()
             },
-            Endpoint("POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false)
-            {
-                try RowLookup(OpenTable($0, cache)).answer()
+            Endpoint(
+                "POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false,
+                isQuick: true
+            ) {
+                if $0.request.body.count > RowLookup.quickBytes { try $0.requireThread() }
+                return try RowLookup(OpenTable($0, cache)).answer()
             },
             Endpoint(
                 "POST", "/topics/{topic}/places", query: ["topicId"], lane: .lookups, changes: false

@@ -57,7 +57,7 @@ struct KeyCondition {
         let versions: [CompiledSchema] = try table.supplier(of: .key).schemas.get().versions()
         guard table.modes.key == .auto, versions.count <= Self.maxVersions,
             versions.allSatisfy(Self.hasOnlyColumns),
-            table.call.broker.configuration(of: table.topic).validation.keyStrategy == .topicName
+            table.configuration.validation.keyStrategy == .topicName
         else { return nil }
         schemaIDs = versions.compactMap(\.registered.id)
     }

@@ -3,11 +3,13 @@ import Configuration
 import Encoding
 import Fields
 import KafkaMessages
+import KafkaProtocol
 import LakeColumns
 import LakeService
 import RecordScanning
 import RecordText
 import SchemaClient
+import SchemaCore
 import SchemaFormats
 import ServiceMessages
 import Syscalls
@@ -29,17 +31,76 @@ struct KeyFinder {
     init(in table: OpenTable, ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]) {
         self.table = table
         reader = KeyReader(of: table.topic.name) {
-            [call = table.call, memory = table.memory] request in
-            try call.proceed()
-            let answers: [LookUpKeysResponse] = try ask(request)
-            try memory.need(answers.reduce(0) { $0 + $1.memoryByteCount }, for: .fetched)
-            return answers
+            request in try table.reserving { try ask(request) }
         }
     }
 
     /// Asks all leaders.
     init(in table: OpenTable) {
         self.init(in: table) { [call = table.call] in try KeyCalls.ask($0, for: call) }
+    }
+
+    /// Does the same as ``find(_:by:as:_:)`` for a finder that asks all leaders.
+    ///
+    /// While each key of the topic has one spelling and one partition, it needs no identity, and goes to one leader.
+    func findAtLeaders(
+        _ wanted: [(offset: Int, element: [JSON])], by names: [String],
+        _ show: (Int, FoundKey) throws -> Void
+    ) throws {
+        let layout: KeyLayout = table.plan.keyLayout
+        defer { if !wanted.isEmpty, table.call.mayWait { table.plan.keyLayout = reader.layout } }
+        var keys: [[UInt8]] = try exactKeys(wanted, by: names, layout.spelling) ?? []
+        var rest = wanted[...]
+        let partitioner: KeyPartitioner? = layout.partitioners.first
+        while !keys.isEmpty,
+            let found = try reader.find(
+                exactly: keys, layout.spelling, partitioner,
+                by: { request in
+                    try table.reserving {
+                        try KeyCalls.ask(request, for: table.call, partitioner: partitioner)
+                    }
+                }), !found.isEmpty
+        {
+            for each in found { try show(rest.removeFirst().offset, each) }
+            keys.removeFirst(found.count)
+        }
+        guard !rest.isEmpty else { return }
+        try table.call.requireThread()
+        try find(Array(rest), by: names, show)
+    }
+
+    /// Returns the bytes that the keys have in a topic whose keys all have one spelling; nil if any is in doubt.
+    private func exactKeys(
+        _ wanted: [(offset: Int, element: [JSON])], by names: [String],
+        _ spelling: KeyLayout.Spelling
+    ) throws -> [[UInt8]]? {
+        var frame: [UInt8] = []
+        if case .framed(let own) = spelling {
+            frame = own
+        } else if spelling != .plain {
+            return nil
+        }
+        guard names != ["__key"] else {
+            let keys: [[UInt8]] = wanted.compactMap { $1[0].string.flatMap { Base64.bytes($0) } }
+            return keys.count == wanted.count && keys.allSatisfy { $0.starts(with: frame) }
+                ? keys : nil
+        }
+        let columns: [Column] = table.keyColumns(named: names)
+        let newest: CompiledSchema? =
+            table.modes.key.usesSchemas
+            ? try table.supplier(of: .key).schemas.get().versions().last : nil
+        let json: ([JSON]) -> JSON = table.keyMaker(of: columns)
+        guard let newest else {
+            return frame.isEmpty ? wanted.map { Array(json($1).plainText.utf8) } : nil
+        }
+        // The newest version decides what a key means.
+        guard newest.registered.id.map({ SchemaFrame(.id($0)).bytes }) == frame else { return nil }
+        return try? wanted.map { _, values in
+            var key: [UInt8] = frame
+            key.reserveCapacity(32)
+            try newest.encode(json(values), message: [], into: &key)
+            return key
+        }
     }
 
     /// Shows the result for each key with its number; `names` are `__key` or all columns of the key.
@@ -98,6 +159,16 @@ struct KeyFinder {
 }
 
 extension OpenTable {
+    /// Runs a look-up, and reserves the memory of its answers.
+    fileprivate func reserving(_ ask: () throws -> [LookUpKeysResponse]) throws
+        -> [LookUpKeysResponse]
+    {
+        try call.proceed()
+        let answers: [LookUpKeysResponse] = try ask()
+        try memory.need(answers.reduce(0) { $0 + $1.memoryByteCount }, for: .fetched)
+        return answers
+    }
+
     /// The columns of the key with these names, in their order.
     func keyColumns(named names: [String]) -> [Column] {
         let byName: [String: Column] = Dictionary(keyColumns) { first, _ in first }
@@ -106,10 +177,15 @@ extension OpenTable {
 
     /// The JSON of the key whose columns have these values; its fields have their newest names, or else their first.
     func key(_ values: [JSON], of chosen: [Column], hasFirstNames: Bool = false) -> JSON {
-        guard columns[.key][0].kind == .record else { return values[0] }
+        keyMaker(of: chosen, hasFirstNames: hasFirstNames)(values)
+    }
+
+    /// The same for many keys.
+    func keyMaker(of chosen: [Column], hasFirstNames: Bool = false) -> ([JSON]) -> JSON {
+        guard columns[.key][0].kind == .record else { return { $0[0] } }
         let members: [String] = chosen.map {
             (hasFirstNames ? $0.sourceNames.first : $0.sourceNames.last) ?? $0.name
         }
-        return .object(Array(zip(members, values)))
+        return { values in .object(members.indices.map { (members[$0], values[$0]) }) }
     }
 }

@@ -37,7 +37,7 @@ struct KeyPlacer {
     init(_ table: OpenTable) throws {
         self.table = table
         question = try KeyQuestion(of: table.call)
-        partitioning = table.call.broker.configuration(of: table.topic).keyPartitioning
+        partitioning = table.configuration.keyPartitioning
     }
 
     private var declared: KeyPartitioner? { KeyPartitioner(rawValue: partitioning.rawValue) }
@@ -93,8 +93,9 @@ struct KeyPlacer {
     private func lookUp(_ places: inout [[Place]], by names: [String]) throws {
         let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
         var missed: [RetiredRows.Wanted] = []
-        try KeyFinder(in: table).find(Array(keys.enumerated()), by: ["__key"]) { index, found in
-            if found.hits.allSatisfy(\.body.isEmpty) { missed.append((index, found.hits)) }
+        try KeyFinder(in: table).findAtLeaders(Array(keys.enumerated()), by: ["__key"]) {
+            index, found in
+            if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
             let usual: Place = places[index][0]
             places[index] = ordered(live(in: found, like: usual), orElse: usual)
         }

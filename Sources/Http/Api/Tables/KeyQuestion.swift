@@ -1,5 +1,6 @@
 import Encoding
 import KafkaMessages
+import LakeColumns
 import RowPages
 import ServiceMessages
 
@@ -36,9 +37,16 @@ struct KeyQuestion {
 
     /// The names that the table's description has for the columns.
     func names(in table: OpenTable, mayBeMasked: Bool = false) throws -> [String] {
-        try RowSelection.learningColumns(of: table) {
+        if let known = table.plan.lookedUpBy, known.given == given, known.columns == table.columns,
+            table.masks.isEmpty
+        {
+            return known.names
+        }
+        let names: [String] = try RowSelection.learningColumns(of: table) {
             try given.map(RowSelection(of: table, ignoringMasks: mayBeMasked).ownName)
         }
+        table.plan.lookedUpBy = (given, table.columns, names)
+        return names
     }
 }
 

@@ -44,7 +44,7 @@ struct MaskedColumns {
     /// Adds the other names that masked fields have had; nil if a new schema could give a record's fields any name.
     private static func widened(_ given: MaskPaths, for table: OpenTable) throws -> MaskPaths? {
         guard table.modes.value == .auto,
-            table.call.broker.configuration(of: table.topic).validation.valueStrategy == .topicName
+            table.configuration.validation.valueStrategy == .topicName
         else { return nil }
         let schemas = try table.supplier(of: .value).schemas.get()
         let masked: MaskedSchemas = MaskedSchemas(of: table.topic.name, table.call)

@@ -27,7 +27,7 @@ extension OpenTable {
     /// Whether retention can leave a row only in the topic's upsert table.
     var mayRetireRows: Bool {
         isKeyed && lakeTable != nil
-            && call.broker.configuration(of: topic).cleanupPolicy.contains(.delete)
+            && configuration.cleanupPolicy.contains(.delete)
     }
 
     func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {

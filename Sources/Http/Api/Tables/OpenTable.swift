@@ -6,6 +6,7 @@ import Fields
 import KafkaClient
 import KafkaProtocol
 import KeyedService
+import KeyedTables
 import LakeColumns
 import LakeService
 import Parquet
@@ -25,6 +26,7 @@ final class OpenTable {
     let query: RowQuery
     let topic: TopicImage
     let overrides: [String: String]
+    let configuration: TopicConfiguration
     let modes: ColumnModes
     /// Whether a record replaces the row of its key.
     let isKeyed: Bool
@@ -38,26 +40,32 @@ final class OpenTable {
     let lakeTable: LakeTable?
     private let settings: TableConfiguration
     private let cache: ColumnsCache
+    private let metadataOffset: Offset
     private var origin: ColumnsCache.Origin?
     private var loadedSnapshot: TableSnapshot?
-    private let keys: SubjectSupplier = SubjectSupplier()
-    private let values: SubjectSupplier = SubjectSupplier()
+    private(set) var plan: TablePlan
+    /// Whether the columns were loaded for rows of the lake table.
+    private(set) var readsStoredRows: Bool = false
 
     /// Arrow's offsets have 32 bits, and a client holds an answer whole; a page takes about three times its answer.
     private static let maxPageBytes: Int = 384 << 20
     /// About what a column takes in a call: its description, its plan, its empty buffers and its part of the answer.
-    private static let columnBytes: Int = 2048
+    static let columnBytes: Int = 2048
 
     init(_ call: ApiCall, _ cache: ColumnsCache) throws {
         let name: String = call.parameters[0]
         try call.requireRead(of: name)
         query = try RowQuery(call.query)
+        plan = TablePlan(nil, query)
         let image: MetadataImage = call.broker.image
+        metadataOffset = image.offset
         guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         overrides = image.overrides(of: .topic(name))
-        settings = TableConfiguration(assuming: overrides)
+        configuration = call.broker.configuration(of: topic)
+        settings = cache.settings(of: topic.id, overrides)
         modes = try ColumnModes(key: settings.key, value: settings.value)
-        isKeyed = call.broker.isKeyed(topic)
+        isKeyed = TopicSettings.isKeyed(
+            overrides, isCompacted: configuration.cleanupPolicy.contains(.compact))
         guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
         self.keyed = keyed
         lakeTable = image.lakeTables[topic: topic.id].flatMap {
@@ -68,6 +76,13 @@ final class OpenTable {
         self.topic = topic
         self.cache = cache
         if let id = call.query.text("topicId") { try require(id: Uuid(id)) }
+    }
+
+    deinit {
+        guard plan.origin != nil else { return }
+        // The page must not keep this call alive.
+        plan.reading?.page.begin { _ in }
+        keyed.plans.keep(plan, of: topic.id, byteCount: plan.byteCount)
     }
 
     /// Refuses to go on with another topic of the same name.
@@ -81,7 +96,7 @@ final class OpenTable {
     /// The paths of the topic's masked fields.
     var masks: [[String]] { call.settings.masks.filter { $0.applies(to: topic.name) }.map(\.path) }
 
-    func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? keys : values }
+    func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? plan.keys : plan.values }
 
     /// Nil if the topic has no lake table.
     func snapshot() throws -> TableSnapshot? {
@@ -101,14 +116,7 @@ final class OpenTable {
     /// Call it after the records were fetched. A schema is registered before its records, so one that is still missing then
     /// does not exist.
     func loadColumns(likeSnapshot: Bool = false) throws {
-        guard
-            case .success(let registry)? = call.answerOfRegistry({ $0.schemas(on: call.broker, $1) }
-            )
-        else {
-            throw ApiError(
-                503, "the schema registry is not available",
-                advice: "GET /api/v1/cluster shows what is wrong.")
-        }
+        let registry: RecordSchemas = try currentSchemas()
         let revision: Int = call.broker.service(RegistryService.self)?.revision ?? 0
         let origin = ColumnsCache.Origin(
             settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
@@ -119,14 +127,14 @@ final class OpenTable {
             known = entry.origin == origin ? entry.columns : nil
         }
         if likeSnapshot { known = nil }
+        if known == nil { try call.requireThread() }
+        readsStoredRows = likeSnapshot
         self.origin = origin
         columns =
             try known ?? snapshot()?.columns
             ?? TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps)
-        for part in RecordPart.allCases {
-            supplier(of: part).use(
-                registry, for: part, of: topic, mapping: columns.mapping, on: call.broker)
-        }
+        try loadPlan(
+            TablePlan.Origin(metadataOffset: metadataOffset, registryRevision: revision), registry)
         guard known == nil else { return try reserveColumns() }
         columns.free(takenNames)
         // No file may have a column with the id of one that only readers know.
@@ -145,12 +153,47 @@ final class OpenTable {
         try reserveColumns()
     }
 
+    private func currentSchemas() throws -> RecordSchemas {
+        if let known = call.broker.service(RegistryService.self)?.currentSchemas(on: call.broker) {
+            return known
+        }
+        try call.requireThread()
+        guard
+            case .success(let registry)? = call.answerOfRegistry({ $0.schemas(on: call.broker, $1) }
+            )
+        else {
+            throw ApiError(
+                503, "the schema registry is not available",
+                advice: "GET /api/v1/cluster shows what is wrong.")
+        }
+        return registry
+    }
+
+    /// A plan that is out of date does not go back to the pool, since this call may still have its suppliers.
+    private func loadPlan(_ origin: TablePlan.Origin, _ registry: RecordSchemas) throws {
+        guard plan.origin != origin else { return }
+        if let known = keyed.plans.take(
+            of: topic.id,
+            where: { (plan: TablePlan) in plan.origin == origin && plan.query == query })
+        {
+            return plan = known
+        }
+        try call.requireThread()
+        plan = TablePlan(origin, query)
+        for part in RecordPart.allCases {
+            supplier(of: part).use(
+                registry, for: part, of: topic, mapping: columns.mapping, on: call.broker)
+        }
+    }
+
     /// Keeps the columns, and what records have told, for later calls.
     func learn(_ change: (inout ColumnsCache.Learned) -> Void) {
         change(&learned)
         guard let origin else { return }
         cache.keep(
-            ColumnsCache.Entry(origin: origin, columns: columns, learned: learned), of: topic.id)
+            ColumnsCache.Entry(
+                origin: origin, settings: settings, columns: columns, learned: learned),
+            of: topic.id)
     }
 
     private func reserveColumns() throws {
@@ -168,16 +211,8 @@ final class OpenTable {
     /// times, and must add the same records each time.
     func page(_ fill: (RowPage) throws -> Void) throws -> RowPage {
         while true {
-            let page: RowPage = RowPage(columns, modes: modes, supplier) {
-                [call, memory] byteCount in
-                try call.proceed()
-                guard byteCount <= Self.maxPageBytes else {
-                    throw ApiError(
-                        413, "the rows are too large for one answer",
-                        advice: "Ask for fewer at a time.")
-                }
-                try memory.need(byteCount, for: .page)
-            }
+            let page: RowPage = RowPage(columns, modes: modes, supplier)
+            begin(page)
             do {
                 try fill(page)
                 return page
@@ -197,16 +232,40 @@ final class OpenTable {
         }
     }
 
+    /// Empties a page, whose memory this call reserves from now on.
+    func begin(_ page: RowPage) {
+        page.begin { [call, memory] byteCount in
+            try call.proceed()
+            guard byteCount <= Self.maxPageBytes else {
+                throw ApiError(
+                    413, "the rows are too large for one answer", advice: "Ask for fewer at a time."
+                )
+            }
+            try memory.need(byteCount, for: .page)
+        }
+    }
+
     /// Fetches committed records of a partition under the caller's rights and quotas.
-    func fetch(_ partition: Int32, from offset: Offset, maxBytes: Int, waitingMs: Int32 = 0) throws
+    func fetch(
+        _ partition: Int32, from offset: Offset, maxBytes: Int, waitingMs: Int32 = 0,
+        reusing spare: SpareFrame? = nil
+    ) throws
+        -> FetchedRecords
+    {
+        try admitting {
+            try call.client.fetch(
+                topic: topic.name, partition: partition, from: offset, maxWaitMs: waitingMs,
+                maxBytes: Int32(maxBytes), isolation: .readCommitted, reusing: spare, admits: $0)
+        }
+    }
+
+    /// Gives a fetch the function that reserves memory for its answer.
+    func admitting(_ fetch: (@escaping (Int) -> Bool) throws -> FetchedRecords) throws
         -> FetchedRecords
     {
         var lack: (any Error)?
         do {
-            return try call.client.fetch(
-                topic: topic.name, partition: partition, from: offset, maxWaitMs: waitingMs,
-                maxBytes: Int32(maxBytes), isolation: .readCommitted
-            ) { [memory] size in
+            return try fetch { [memory] size in
                 do { try memory.need(size, for: .fetched) } catch { lack = error }
                 return lack == nil
             }
@@ -220,7 +279,7 @@ final class OpenTable {
         _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
         to page: RowPage
     ) throws -> Offset {
-        try fetched.read(range, reserving: memory) { found, record in
+        try fetched.read(range, reserving: memory) { [isKeyed] found, record in
             let place: RowPlace = RowPlace(found, in: partition)
             let change: RowPage.Change =
                 try !isKeyed ? .insert : page.deletes(record, at: place) ? .delete : .updateAfter

@@ -30,7 +30,11 @@ final class PartitionRows {
     let partition: Int32
     let from: Offset?
     let end: Offset
-    private let maxWaitMs: Int32
+    /// It is 0 once the call has waited.
+    private var maxWaitMs: Int32
+    /// The answer to the fetch that has waited, and where that began.
+    private var awaited: FetchedRecords?
+    private var awaitedStart: Offset?
     private let snapshot: Offset?
     private let wantsChanges: Bool
     /// Whether the caller would rather go on than get 410 for offsets that are gone.
@@ -180,14 +184,31 @@ final class PartitionRows {
             advice: "Read it again from there.")
     }
 
-    /// Fetches records; a wait holds a thread, so the call returns at once if too many others wait.
-    private func fetch(from start: Offset, maxBytes: Int) throws -> FetchedRecords {
-        let waits: Bool = maxWaitMs > 0 && start < end && call.workers.beginPoll()
-        defer { if waits { call.workers.endPoll() } }
-        let fetched: FetchedRecords = try table.fetch(
-            partition, from: start, maxBytes: maxBytes, waitingMs: waits ? maxWaitMs : 0)
+    /// Fetches records; if there are none yet, it throws a ``LongPoll`` that answers the call when it is over.
+    private func fetch(from start: Offset, maxBytes: Int, reusing spare: SpareFrame? = nil) throws
+        -> FetchedRecords
+    {
+        let fetched: FetchedRecords
+        if awaitedStart == start, let known = awaited.take() {
+            fetched = known
+        } else {
+            fetched = try table.fetch(partition, from: start, maxBytes: maxBytes, reusing: spare)
+        }
         logEnd = fetched.isEmpty ? start : fetched.end
-        return fetched
+        guard fetched.isEmpty, maxWaitMs > 0, start < end, call.beginPoll() else { return fetched }
+        let waitMs: Int32 = exchange(&maxWaitMs, with: 0)
+        let posted: PostedRequest<FetchRequest> = try call.client.postFetch(
+            topic: table.topic.name, partition: partition, from: start, maxWaitMs: waitMs,
+            maxBytes: Int32(maxBytes), isolation: .readCommitted)
+        throw LongPoll(
+            descriptor: posted.descriptor,
+            deadline: Instant.now().advanced(byMilliseconds: Int64(waitMs) + 1000)
+        ) { [self] in
+            // After an error the fetch is repeated without a wait, which tells what is wrong.
+            awaited = try? table.admitting { try call.client.finish(posted, admits: $0) }
+            (awaitedStart, logEnd) = (start, nil)
+            return try answer()
+        }
     }
 
     func gone(_ what: String) -> ApiError { table.gone(partition, what) }
@@ -212,8 +233,14 @@ final class PartitionRows {
                 min(
                     range.upperBound.rawValue - start.rawValue,
                     Int64(Self.fetchBytes / Self.recordBytes)))
-            return try rows(
-                of: fetch(from: start, maxBytes: max(1, count * Self.recordBytes)), in: range)
+            let spare: SpareFrame =
+                table.keyed.plans.take(of: table.topic.id) { _ in true } ?? SpareFrame()
+            let fetched: FetchedRecords = try fetch(
+                from: start, maxBytes: max(1, count * Self.recordBytes), reusing: spare)
+            let page: HttpAnswer = try rows(of: fetched, in: range)
+            spare.keep(fetched)
+            table.keyed.plans.keep(spare, of: table.topic.id, byteCount: spare.byteCount)
+            return page
         } catch ClientError.refused(.offsetOutOfRange, _, _) {
             let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
             guard start < log.lowerBound else { throw gone("ends before offset \(start)") }
@@ -233,7 +260,7 @@ final class PartitionRows {
 
     /// Refuses to go on if compaction has purged a tombstone that the reader needs for a row that it has.
     private func checkDeletes(before fetched: borrowing FetchedRecords, from start: Offset) throws {
-        let configuration: TopicConfiguration = call.broker.configuration(of: table.topic)
+        let configuration: TopicConfiguration = table.configuration
         guard let known = snapshot ?? origin?.compactedEnd, table.isKeyed, start > .zero,
             configuration.cleanupPolicy.contains(.compact)
         else { return }

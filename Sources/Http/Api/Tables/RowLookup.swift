@@ -28,7 +28,12 @@ final class RowLookup {
     private var foundBytes: Int = 0
     private var missed: [RetiredRows.Wanted] = []
 
+    /// A larger call is not tried on the listener's thread.
+    static let quickBytes: Int = 256
+
     init(_ table: OpenTable) throws {
+        // Reading the lake, and finding out what a mask hides, can wait for others.
+        if table.lakeTable != nil || !table.masks.isEmpty { try table.call.requireThread() }
         question = try KeyQuestion(of: table.call)
         self.table = table
     }
@@ -36,13 +41,16 @@ final class RowLookup {
     func answer() throws -> HttpAnswer {
         try table.loadColumns()
         // A look-up would reveal whether a masked key exists.
-        _ = try RowSelection(of: table).ownName(of: ColumnName("__key"))
+        if !table.masks.isEmpty { _ = try RowSelection(of: table).ownName(of: ColumnName("__key")) }
         let names: [String] = try question.names(in: table)
         // A list with a null finds nothing.
-        let wanted = question.values.enumerated().filter { !$0.element.contains(.null) }
+        let wanted = question.values.enumerated().filter { _, values in
+            !values.contains { if case .null = $0 { true } else { false } }
+        }
         let finder: KeyFinder = KeyFinder(in: table)
+        found.reserveCapacity(wanted.count)
         if table.isWholeKey(names) {
-            try finder.find(wanted, by: names, keep)
+            try finder.findAtLeaders(wanted, by: names, keep)
         } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
             guard try RetiredRows(of: table) == nil else {
                 throw ApiError(
@@ -67,7 +75,7 @@ final class RowLookup {
                 409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
-        let diverged: DivergedKeys = table.call.broker.configuration(of: table.topic).divergedKeys
+        let diverged: DivergedKeys = table.configuration.divergedKeys
         let retired: RetiredRows? =
             missed.isEmpty && diverged.isEmpty ? nil : try RetiredRows(of: table)
         if retired != nil, !diverged.isEmpty {
@@ -91,7 +99,7 @@ final class RowLookup {
     }
 
     private func keep(_ index: Int, _ result: FoundKey) throws {
-        if result.hits.allSatisfy(\.body.isEmpty) { missed.append((index, result.hits)) }
+        if result.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, result.hits)) }
         guard let hit = result.current else { return }
         if hit.isAmbiguous {
             table.warning =

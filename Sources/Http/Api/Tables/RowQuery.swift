@@ -2,7 +2,7 @@ import Filtering
 import RowPages
 
 /// The parameters that choose columns and rows, checked as far as that needs no table, so before anything is read.
-struct RowQuery {
+struct RowQuery: Equatable {
     /// Nil for the usual columns.
     let columns: [ColumnName]?
     let filter: String

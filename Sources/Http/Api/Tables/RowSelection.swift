@@ -61,6 +61,7 @@ final class RowSelection {
         -> Result
     {
         do { return try body() } catch is UnknownColumn {}
+        try table.call.requireThread()
         let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
             .stableRanges()
         _ = try TableSample(of: table, logs)
@@ -82,11 +83,38 @@ final class RowSelection {
     static func answer(of table: OpenTable, extra: [String], _ fill: (RowPage) throws -> Void)
         throws -> HttpAnswer
     {
-        try learningColumns(of: table) {
+        if let (selection, page) = try reading(of: table, extra: extra) {
+            do {
+                table.begin(page)
+                try fill(page)
+                return try selection.answer(page, of: table)
+            } catch is RowPage.NeedsAllColumns {
+                // The whole page tells what is wrong.
+            } catch is MissingColumns {
+                table.plan.reading = nil
+            }
+        }
+        try table.call.requireThread()
+        return try learningColumns(of: table) {
             // Filling can add columns, which moves the leaves. So the names are resolved afterwards.
             let page: RowPage = try table.page(fill)
-            return try RowSelection(of: table).answer(page, extra: extra)
+            return try RowSelection(of: table).selected(extra: extra).answer(page, of: table)
         }
+    }
+
+    /// Returns the selection and the page of the table's plan; nil if the present columns cannot answer the query.
+    private static func reading(of table: OpenTable, extra: [String]) throws -> (
+        SelectedColumns, RowPage
+    )? {
+        guard !table.readsStoredRows else { return nil }
+        if let reading = table.plan.reading, reading.selection.fits(table, extra: extra) {
+            return reading
+        }
+        try table.call.requireThread()
+        table.plan.reading = (try? RowSelection(of: table).selected(extra: extra)).map {
+            ($0, RowPage(table.columns, modes: table.modes, only: $0.neededIDs, table.supplier))
+        }
+        return table.plan.reading
     }
 
     /// Returns the name that the table's description has for a column, unless it is masked.
@@ -150,63 +178,13 @@ final class RowSelection {
         }
     }
 
-    private func answer(_ page: RowPage, extra: [String]) throws -> HttpAnswer {
+    private func selected(extra: [String]) throws -> SelectedColumns {
         let chosen: [PlacedField] = try chosen(extra: extra)
-        let chosenCount: Int = used.count
+        let shown: [[PlacedField]] = exchange(&used, with: [])
         let filter: ColumnFilter = try filter()
-        // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
-        let policy: String =
-            table.query.badRecords
-            ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")
-        var bad: [RowPage.BadRow] =
-            policy == "keep" ? [] : try page.badRows(in: Set(used.map { $0[0].field.id }))
-        if let first = bad.first, policy == "fail" {
-            throw ApiError(
-                422,
-                "\(name(of: first)) cannot be decoded"
-                    + (masked.isEmpty ? ": \(first.reason)" : ""),
-                advice: "With badRecords=skip, such records are left out and counted.")
-        }
-        if !table.query.twins.isEmpty { try joinTwins(in: page) }
-        let splits: SplitColumns = SplitColumns(
-            of: table.columns, masked: masked, find: path(along:))
-        var misfits: [Int: String] = try splits.fill(used[chosenCount...], in: page)
-        let unshown: [Int: String] = try splits.fill(used[..<chosenCount], in: page)
-        if !unshown.isEmpty {
-            let passes: [Bool] = try page.results(of: filter)
-            misfits.merge(unshown.filter { passes[$0.key] }) { first, _ in first }
-        }
-        for row in bad { misfits[row.index] = nil }
-        if let first = page.badRows(misfits).first, policy != "skip" {
-            throw ApiError(
-                422, "\(name(of: first)) \(first.reason)",
-                advice: "The type of that field has changed. Ask for both columns.")
-        }
-        bad += page.badRows(misfits)
-        var answer = HttpAnswer(
-            200, type: "application/vnd.apache.arrow.stream",
-            try page.stream(of: chosen, where: filter, without: bad))
-        answer.headers = [("Strom-Skipped-Rows", "\(bad.count)")]
-        if let warning = table.warning { answer.headers.append(("Strom-Warning", warning)) }
-        return answer
-    }
-
-    private func name(of row: RowPage.BadRow) -> String {
-        "the record at offset \(row.offset) of partition \(row.partition) of \(table.topic.name)"
-    }
-
-    /// Makes sure that the fields of the key that stand for their twins have the same values.
-    private func joinTwins(in page: RowPage) throws {
-        let ids: Set<Int> = Set(used.joined().map(\.field.id))
-        let pairs = table.namesakes.filter {
-            ids.contains($0.key.id) && !masked.contains($0.value.id)
-                && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
-        }
-        guard let name = table.joinTwins(pairs, in: page) else { return }
-        throw ApiError(
-            409,
-            "the key and the value of a record of \(table.topic.name) have different values in their fields \(name)",
-            advice: "Plan the query again; it then has a column for each.")
+        return SelectedColumns(
+            of: table, chosen, extra: extra, shown: shown, filter, tested: used, masked: masked,
+            SplitColumns(of: table.columns, masked: masked, find: path(along:)))
     }
 }
 

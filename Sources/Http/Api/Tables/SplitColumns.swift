@@ -40,7 +40,7 @@ struct SplitColumns {
     }
 
     /// Fills the columns on these paths, and returns for each row whose value one of them cannot hold where that is.
-    func fill(_ paths: ArraySlice<[PlacedField]>, in page: RowPage) throws -> [Int: String] {
+    func fill(_ paths: [[PlacedField]], in page: RowPage) throws -> [Int: String] {
         guard !fields.isEmpty else { return [:] }
         let entered: Set<Int> = Set(paths.joined().map(\.field.id))
         let whole: Set<Int> = Set(paths.compactMap(\.last?.field.id))

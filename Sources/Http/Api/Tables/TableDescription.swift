@@ -74,7 +74,7 @@ struct TableDescription {
         }
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
-            table.call.broker.configuration(of: table.topic).refusesDeletes
+            table.configuration.refusesDeletes
             && !table.columns.unwraps
         let partitions: [JSON] = try partitions()
         let rowCount: Int64 = estimatedRows(of: partitions)

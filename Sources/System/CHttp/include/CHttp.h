@@ -93,7 +93,7 @@ bool http_replace_key(http_server *server, const char *key, const char *certific
 /// Ends the suspended requests, and takes no more connections; when it returns nobody is being answered.
 void http_stop(http_server *server);
 
-/// Fills an answer; the bytes and the type are copied.
+/// Fills an answer; the type is copied, and the bytes must stay until the exchange has ended.
 void http_fill(http_reply *reply, unsigned status, const char *type, const void *bytes,
                size_t count);
 

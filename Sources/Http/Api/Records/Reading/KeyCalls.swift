@@ -69,23 +69,32 @@ final class KeyCalls {
         try reader.wait(for: places, timeoutMs: query.timeoutMs)
     }
 
-    /// Sends a look-up to the partition leaders, unless the local index can answer for all partitions.
+    /// Sends a look-up to the partition leaders; the local index answers for this broker's partitions.
     ///
     /// The local shortcut bypasses the Kafka request path, which enforces quotas, so it is used only if there are none.
-    static func ask(_ request: LookUpKeysRequest, for call: ApiCall, isPartial: Bool = false) throws
-        -> [LookUpKeysResponse]
-    {
-        let broker = call.broker
-        let image = call.broker.image
-        if image.quotas.isEmpty, let topic = image.topics[request.topic] {
-            var own = request
+    static func ask(
+        _ request: LookUpKeysRequest, for call: ApiCall, isPartial: Bool = false,
+        partitioner: KeyPartitioner? = nil
+    ) throws -> [LookUpKeysResponse] {
+        let broker: BrokerCore = call.broker
+        let image: MetadataImage = broker.image
+        let index: IndexService? = image.quotas.isEmpty ? broker.service(IndexService.self) : nil
+        func answerHere(_ request: LookUpKeysRequest) -> LookUpKeysResponse? {
+            index?.answerAtOnce(request, on: broker, mayBlock: call.mayWait).flatMap {
+                $0.errorCode == 0 ? $0 : nil
+            }
+        }
+        let topic: TopicImage? = image.topics[request.topic]
+        let leadsAll: Bool = topic?.partitions.allSatisfy { $0.leader == broker.nodeID } ?? false
+        if let topic, leadsAll {
+            var own: LookUpKeysRequest = request
             own.partitions = Array(0..<Int32(topic.partitions.count))
-            let answer = broker.service(IndexService.self)?.answerAtOnce(
-                own, on: broker, mayBlock: call.mayWait)
-            if let answer, answer.errorCode == 0 { return [answer] }
+            if let answer = answerHere(own) { return [answer] }
         }
         guard call.beginWaiting() else { throw ApiError.mustWait }
-        let answers = try call.client.askLeaders(request, isPartial: isPartial)
+        let answers = try call.client.askLeaders(
+            request, isPartial: isPartial, partitioner: partitioner,
+            own: index == nil || leadsAll ? nil : (broker.nodeID, answerHere))
         for answer in answers where answer.errorCode == ErrorCode.invalidConfig.rawValue {
             throw ApiError(
                 409, "topic \(request.topic): \(answer.errorMessage ?? "")",

@@ -1,0 +1,104 @@
+import Arrow
+import ClusterBroker
+import ClusterMetadata
+import Fields
+import LakeColumns
+import Parquet
+import RowPages
+import SchemaFormats
+
+/// A query whose names are resolved in some columns of a table; it turns pages with those columns into answers.
+final class SelectedColumns {
+    /// The columns that a page must fill for it; nil for all.
+    let neededIDs: Set<Int>?
+    private let columns: TableColumns
+    private let extra: [String]
+    /// The paths to the columns and fields of the answer, and to those of the filter.
+    private let shown: [[PlacedField]]
+    private let tested: [[PlacedField]]
+    private let filter: ColumnFilter
+    private let hasMasks: Bool
+    private let splits: SplitColumns
+    private let twins: [(key: Column, value: Column)]
+    /// `fail`, `skip` or `keep`.
+    private let policy: String
+    private var arrow: ArrowWriter
+
+    init(
+        of table: OpenTable, _ chosen: [PlacedField], extra: [String], shown: [[PlacedField]],
+        _ filter: ColumnFilter, tested: [[PlacedField]], masked: Set<Int>, _ splits: SplitColumns
+    ) {
+        let ids: Set<Int> = Set((shown + tested).joined().map(\.field.id))
+        columns = table.columns
+        self.extra = extra
+        self.shown = shown
+        self.tested = tested
+        self.filter = filter
+        self.splits = splits
+        hasMasks = !table.masks.isEmpty
+        twins = table.namesakes.filter {
+            ids.contains($0.key.id) && !masked.contains($0.value.id)
+                && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
+        }
+        // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
+        policy =
+            table.query.badRecords
+            ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")
+        arrow = ArrowWriter(chosen)
+        // A star stands for the columns that the records turn out to have too.
+        let isOpen: Bool =
+            table.query.columns?.contains(where: \.isStar) == true && columns[.value].isEmpty
+        neededIDs = isOpen || !columns.splitFields.isEmpty ? nil : ids.union(twins.map(\.value.id))
+    }
+
+    /// About its memory.
+    var byteCount: Int {
+        OpenTable.columnBytes * (columns[.value].leafCount + columns[.key].leafCount)
+            + filter.byteCount + arrow.memoryByteCount
+    }
+
+    /// Whether it holds for a later call with the same query; what a mask hides is worked out for each call.
+    func fits(_ table: OpenTable, extra: [String]) -> Bool {
+        !hasMasks && extra == self.extra && columns == table.columns
+    }
+
+    func answer(_ page: RowPage, of table: OpenTable) throws -> HttpAnswer {
+        func name(of row: RowPage.BadRow) -> String {
+            "the record at offset \(row.offset) of partition \(row.partition) of \(table.topic.name)"
+        }
+        var bad: [RowPage.BadRow] =
+            policy == "keep"
+            ? [] : try page.badRows(in: Set((shown + tested).map { $0[0].field.id }))
+        if let first = bad.first, policy == "fail" {
+            throw ApiError(
+                422, "\(name(of: first)) cannot be decoded" + (hasMasks ? "" : ": \(first.reason)"),
+                advice: "With badRecords=skip, such records are left out and counted.")
+        }
+        // The fields of the key that stand for their twins must have the same values.
+        if !twins.isEmpty, let name = table.joinTwins(twins, in: page) {
+            throw ApiError(
+                409,
+                "the key and the value of a record of \(table.topic.name) have different values in their fields \(name)",
+                advice: "Plan the query again; it then has a column for each.")
+        }
+        var misfits: [Int: String] = try splits.fill(tested, in: page)
+        let unshown: [Int: String] = try splits.fill(shown, in: page)
+        if !unshown.isEmpty {
+            let passes: [Bool] = try page.results(of: filter)
+            misfits.merge(unshown.filter { passes[$0.key] }) { first, _ in first }
+        }
+        for row in bad { misfits[row.index] = nil }
+        if let first = page.badRows(misfits).first, policy != "skip" {
+            throw ApiError(
+                422, "\(name(of: first)) \(first.reason)",
+                advice: "The type of that field has changed. Ask for both columns.")
+        }
+        bad += page.badRows(misfits)
+        var answer = HttpAnswer(
+            200, type: "application/vnd.apache.arrow.stream",
+            try page.stream(by: &arrow, where: filter, without: bad))
+        answer.headers = [("Strom-Skipped-Rows", "\(bad.count)")]
+        if let warning = table.warning { answer.headers.append(("Strom-Warning", warning)) }
+        return answer
+    }
+}

@@ -1,0 +1,55 @@
+package import Bytes
+import Syscalls
+import Telemetry
+
+/// Keeps what calls have compiled for a topic, so that the next ones need not compile it again.
+///
+/// A call has a plan to itself while it runs, so a topic can have several.
+package final class PlanPool: Sendable {
+    /// It is safe to send, because a call takes the entry out of the pool while it uses the plan.
+    private struct Entry: @unchecked Sendable {
+        let topic: Uuid
+        let plan: AnyObject
+        let byteCount: Int
+        let lastUse: Instant = .now()
+    }
+
+    /// The one that was used last comes last.
+    private let entries: Lock<[Entry]> = Lock([])
+    private let workspace: KeyWorkspace
+
+    private static let maxCount: Int = 64
+    /// Compiling takes a millisecond, so a rarer reader need not have its memory kept.
+    private static let maxIdleMs: Int64 = 2000
+
+    init(_ workspace: KeyWorkspace) { self.workspace = workspace }
+
+    /// Takes the topic's newest plan that `fits`, which runs under a lock.
+    package func take<Plan: AnyObject>(of topic: Uuid, where fits: (Plan) -> Bool) -> Plan? {
+        let taken: Entry? = entries.withLock { entries in
+            entries.lastIndex { $0.topic == topic && ($0.plan as? Plan).map(fits) == true }
+                .map { entries.remove(at: $0) }
+        }
+        workspace.account.enter(-(taken?.byteCount ?? 0))
+        return taken?.plan as? Plan
+    }
+
+    /// Keeps a plan that its caller no longer uses, and drops the oldest ones for which there is no room.
+    package func keep(_ plan: AnyObject, of topic: Uuid, byteCount: Int) {
+        let limit: Int = workspace.cacheBytes / 2
+        guard byteCount <= limit else { return }
+        let entry: Entry = Entry(topic: topic, plan: plan, byteCount: byteCount)
+        workspace.account.enter(byteCount)
+        entries.withLock { $0.append(entry) }
+        drop { $0.count > Self.maxCount || $0.reduce(0) { $0 + $1.byteCount } > limit }
+    }
+
+    /// Drops the plans that nobody asks for any more.
+    func tidy(now: Instant) { drop { now.milliseconds(since: $0[0].lastUse) > Self.maxIdleMs } }
+
+    private func drop(while isDue: ([Entry]) -> Bool) {
+        while let oldest = entries.withLock({ $0.isEmpty || !isDue($0) ? nil : $0.removeFirst() }) {
+            workspace.account.enter(-oldest.byteCount)
+        }
+    }
+}
