@@ -218,8 +218,9 @@ package final class HttpExchange: Sendable {
     private func ask(_ request: RouteRequest) {
         let hasSlot = capacity.lane(of: route).start { [self] slot in
             let held: Lock<RouteLane.Slot?> = Lock(slot)
-            let reply = HttpReply { [self] in
-                guard let other = capacity.polls.takeSlot() else { return false }
+            // A streamed answer keeps its call, and so this function, which therefore must not keep the exchange.
+            let reply = HttpReply { [polls = capacity.polls] in
+                guard let other = polls.takeSlot() else { return false }
                 _ = held.withLock { exchange(&$0, with: other) }
                 return true
             } to: { [self] answer in
