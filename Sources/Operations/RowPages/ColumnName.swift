@@ -19,6 +19,12 @@ package struct ColumnName: Hashable, CustomStringConvertible {
         self.init(atFrontOf: &rest, before: nil)
     }
 
+    /// Whether both have the same bytes; `String` would take an accent for the same, however it is encoded.
+    package static func == (one: Self, other: Self) -> Bool {
+        one.isStar == other.isStar
+            && one.steps.elementsEqual(other.steps) { $0.utf8.elementsEqual($1.utf8) }
+    }
+
     /// Reads names with commas between them; blanks around a name do not count.
     package static func list(_ text: String) -> [ColumnName] {
         var rest: ArraySlice<UInt8> = Array(text.utf8).drop { $0 <= 0x20 }
