@@ -135,16 +135,15 @@ private struct Program: ~Copyable {
     private static func fill(_ step: Step, with payload: RawSpan, _ cells: inout Cells)
         throws(DataError)
     {
-        guard step.leaf >= 0 else { return }
         switch step.action {
         case .json:
             var scanner = JSONScanner(payload)
             scanner.value()
             if !scanner.finish() { try scanner.check() }
-            cells.rows.append(
-                payload.extracting(droppingFirst: payload.endOfByteOrderMark), to: step.leaf)
+            cells.put(payload.extracting(droppingFirst: payload.endOfByteOrderMark), step.leaf, 0)
         case .variant:
             try cells.variant.encode(payload)
+            guard step.leaf >= 0 else { return }
             cells.rows.append(cells.variant.metadata, to: step.leaf)
             cells.rows.append(cells.variant.value, to: step.leaf + 1)
             cells.isLossy = cells.variant.isLossy
