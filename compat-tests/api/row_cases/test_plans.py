@@ -1,6 +1,7 @@
 """A broker keeps plans, layouts of keys and values between calls. No answer may show that."""
 
 import itertools
+import json
 import random
 import re
 import zlib
@@ -113,3 +114,35 @@ def test_a_key_that_gets_a_second_spelling_has_its_newest_row(api):
         topic.write([{"id": 1, "n": n}])
         for _ in range(3):
             assert topic.look_up(BY_ID, [[1]], columns="n") == [(n,)]
+
+
+def test_a_key_with_a_padded_varint_replaces_its_row(api):
+    topic = Topic(api, "padded", {"id": "long", "n": "long"}, *INDEXED, key=["id"])
+    for n, key in enumerate([shortest := topic.key({"id": 1}), shortest[:5] + b"\x82\x00"]):
+        write(api, topic.name, [{"key": key, "value": topic.value({"id": 1, "n": n})}])
+        assert topic.look_up(BY_ID, [[1]], columns="n") == [(n,)]
+
+
+def test_queries_that_differ_only_in_the_encoding_of_an_accent_have_their_own_plans(api):
+    names = ["caf\u00e9", "cafe\u0301"]
+    create(api, "accents", 1)
+    properties = {"s": {"type": "string"}} | {name: {"type": "integer"} for name in names}
+    _, frame = register(api, "accents-value", {"type": "object", "properties": properties}, "JSON")
+    write(api, "accents", [frame + json.dumps({"s": name, names[0]: 0, names[1]: 1}).encode() for name in names])
+
+    def rows(**query):
+        return tuples(arrow(api, "/topics/accents/partitions/0/rows", None, 200, **{"from": 0}, **query)[0])
+
+    assert [rows(columns="s", filter=f"s = '{name}'") for name in names] == [[(name,)] for name in names]
+    assert [rows(columns=name) for name in names] == [[(0,), (0,)], [(1,), (1,)]]
+
+
+@pytest.mark.parametrize("mode", ["string", "json"])
+def test_a_value_without_a_schema_is_checked_if_only_an_older_column_is_read(api, mode):
+    topic = Topic(api, f"older-{mode}", {"id": "long"}, "strom.lake.value=schema")
+    topic.value = topic.encoder("other", record("Row", n="long"))
+    topic.write([{"n": 100}])
+    topic.page()
+    assert topic.pages(columns="n") == [(100,)]
+    topic.configure({"strom.lake.value": mode})
+    assert "offset 0" in topic.page(422, columns="n")

@@ -28,7 +28,7 @@ package final class KeyIdentity {
     private let route: Route
     /// Nil if the payloads are JSON.
     private let shape: Shape?
-    /// Whether no two payloads have one identity, and each is the encoding that any writer chooses for its value.
+    /// Whether no two payloads have one identity, unless one of them has a padded varint.
     package let isExact: Bool
     /// Whether the printed text of a key is its identity, unless that has an escape or a null.
     private let printsInOrder: Bool
@@ -73,6 +73,15 @@ package final class KeyIdentity {
             return !isInner && type.fields.allSatisfy { isExact($0.type, in: types, isInner: true) }
         default: return false
         }
+    }
+
+    /// Whether a payload may have a varint with more bytes than its number needs; such a one ends with a zero.
+    package static func mayBePadded(_ payload: RawSpan) -> Bool {
+        for index in stride(from: 1, to: payload.byteCount, by: 1)
+        where payload[at: index] == 0 && payload[at: index - 1] >= 0x80 {
+            return true
+        }
+        return false
     }
 
     /// Whether equal keys of this schema have equal bytes, which only Avro without lists and maps ensures.

@@ -99,7 +99,9 @@ package final class TopicKeys {
                 like: key.extracting(reader.router.payload), frame: route.bytes,
                 isInHeader: isInHeader)
             : KeyForm(frame: route.bytes, isInHeader: isInHeader)
-        isExact = identity.isExact && !isInHeader && converter?.converts != true
+        isExact =
+            identity.isExact && !isInHeader && converter?.converts != true
+            && !KeyIdentity.mayBePadded(key.extracting(reader.router.payload))
         var whole: [UInt8] = []
         whole.reserveCapacity(identity.typeName.utf8.count + 1 + bytes.count)
         whole += identity.typeName.utf8

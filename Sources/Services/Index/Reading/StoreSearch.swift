@@ -176,10 +176,13 @@ struct StoreSearch {
     }
 
     private func mayHaveOtherSpellings(_ asked: WantedKey) -> Bool {
+        let key: [UInt8] = asked.key
         switch spelling {
-        case .none, .plain: !asked.spellings.isEmpty
-        case .framed(let frame): !asked.key.starts(with: frame)
-        case .loose: true
+        case .none, .plain: return !asked.spellings.isEmpty
+        case .framed(let frame):
+            let payload: RawSpan = unsafe key.span.bytes.extracting(droppingFirst: frame.count)
+            return !key.starts(with: frame) || KeyIdentity.mayBePadded(payload)
+        case .loose: return true
         }
     }
 
