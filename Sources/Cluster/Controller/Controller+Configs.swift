@@ -41,7 +41,7 @@ extension Controller {
                 .filter {
                     ![
                         TopicConfiguration.closingName, DivergedKeys.overrideName,
-                        TopicSettings.disklessName,
+                        TopicSettings.disklessName, LakeTable.erasedName,
                     ].contains($0)
                 }
                 .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }

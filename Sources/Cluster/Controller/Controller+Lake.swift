@@ -47,8 +47,13 @@ extension Draft {
         for newer in endings.map({ name + $0 }) where values[newer] != nil {
             try checkUpgraded(for: newer, to: 2)
         }
+        for newer in [".numeric.scale", ".unwrap.placeholder", ".vectors"].map({ name + $0 })
+        where values[newer] != nil {
+            try checkUpgraded(for: newer, to: 3)
+        }
         guard let settings = TableConfiguration(overrides: values) else { return }
         try checkShape(of: values, replacing: present, of: topic)
+        try checkFormats(of: settings, replacing: present, of: topic)
         if let before = TableConfiguration(overrides: present) {
             guard settings.hasVariant, !before.hasVariant else { return }
             throw .conflict(
@@ -66,6 +71,21 @@ extension Draft {
                 "\(name) needs a store that all brokers share: set strom.lake.store or strom.tier "
                     + "on every node, to s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER")
         }
+    }
+
+    /// Refuses to add a format that could not read the older files of the topic's table.
+    private func checkFormats(
+        of settings: TableConfiguration, replacing present: [String: String], of topic: String
+    ) throws(SettingError) {
+        let before: [String] = TableConfiguration(assuming: present).formats + ["iceberg"]
+        guard let table = image.topics[topic].flatMap({ image.lakeTables[topic: $0.id] }),
+            table.pointer.isWidened, table.outsideName == nil,
+            let format = settings.formats.first(where: { !before.contains($0) })
+        else { return }
+        throw .conflict(
+            [TopicSettings.lakeName],
+            "a column of the table of \(topic) was widened, so \(format) could not read its older "
+                + "files: keep to iceberg, or drop the table and begin another")
     }
 
     /// Finalizes the feature before the first setting for tables, and frees the topic's name for its table.
@@ -114,6 +134,9 @@ extension Draft {
                     "The topic \(topic.name) still fills the table. Remove its setting "
                         + "\(TopicSettings.lakeName) first.")
             }
+            if let topic = image.topics[table.topicID], table.pointer.erasureCount > 0 {
+                add(.config(ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: "true")))
+            }
             table.state = .dropped
             add(.lakeTable(LakeTableRecord(table)))
         case .forget(let id):
@@ -138,6 +161,9 @@ extension Draft {
         var table = present ?? LakeTable(id: id, of: topic.id, called: topic.name, pointer)
         table.pointer = pointer
         if present == nil { try checkRoom(for: table.byteCount, isNew: false) }
+        if image.overrides(of: .topic(topic.name))[LakeTable.erasedName] != nil {
+            add(.config(ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: nil)))
+        }
         if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
             // The committer has given the suffix to the table that had this name in the outside catalog.
             for var earlier in image.lakeTables.all

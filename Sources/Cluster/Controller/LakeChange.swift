@@ -26,12 +26,14 @@ package enum LakeChange: Sendable, Equatable {
     package init?(_ request: AlterLakeTableRequest) {
         switch Action(rawValue: request.action) {
         case .commit:
-            let pointer = LakeTable.Pointer(
+            var pointer = LakeTable.Pointer(
                 location: request.location, version: request.version,
                 metadataKey: request.metadataKey,
                 positions: .init(
                     nextOffsets: request.nextOffsets, lastEpochs: request.lastEpochs,
                     epochEnds: request.epochEnds), shape: TableShape(bits: request.shape))
+            pointer.erasureCount = request.erasureCount
+            pointer.isWidened = request.isWidened
             self = .commit(
                 table: request.tableId, topic: request.topicId, pointer,
                 in: LeaderEpoch(rawValue: request.leaderEpoch))
@@ -61,6 +63,8 @@ package enum LakeChange: Sendable, Equatable {
             request.lastEpochs = pointer.positions.map(\.lastEpoch.rawValue)
             request.epochEnds = pointer.positions.epochEnds
             request.shape = pointer.shape.bits
+            request.erasureCount = pointer.erasureCount
+            request.isWidened = pointer.isWidened
         case .drop(let table):
             request.action = Action.drop.rawValue
             request.tableId = table

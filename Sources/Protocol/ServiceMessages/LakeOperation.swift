@@ -32,12 +32,14 @@ package enum LakeOperation: Int8, Sendable {
     case delete
     /// Lists the keys of an upsert table's rows in a range of offsets, each as a ``RetiredKey``.
     case retiredKeys
+    /// Asks a leader for the rows of the first records in a range of offsets, as it would write them now.
+    case sample
 
     /// Whether only brokers may request it.
     package var isOfBrokers: Bool {
         switch self {
         case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys: false
-        case .listOffsets, .write, .offsets, .precheck, .upsert, .values, .keys: true
+        case .listOffsets, .write, .offsets, .precheck, .upsert, .values, .keys, .sample: true
         }
     }
 }

@@ -16,7 +16,8 @@ package struct AccessRule: Sendable {
         switch acls.ruling(on: right.operation, right.type, name, for: subject) {
         case .allowed: true
         case .denied: false
-        case .open: isOpenWithoutAcl
+        // No topic's name begins with `@`, which stands for the table of a deleted one.
+        case .open: isOpenWithoutAcl && (right.type != .topic || name.first != "@")
         }
     }
 

@@ -35,6 +35,18 @@ extension TopicSettings {
             "debezium makes an upsert table with the columns of the source table, from Debezium's change events. It is fixed when the table is made."
         ),
         Setting(
+            "strom.lake.unwrap.placeholder", .string, "", update: .clusterWide,
+            "The unavailable.value.placeholder of the topic's connector, which Debezium sends for a large value that has not changed. An empty value means Debezium's default."
+        ),
+        Setting(
+            "strom.lake.numeric.scale", .int, "-1", in: .between(-1, 38), update: .clusterWide,
+            "Digits after the point for decimals whose schema has no scale, such as PostgreSQL's plain numeric. They become decimals of 38 digits. -1 makes them text."
+        ),
+        Setting(
+            "strom.lake.vectors", .list, "", in: .columnLengths, update: .clusterWide,
+            "Columns whose lists of floats have a fixed length, such as embedding:384. The copy to Lance makes them vector columns."
+        ),
+        Setting(
             "strom.lake.mapping", .string, "auto", in: .oneOf(["auto", "1", "2"]),
             update: .clusterWide,
             "Version of the rules by which fields become columns. 1 is that of Strom 0.2, and auto the newest that the cluster's feature level allows. It is fixed when the table is made."

@@ -23,6 +23,8 @@ extension Setting {
         case login
         /// What ``PartitionTerm`` reads.
         case partitionTerms
+        /// A list of `COLUMN:LENGTH`.
+        case columnLengths
         /// What ``ShareOffsetReset`` reads.
         case offsetReset
         /// What ``IndexedField`` reads.
@@ -79,6 +81,7 @@ extension Setting {
         case .offsetReset: "earliest, latest or by_duration:PnDTnHnMn.nS"
         case .indexedFields:
             "a list of key and up to \(IndexedField.maxFields) of key.FIELD, value.FIELD and headers.NAME"
+        case .columnLengths: "a list of COLUMN:LENGTH, with lengths from 1 to 65535"
         case .partitionTerms:
             "none, or a list of up to \(PartitionTerm.maxTerms) of COLUMN, year(COLUMN), month(COLUMN), "
                 + "day(COLUMN), hour(COLUMN), bucket(N, COLUMN) and truncate(N, COLUMN)"
@@ -148,6 +151,9 @@ extension Setting {
         case .listOf(let words): isDistinct && items.allSatisfy(words.contains)
         case .distinct: isDistinct
         case .indexedFields: items.isEmpty || isDistinct && IndexedField.list(items) != nil
+        case .columnLengths:
+            isDistinct
+                && items.map { $0.split(separator: ":") }.allSatisfy { $0.count == 2 && UInt16($0[1]) ?? 0 > 0 }
         case .nonEmptyList: isDistinct && !items.isEmpty
         case .replicas: items == ["*"] || items.allSatisfy(isReplica)
         default: true

@@ -12,6 +12,12 @@ package final class TableConfiguration: Sendable, Equatable {
     package let histories: [TableHistory]
     /// Whether `strom.lake.unwrap` is `debezium`.
     package let unwraps: Bool
+    /// Nil for Debezium's default.
+    package let placeholder: String?
+    /// Nil if decimals without a scale in their schema are text.
+    package let numericScale: Int?
+    /// The items of `strom.lake.vectors`.
+    package let vectors: [String]
     /// The number in `strom.lake.mapping`; nil for `auto`.
     package let mapping: Int?
     package let deleteLagMs: Int64
@@ -46,6 +52,9 @@ package final class TableConfiguration: Sendable, Equatable {
         mode = text("strom.lake.mode")
         histories = listItems(text("strom.lake.history")).compactMap { TableHistory(rawValue: $0) }
         unwraps = text("strom.lake.unwrap") == "debezium"
+        placeholder = Optional(text("strom.lake.unwrap.placeholder")).flatMap { $0.isEmpty ? nil : $0 }
+        numericScale = Int(text("strom.lake.numeric.scale")).flatMap { $0 < 0 ? nil : $0 }
+        vectors = listItems(text("strom.lake.vectors"))
         mapping = Int(text("strom.lake.mapping"))
         deleteLagMs = Int64(text("strom.lake.delete.lag.ms")) ?? 0
         partitioning = PartitionTerm.list(text("strom.lake.partition.by")) ?? []
@@ -77,6 +86,8 @@ package final class TableConfiguration: Sendable, Equatable {
             && left.mode == right.mode && left.histories == right.histories
             && left.deleteLagMs == right.deleteLagMs
             && left.unwraps == right.unwraps && left.mapping == right.mapping
+            && left.placeholder == right.placeholder && left.numericScale == right.numericScale
+            && left.vectors == right.vectors
     }
 }
 

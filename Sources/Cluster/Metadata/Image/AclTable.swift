@@ -157,6 +157,11 @@ extension AclTable {
         return ruling
     }
 
+    /// Whether any ACL applies to a resource.
+    package func hasAny(on type: ResourceType, _ name: String) -> Bool {
+        patterns(of: type, for: name).contains { counts[$0] != nil }
+    }
+
     /// Whether a client may do something with any resource of a type, by the ACLs alone.
     package func allowsAny(
         _ operation: AclOperation, _ type: ResourceType, for subject: AclSubject

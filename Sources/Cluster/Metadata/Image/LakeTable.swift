@@ -26,6 +26,10 @@ package struct LakeTable: Sendable, Equatable {
         package var positions: [Position]
         /// The same in all versions.
         package var shape: TableShape
+        /// How often rows or keys were erased from it; both this and the next need level 3 of the cluster.
+        package var erasureCount: Int32 = 0
+        /// Whether its older files may have a narrower type for a column, which only Iceberg can read.
+        package var isWidened: Bool = false
 
         package init(
             location: String, version: Int64, metadataKey: String, positions: [Position],
@@ -83,6 +87,9 @@ package struct LakeTable: Sendable, Equatable {
     /// The pointer of a table in an outside catalog has this prefix and its name there in place of a metadata key.
     package static let outsideMark: String = "rest:"
 
+    /// The hidden override of a topic whose dropped table had erased rows; it lasts until the next table's first commit.
+    package static let erasedName: String = "strom.erased"
+
     /// Its name in the outside catalog; nil if the pointer is its commit.
     package var outsideName: String? {
         let key = pointer.metadataKey
@@ -120,6 +127,8 @@ extension LakeTable {
                     epochEnds: record.epochEnds), shape: TableShape(bits: record.shape)))
         name = record.name
         hadNamesake = record.hadNamesake
+        pointer.erasureCount = record.erasureCount
+        pointer.isWidened = record.isWidened
         state = State(rawValue: record.state) ?? .inherited
     }
 }
@@ -140,5 +149,7 @@ extension LakeTableRecord {
         lastEpochs = table.pointer.positions.map(\.lastEpoch.rawValue)
         epochEnds = table.pointer.positions.epochEnds
         shape = table.pointer.shape.bits
+        erasureCount = table.pointer.erasureCount
+        isWidened = table.pointer.isWidened
     }
 }

@@ -22,6 +22,8 @@ package struct AlterLakeTableRequest: RequestMessage {
     package var lastEpochs: [Int32] = []
     package var epochEnds: String = ""
     package var shape: Int8 = 0
+    package var erasureCount: Int32 = 0
+    package var isWidened: Bool = false
 
     package init() {}
 
@@ -42,6 +44,8 @@ package struct AlterLakeTableRequest: RequestMessage {
             switch tag {
             case 0: epochEnds = reader.string(true)
             case 1: shape = reader.int8()
+            case 2: erasureCount = reader.int32()
+            case 3: isWidened = reader.bool()
             default: break
             }
         }
@@ -68,6 +72,16 @@ package struct AlterLakeTableRequest: RequestMessage {
         if shape != 0 {
             writer.begin(1, &tags)
             writer.int8(shape)
+            writer.end(&tags)
+        }
+        if erasureCount != 0 {
+            writer.begin(2, &tags)
+            writer.int32(erasureCount)
+            writer.end(&tags)
+        }
+        if isWidened {
+            writer.begin(3, &tags)
+            writer.bool(isWidened)
             writer.end(&tags)
         }
     }

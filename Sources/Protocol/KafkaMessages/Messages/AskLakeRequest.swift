@@ -17,6 +17,7 @@ package struct AskLakeRequest: RequestMessage {
     package var partitions: [Partitions] = []
     package var order: Order = Order()
     package var deletion: Deletion = Deletion()
+    package var awaitsDefaults: Bool = false
 
     package init() {}
 
@@ -32,6 +33,7 @@ package struct AskLakeRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: deletion = Deletion(fieldsFrom: &reader, version: version)
+            case 1: awaitsDefaults = reader.bool()
             default: break
             }
         }
@@ -49,6 +51,11 @@ package struct AskLakeRequest: RequestMessage {
         if !deletion.holdsDefaults {
             writer.begin(0, &tags)
             deletion.encode(to: &writer, version: version)
+            writer.end(&tags)
+        }
+        if awaitsDefaults {
+            writer.begin(1, &tags)
+            writer.bool(awaitsDefaults)
             writer.end(&tags)
         }
     }

@@ -18,6 +18,10 @@ package struct AskLakeResponse: ResponseMessage {
     package var findings: Findings = Findings()
     package var removedFiles: [UInt8] = []
     package var deletions: [Deletions] = []
+    package var sourceLayouts: [UInt8] = []
+    package var truncatedEnd: Int64 = 0
+    package var lacksDefaults: Bool = false
+    package var clockMs: Int64 = 0
 
     package init() {}
 
@@ -35,6 +39,10 @@ package struct AskLakeResponse: ResponseMessage {
             switch tag {
             case 0: removedFiles = reader.bytes(true)
             case 1: deletions = reader.structs(true, version)
+            case 2: sourceLayouts = reader.bytes(true)
+            case 3: truncatedEnd = reader.int64()
+            case 4: lacksDefaults = reader.bool()
+            case 5: clockMs = reader.int64()
             default: break
             }
         }
@@ -58,6 +66,26 @@ package struct AskLakeResponse: ResponseMessage {
         if !deletions.isEmpty {
             writer.begin(1, &tags)
             writer.structs(deletions, true, version)
+            writer.end(&tags)
+        }
+        if !sourceLayouts.isEmpty {
+            writer.begin(2, &tags)
+            writer.bytes(sourceLayouts, true)
+            writer.end(&tags)
+        }
+        if truncatedEnd != 0 {
+            writer.begin(3, &tags)
+            writer.int64(truncatedEnd)
+            writer.end(&tags)
+        }
+        if lacksDefaults {
+            writer.begin(4, &tags)
+            writer.bool(lacksDefaults)
+            writer.end(&tags)
+        }
+        if clockMs != 0 {
+            writer.begin(5, &tags)
+            writer.int64(clockMs)
             writer.end(&tags)
         }
     }
@@ -166,6 +194,9 @@ package struct AskLakeResponse: ResponseMessage {
         package var filesWithoutDefaults: Int64 = -1
         package var splitFields: [SplitFields] = []
         package var maySplitKeys: Bool = false
+        package var remarks: [String] = []
+        package var mayBeShared: Bool = false
+        package var hasErasures: Bool = false
 
         package init() {}
 
@@ -195,6 +226,9 @@ package struct AskLakeResponse: ResponseMessage {
                 case 1: filesWithoutDefaults = reader.int64()
                 case 2: splitFields = reader.structs(true, version)
                 case 3: maySplitKeys = reader.bool()
+                case 4: remarks = reader.strings(true)
+                case 5: mayBeShared = reader.bool()
+                case 6: hasErasures = reader.bool()
                 default: break
                 }
             }
@@ -240,6 +274,21 @@ package struct AskLakeResponse: ResponseMessage {
                 writer.bool(maySplitKeys)
                 writer.end(&tags)
             }
+            if !remarks.isEmpty {
+                writer.begin(4, &tags)
+                writer.strings(remarks, true)
+                writer.end(&tags)
+            }
+            if mayBeShared {
+                writer.begin(5, &tags)
+                writer.bool(mayBeShared)
+                writer.end(&tags)
+            }
+            if hasErasures {
+                writer.begin(6, &tags)
+                writer.bool(hasErasures)
+                writer.end(&tags)
+            }
         }
 
         /// What one of `splitFields` holds.
@@ -276,6 +325,8 @@ package struct AskLakeResponse: ResponseMessage {
         package var deletedRows: Int64 = 0
         package var splitKeyCount: Int64 = 0
         package var splitKeys: [SplitKeys] = []
+        package var sampledRows: Int64 = 0
+        package var changedRows: Int64 = 0
 
         package init() {}
 
@@ -294,6 +345,8 @@ package struct AskLakeResponse: ResponseMessage {
                 case 0: deletedRows = reader.int64()
                 case 1: splitKeyCount = reader.int64()
                 case 2: splitKeys = reader.structs(true, version)
+                case 3: sampledRows = reader.int64()
+                case 4: changedRows = reader.int64()
                 default: break
                 }
             }
@@ -322,6 +375,16 @@ package struct AskLakeResponse: ResponseMessage {
             if !splitKeys.isEmpty {
                 writer.begin(2, &tags)
                 writer.structs(splitKeys, true, version)
+                writer.end(&tags)
+            }
+            if sampledRows != 0 {
+                writer.begin(3, &tags)
+                writer.int64(sampledRows)
+                writer.end(&tags)
+            }
+            if changedRows != 0 {
+                writer.begin(4, &tags)
+                writer.int64(changedRows)
                 writer.end(&tags)
             }
         }

@@ -33,6 +33,7 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
         package var topicId: Uuid = .zero
         package var topicName: String = ""
         package var partitions: [Int32] = []
+        package var subscribedMs: Int64 = 0
 
         package init() {}
 
@@ -40,14 +41,25 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
             topicId = reader.uuid()
             topicName = reader.string(true)
             partitions = reader.int32s(true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: subscribedMs = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             writer.uuid(topicId)
             writer.string(topicName, true)
             writer.int32s(partitions, true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if subscribedMs != 0 {
+                writer.begin(10000, &tags)
+                writer.int64(subscribedMs)
+                writer.end(&tags)
+            }
         }
     }
 

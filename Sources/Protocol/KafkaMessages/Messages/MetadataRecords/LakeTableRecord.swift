@@ -21,6 +21,8 @@ package struct LakeTableRecord: TypedMessage {
     package var epochEnds: String = ""
     package var shape: Int8 = 0
     package var hadNamesake: Bool = false
+    package var erasureCount: Int32 = 0
+    package var isWidened: Bool = false
 
     package init() {}
 
@@ -41,6 +43,8 @@ package struct LakeTableRecord: TypedMessage {
             case 0: epochEnds = reader.string(true)
             case 1: shape = reader.int8()
             case 2: hadNamesake = reader.bool()
+            case 3: erasureCount = reader.int32()
+            case 4: isWidened = reader.bool()
             default: break
             }
         }
@@ -71,6 +75,16 @@ package struct LakeTableRecord: TypedMessage {
         if hadNamesake {
             writer.begin(2, &tags)
             writer.bool(hadNamesake)
+            writer.end(&tags)
+        }
+        if erasureCount != 0 {
+            writer.begin(3, &tags)
+            writer.int32(erasureCount)
+            writer.end(&tags)
+        }
+        if isWidened {
+            writer.begin(4, &tags)
+            writer.bool(isWidened)
             writer.end(&tags)
         }
     }
