@@ -43,11 +43,13 @@ extension Draft {
 
     /// Writes the balancer's moves, if they have changed.
     package mutating func note(_ moves: BalancerMoves) {
-        let text = moves.text
-        guard text != image.overrides(of: BalancerMoves.resource)[BalancerMoves.name] else {
-            return
-        }
-        add(.config(ConfigRecord(BalancerMoves.resource, name: BalancerMoves.name, value: text)))
+        note(moves.text, ofBalancer: BalancerMoves.name)
+    }
+
+    /// Writes one of the balancer's notes, if it has changed.
+    package mutating func note(_ text: String?, ofBalancer name: String) {
+        guard text != image.overrides(of: BalancerMoves.resource)[name] else { return }
+        add(.config(ConfigRecord(BalancerMoves.resource, name: name, value: text)))
     }
 
     private func name(of key: PartitionKey) -> TopicPartition? {

@@ -69,7 +69,9 @@ package final class BalanceService: Service {
             $0.balancer = nil
         }
         _ = try? broker.controller.decide(now: broker.wallTime) { draft in
-            MoveQueue.tidy(&draft, rate: nil) { _ in true }
+            var empty = MoveHistory()
+            empty.store(in: &draft)
+            return MoveQueue.tidy(&draft, rate: nil) { _ in true }
         }
     }
 
@@ -93,7 +95,7 @@ package final class BalanceService: Service {
             state.reports.forgetDeleted(in: image)
             return (state.reports, state.balancer)
         }
-        var balancer = known.flatMap { $0.epoch == epoch ? $0 : nil } ?? Balancer(epoch: epoch)
+        var balancer = known.flatMap { $0.epoch == epoch ? $0 : nil } ?? Balancer(epoch: epoch, returnsLeaders: broker.configuration.replication.returnsLeaders)
         // What cannot be written now is tried again.
         let begun = try? balancer.step(
             broker.controller, reports, settings, at: broker.clock(), wallTime: broker.wallTime)

@@ -10,7 +10,7 @@ import Syscalls
 ///
 /// Each step checks the cluster's health, cancels moves that must end, and pauses if moving is unsafe. Otherwise it
 /// makes a plan when the last one is done, and feeds it to the ``MoveQueue``. Replacing dead brokers takes precedence
-/// over balancing. A new controller starts with a new balancer, and finds the running moves in the metadata.
+/// over balancing. A new controller starts with a new balancer, and finds the running moves and the ``MoveHistory`` in the metadata.
 struct Balancer: Sendable {
     /// This many plans in a row must find an imbalance before anything moves, so that a short burst moves nothing.
     ///
@@ -21,13 +21,17 @@ struct Balancer: Sendable {
     private(set) var status: BalanceStatus = BalanceStatus()
     private var queue: MoveQueue = MoveQueue()
     private var history: MoveHistory = MoveHistory()
-    private var downSince: [Int32: Instant] = [:]
+    /// Whether `auto.leader.rebalance.enable` is true.
+    private let returnsLeaders: Bool
     /// The time and metadata offset of the last check; without new metadata, the next one waits up to five seconds.
     private var lastCheck: (time: Instant, offset: Offset)?
     private var plannedAt: Instant?
     private var unevenPlans: Int = 0
 
-    init(epoch: LeaderEpoch) { self.epoch = epoch }
+    init(epoch: LeaderEpoch, returnsLeaders: Bool = true) {
+        self.epoch = epoch
+        self.returnsLeaders = returnsLeaders
+    }
 
     /// About what it keeps in memory between two steps.
     var byteCount: Int { ((status.plan?.count ?? 0) + history.count) * PlannedMove.byteCount }
@@ -43,9 +47,13 @@ struct Balancer: Sendable {
         {
             return []
         }
+        if lastCheck == nil { history = MoveHistory(in: image, at: now, wallTime: wallTime) }
         lastCheck = (now, image.offset)
         let health = ClusterHealth(image, reports, controller.diskReports, settings, at: now)
-        let dead = dead(of: health.down, in: image, settings, at: now)
+        // Time in maintenance does not count.
+        let downtimes = history.note(down: health.down.filter { image.mode(of: $0) == .active }, at: now, wallTime: wallTime)
+        let dead = downtimes.filter { settings.replaceAfterMs >= 0 && $0.value >= settings.replaceAfterMs }.keys.sorted()
+        try storeHistory(by: controller, at: wallTime)
         let own = try controller.decide(now: wallTime) { draft in
             MoveQueue.tidy(&draft, rate: settings.bytesPerSecond) { partition in
                 !settings.moves || !image.nodes(listedBy: NodeMode.leavingSetting).isEmpty
@@ -56,8 +64,8 @@ struct Balancer: Sendable {
             }
         }.value
         let running = dead.isEmpty ? own.targets.count : own.copyingCount(in: image)
-        let isDown = health.down.first.map { "node \($0) is down" }
-        if let reason = health.obstacle ?? (dead.isEmpty ? isDown ?? health.degradation : nil) {
+        let degradation = health.degradation(in: image, without: dead)
+        if let reason = health.obstacle ?? (dead.isEmpty ? degradation : nil) {
             queue = MoveQueue()
             unevenPlans = 0
             plannedAt = nil
@@ -66,20 +74,20 @@ struct Balancer: Sendable {
             return []
         }
         let hasNewDead = dead != queue.dead
-        if hasNewDead || !settings.moves { queue = MoveQueue(dead: dead) }
+        if hasNewDead || !settings.moves || degradation != nil && !queue.isRepair { queue = MoveQueue(dead: dead) }
         let isDue = plannedAt.map { now.milliseconds(since: $0) >= settings.intervalMs } ?? true
         let isIdle = queue.waiting.isEmpty && (running == 0 || !dead.isEmpty)
         if hasNewDead || isIdle && isDue {
             plannedAt = now
             history.forget(olderThanMs: settings.windowMs, at: now)
-            let (moves, short) = plan(image, health, reports, settings)
+            let (moves, short) = plan(image, health, reports, settings, mayBalance: degradation == nil && running == 0)
             consider(moves, short: short, in: image, settings)
             // A plan assumes that the preferred replicas lead.
-            if settings.moves, dead.isEmpty { try controller.returnLeaders(now: wallTime) }
+            if settings.moves, returnsLeaders, !queue.isRepair, degradation == nil { try controller.returnLeaders(now: wallTime) }
         }
         let pending = running + queue.waiting.count
         guard pending > 0 else { return [] }
-        let purpose = dead.first.map { ", to replace node \($0)" } ?? ""
+        let purpose = dead.first.map { ", to replace node \($0)" }.flatMap { queue.isRepair ? $0 : nil } ?? ""
         setStatus(.moving, "\(Self.partitions(pending)) left\(purpose)", pending: pending)
         let (rest, begun) = try controller.decide(now: wallTime) { [queue] draft in
             var rest = queue
@@ -88,33 +96,28 @@ struct Balancer: Sendable {
         }.value
         queue = rest
         for move in begun {
-            if dead.isEmpty { history.note(move, at: now) }
+            if !queue.isRepair { history.note(move, at: now, wallTime: wallTime) }
             status.moveCount += 1
             status.movedBytes &+= move.bytes * Int64(move.added.count)
         }
+        if !begun.isEmpty { try storeHistory(by: controller, at: wallTime) }
         return begun
     }
 
-    /// The brokers that were down for so long that they are replaced; time in maintenance does not count.
-    private mutating func dead(
-        of down: [Int32], in image: MetadataImage, _ settings: BalanceConfiguration, at now: Instant
-    ) -> [Int32] {
-        var since: [Int32: Instant] = [:]
-        for broker in down where image.mode(of: broker) == .active {
-            since[broker] = downSince[broker] ?? now
-        }
-        downSince = since
-        guard settings.replaceAfterMs >= 0 else { return [] }
-        return since.filter { now.milliseconds(since: $0.value) >= settings.replaceAfterMs }.keys
-            .sorted()
+    private mutating func storeHistory(by controller: Controller, at wallTime: Timestamp) throws(ClusterError) {
+        history = try controller.decide(now: wallTime) { [history] draft in
+            var stored = history
+            stored.store(in: &draft)
+            return stored
+        }.value
     }
 
-    /// The moves that replace the dead brokers, or else balance the cluster; those that copy the least come first.
+    /// The moves that replace the dead brokers, or if there are none, those that balance the other partitions; those that copy the least come first.
     ///
     /// `short` are the brokers that would get more if they had the room.
     private mutating func plan(
         _ image: MetadataImage, _ health: ClusterHealth, _ reports: LoadReports,
-        _ settings: BalanceConfiguration
+        _ settings: BalanceConfiguration, mayBalance: Bool
     ) -> (moves: [PlannedMove], short: [Int32]) {
         let own = BalancerMoves(in: image)
         var keys: [PartitionKey] = []
@@ -137,9 +140,16 @@ struct Balancer: Sendable {
         var layout = ClusterLayout(brokers: health.brokers, partitions: partitions)
         status.measure(layout)
         status.brokers = health.brokers.map(\.id)
-        let short =
-            queue.dead.isEmpty
-            ? layout.balance(tolerance: settings.tolerance) : layout.replace(dead: queue.dead)
+        var short: [Int32] = []
+        if !queue.dead.isEmpty {
+            // A repair needs room only for what a partition has now.
+            for (index, key) in keys.enumerated() { partitions[index].bytes = max(reports.partitions[key]?.size ?? 0, 0) }
+            var repaired = ClusterLayout(brokers: health.brokers, partitions: partitions)
+            short = repaired.replace(dead: queue.dead)
+            queue.isRepair = !mayBalance || !short.isEmpty || repaired.partitions.contains { $0.replicas != $0.before }
+            if queue.isRepair { layout = repaired }
+        }
+        if !queue.isRepair { short = layout.balance(tolerance: settings.tolerance) }
         let moves = zip(keys, layout.partitions).filter { $1.replicas != $1.before }.map {
             key, partition in
             PlannedMove(
@@ -160,7 +170,7 @@ struct Balancer: Sendable {
         let count = Self.partitions(plan.count)
         if plan.isEmpty, let node = queue.dead.first {
             let reason =
-                short.isEmpty
+                short.isEmpty || !queue.isRepair
                 ? Self.whyReplicasStay(on: node, in: image) : DiskRoom.shortage(on: short)
             setStatus(.paused, "node \(node) is down, and \(reason)", pending: 0)
         } else if plan.isEmpty, !short.isEmpty {
@@ -170,7 +180,7 @@ struct Balancer: Sendable {
             setStatus(.balanced, "no move is worth making", pending: 0)
         } else if !settings.moves {
             setStatus(.planned, "\(count) would change with strom.balance=on", pending: plan.count)
-        } else if queue.dead.isEmpty, unevenPlans < Self.minUnevenPlans {
+        } else if !queue.isRepair, unevenPlans < Self.minUnevenPlans {
             setStatus(.watching, "\(count) will change if the imbalance lasts", pending: plan.count)
         } else {
             queue.waiting = plan[...]

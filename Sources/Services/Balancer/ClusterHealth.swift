@@ -7,8 +7,8 @@ import Syscalls
 struct ClusterHealth {
     /// The reason why nothing at all may move; nil if there is none.
     private(set) var obstacle: String?
-    /// The reason why nothing may move for the sake of balance; the replicas of dead brokers are still replaced.
-    private(set) var degradation: String?
+    /// The reason, among those of nodes, why nothing may move for the sake of balance.
+    private var nodeTrouble: String?
     /// The brokers with replicas that are fenced or not registered, by ascending id.
     private(set) var down: [Int32] = []
     /// The brokers that run and have reported, with the room that is left when their replicas have caught up.
@@ -24,7 +24,7 @@ struct ClusterHealth {
             if image.mode(of: node) == .leaving {
                 obstacle = "node \(node) is being decommissioned"
             } else {
-                degradation = "node \(node) is in maintenance"
+                nodeTrouble = "node \(node) is in maintenance"
             }
         }
         var reported: [Int32: LoadReports.Disks] = [:]
@@ -39,7 +39,7 @@ struct ClusterHealth {
             entry.mode = image.mode(of: broker.id)
             entry.isCordoned = broker.isCordoned
             if disks[broker.id]?.hasTrouble == true {
-                degradation = degradation ?? "node \(broker.id) has trouble with a disk"
+                nodeTrouble = nodeTrouble ?? "node \(broker.id) has trouble with a disk"
             }
             if report.room < 0 || disks[broker.id]?.hasUnwritableReplicas == true {
                 full.append(broker.id)
@@ -49,7 +49,7 @@ struct ClusterHealth {
             brokers.append(entry)
         }
         countRoom(reported, reports, in: image)
-        examinePartitions(of: image)
+        findDownBrokers(in: image)
         if down.count > image.liveBrokers.count { obstacle = "most brokers are down" }
     }
 
@@ -72,22 +72,25 @@ struct ClusterHealth {
         }
     }
 
-    private mutating func examinePartitions(of image: MetadataImage) {
+    private mutating func findDownBrokers(in image: MetadataImage) {
+        var holders: Set<Int32> = []
+        image.forEachPartition { _, _, partition in holders.formUnion(partition.replicas) }
+        down = holders.subtracting(image.liveBrokers.map(\.id)).sorted()
+    }
+
+    /// Returns why nothing may move for the sake of balance, apart from the `dead` brokers; their replicas are still replaced.
+    func degradation(in image: MetadataImage, without dead: [Int32]) -> String? {
         let own = BalancerMoves(in: image)
-        let live = image.liveBrokers.map(\.id)
+        var reason: String? = down.first { !dead.contains($0) }.map { "node \($0) is down" } ?? nodeTrouble
         image.forEachPartition { _, key, partition in
-            for broker in partition.replicas where !live.contains(broker) && !down.contains(broker)
-            {
-                down.append(broker)
-            }
-            guard degradation == nil else { return }
+            guard reason == nil, !partition.replicas.contains(where: dead.contains) else { return }
             if partition.isMoving, !own.isRunning(key, partition) {
-                degradation = "a reassignment is running"
+                reason = "a reassignment is running"
             } else if !partition.isWhole(without: []) {
-                degradation = "not all replicas are in sync"
+                reason = "not all replicas are in sync"
             }
         }
-        down.sort()
+        return reason
     }
 }
 

@@ -27,8 +27,9 @@ struct MoveQueue: Sendable {
     private static let maxElections: Int = 100
 
     var waiting: ArraySlice<PlannedMove> = []
-    /// The brokers whose replicas the plan replaces.
+    /// The brokers that count as dead, and whether the plan replaces their replicas.
     var dead: [Int32] = []
+    var isRepair: Bool = false
 
     /// Forgets the balancer's moves that have ended, and cancels those of pinned topics and those for which `mustEnd` holds.
     ///

@@ -19,10 +19,15 @@ struct BalancerWorld {
     let settings: BalanceConfiguration
     var reports = LoadReports()
 
-    init(settings given: [String: String] = [:]) throws {
+    /// `more` has the replicas of further partitions, whose last is the leader.
+    init(settings given: [String: String] = [:], more: [[Int32]] = []) throws {
         let values = ["strom.balance": "on"].merging(given) { $1 }
         settings = try #require(BalanceConfiguration(cluster: values, given: [:]))
         var image = MetadataImage(clusterID: "")
+        var level = FeatureLevelRecord()
+        level.name = "strom.cluster.version"
+        level.featureLevel = 3
+        image.apply(.featureLevel(level))
         for id: Int32 in 1...3 {
             var broker = RegisterBrokerRecord()
             broker.brokerId = id
@@ -34,14 +39,14 @@ struct BalancerWorld {
         topic.name = "t"
         topic.topicId = Self.topic
         image.apply(.topic(topic))
-        for index in Int32(0)..<3 {
+        for (index, replicas) in zip(Int32(0)..., [[1], [1], [1]] + more) {
             var partition = PartitionRecord()
             partition.topicId = Self.topic
             partition.partitionId = index
-            partition.replicas = [1]
-            partition.isr = [1]
-            partition.directories = [.zero]
-            partition.leader = 1
+            partition.replicas = replicas
+            partition.isr = replicas.filter { $0 <= 3 || replicas.count == 1 }
+            partition.directories = replicas.map { _ in .zero }
+            partition.leader = replicas[replicas.count - 1]
             partition.leaderEpoch = 0
             partition.partitionEpoch = 0
             image.apply(.partition(partition))

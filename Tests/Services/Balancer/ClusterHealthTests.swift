@@ -18,11 +18,11 @@ struct ClusterHealthTests {
     {
         var cluster = try BalancerWorld()
         cluster.report(room: DiskRoom.footprint(of: 8 << 20))
-        #expect(cluster.health().degradation == nil)
+        #expect(cluster.health().degradation(in: cluster.image, without: []) == nil)
         #expect(try cluster.decide { $0.move(BalancerWorld.key(0), to: [2]) })
         let health = cluster.health()
         #expect(health.obstacle == nil)
-        #expect(health.degradation == "a reassignment is running")
+        #expect(health.degradation(in: cluster.image, without: []) == "a reassignment is running")
         #expect(health.brokers.map { $0.room.fits(8 << 20) } == [true, false, true])
     }
 }

@@ -41,7 +41,7 @@ package struct ClusterLayout: Sendable {
         /// The preferred leader first.
         package fileprivate(set) var replicas: [Int32]
         package let before: [Int32]
-        package let bytes: Int64
+        package var bytes: Int64
         /// The bytes a second that its leader takes.
         package var traffic: Double = 0
         /// Whether balancing must leave it as it is.

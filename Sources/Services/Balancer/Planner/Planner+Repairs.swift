@@ -7,10 +7,8 @@ extension Planner {
         for index in places.indices.sorted(by: { partitions[$0].bytes > partitions[$1].bytes })
         where isFree[index] {
             let lost = places[index].filter { dead.contains(ids[$0]) }
-            // A move needs a replica to copy, and does not end while a dead one stays.
-            guard !lost.isEmpty, lost.count < places[index].count,
-                active.count(where: { canTake($0, index) }) >= lost.count
-            else { continue }
+            // A move needs a replica to copy. It does not end while a dead one stays, but makes its copies all the same.
+            guard lost.count < places[index].count else { continue }
             for broker in lost {
                 if let change = replacement(of: broker, in: index, fewerNeighboursThan: .max) {
                     make(change)

@@ -122,6 +122,12 @@ struct PlannerTests {
         #expect(even.balanced.places == [[1, 3]])
     }
 
+    @Test func `of several dead replicas, as many are replaced as fit`() {
+        var layout = ClusterLayout(brokers: brokers(2), partitions: [partition(0, on: [1, 8, 9])])
+        layout.replace(dead: [8, 9])
+        #expect(layout.places == [[1, 2, 9]])
+    }
+
     @Test func `fifty thousand partitions spread over new brokers in one plan`() {
         var dice = Dice(seed: 1)
         let partitions = (0..<50_000).map {

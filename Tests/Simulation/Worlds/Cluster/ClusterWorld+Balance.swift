@@ -45,7 +45,7 @@ extension ClusterWorld {
     }
 
     private var isBalancing: Bool {
-        newestImage?.overrides(of: BalancerMoves.resource).isEmpty == false
+        newestImage.map { !BalancerMoves(in: $0).targets.isEmpty } ?? false
     }
 
     /// Waits until no partition has changed for twice the time that the balancer takes to act.
