@@ -133,3 +133,17 @@ def test_a_delayed_record_holds_up_no_others(broker):
     worker.gets(counted(range(1, 5))).acknowledge((1, 4, ACCEPT)).leave()
     queue.worker().gets_nothing(MaxWaitMs=300)
     queue.await_lag(1)
+
+
+def test_a_new_leader_keeps_records_delayed_and_writes_dead_letters_without_a_consumer(broker):
+    delayed = Queue({BACKOFF: 60000, MAX_BACKOFF: 60000}, to=broker.bootstrap).put(1)
+    delayed.worker().gets({0: 1}).acknowledge((0, 0, RELEASE)).leave()
+    queue = Queue(to=broker.bootstrap).put(1)
+    topic = queue.c.create_topic(name=f"dlq.{queue.topic}")
+    queue.configure({TOPIC: topic})
+    queue.worker().gets({0: 1}).acknowledge((0, 0, REJECT)).leave()
+    broker.restart()
+    delayed.c = queue.c = connect(to=broker.bootstrap)
+    logs.alter_topic(queue.c, topic, ENABLED)
+    assert [origin(letter, "offset") for letter in letters(queue.c, topic, 1)] == [("0",)]
+    delayed.put(1).worker().gets({1: 1})

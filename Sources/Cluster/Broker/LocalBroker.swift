@@ -167,6 +167,7 @@ package final class LocalBroker: Sendable {
             core, trustedClock: trustedClock, files: Array(files.joined()),
             coordination: Array(coordination.joined()))
         core.fetchers.context.whenTruncating(core.signal.wake)
+        for service in core.services { service.attach(to: self) }
     }
 
     // MARK: What requests read of the core

@@ -1,10 +1,12 @@
 package import ClusterBroker
 package import ClusterGroups
-import ClusterMetadata
+import Bytes
+package import ClusterMetadata
 package import ClusterReplication
 package import ClusterShares
-import Configuration
+package import Configuration
 import KafkaProtocol
+import LogEngine
 package import Syscalls
 package import Telemetry
 
@@ -22,6 +24,8 @@ package final class QueueService: Service {
     package let sessions: ShareSessions
     private let partitions = Lock<[SharePartitionKey: SharePartition]>([:])
     private let context: QueueContext
+    private let search: DeadLetterSearch = DeadLetterSearch()
+    private let nodeID: Int32
 
     /// A share partition is forgotten when nobody has used it for so long.
     private static let idleMs: Int64 = 60_000
@@ -33,6 +37,7 @@ package final class QueueService: Service {
     }
 
     private init(_ context: ServiceContext) {
+        nodeID = context.configuration.nodeID
         sessions = ShareSessions(
             limit: context.configuration.shares.maxShareSessions, context.memory)
         self.context = QueueContext(
@@ -125,7 +130,38 @@ package final class QueueService: Service {
     // MARK: Service
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
-        [PeriodicTask { [self] _ in maintain(on: broker, now: broker.clock()) }]
+        [
+            PeriodicTask { [self] _ in maintain(on: broker, now: broker.clock()) },
+            PeriodicTask(everyMs: 500) { [self] _ in search.proceed { [self] in load($0, on: $1) } },
+        ]
+    }
+
+    package func attach(to broker: LocalBroker) { search.attach(to: broker) }
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {
+        guard partition.leader == nodeID, image.topics[TopicName.shareGroupState] != nil,
+            !TopicName.isInternal(replica.partition.topic)
+        else { return }
+        search.add(PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue))
+        guard image.clusterVersion == 0, partition.leaderRecoveryState == PartitionImage.isRecovering else { return }
+        // A leader of Apache Kafka stores no epochs with a group's state, so the two logs cannot be compared.
+        context.log.warning(
+            "after this unclean election, share groups can miss the records at reused offsets; reset them",
+            ["partition": "\(replica.partition)"])
+    }
+
+    /// Loads a share partition without a consumer, and returns false if its leader is not ready.
+    private func load(_ key: SharePartitionKey, on broker: LocalBroker) -> Bool {
+        let now: Instant = context.clock()
+        let settings = ShareGroupSettings(of: key.groupID, in: broker.image, broker.configuration.shares)
+        guard let replica = broker.core.replica(of: key.topicID, key.partition),
+            let partition = try? open(key, of: replica, DeliveryRules(settings), on: broker, now: now)
+        else { return false }
+        partition.proceed(now: now)
+        return true
     }
 
     /// Ends locks, repeats calls, has dead letters written, and forgets what is not needed.

@@ -197,10 +197,15 @@ package final class SharePartition: Sendable {
             epochs = EpochHistory(log.epochs) ?? epochs
             epochs.assign(leaderEpoch, at: log.end)
         }
+        // This leader forgets a state only when no delay is left.
+        let isNewLeader: Bool = stored.epochs.entries.last?.epoch != leaderEpoch
+        let now: Instant = context.clock()
         end(call, with: .none) {
+            let isFirst: Bool = $0.checks.done == 0
             $0.cut = cut
-            if $0.checks.done == 0, image.countsLosses { $0.unstoredLossCount = log.lossCount }
+            if isFirst, image.countsLosses { $0.unstoredLossCount = log.lossCount }
             $0.take(stored, check: check, logEnd: log.end.rawValue, epochs: epochs)
+            if isFirst, isNewLeader { $0.inFlight?.restartDelays(now: now) }
             // The fetch may be over, and a later one would find a later end.
             if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
         }

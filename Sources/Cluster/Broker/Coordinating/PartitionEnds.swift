@@ -6,17 +6,21 @@ import ClusterShares
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import Syscalls
 
-/// Looks up the end offsets of partitions, for measuring lag.
+/// Looks up the end offsets of partitions, or where they have ended at a time.
 ///
 /// Partitions that this broker leads are read directly. Every other leader gets one ListOffsets request.
 struct PartitionEnds: Sendable {
     private let core: BrokerCore
     private let countsUnsynced: Bool
     private let timeoutMs: Int64
+    /// By topic, the time for which it finds the first record that is not older, if there is one.
+    private let timesMs: [Uuid: Int64]
 
     /// With `countsUnsynced`, a local end offset includes records that are only waiting for this broker's disk sync.
-    init(_ core: BrokerCore, countsUnsynced: Bool, timeoutMs: Int64) {
+    init(_ core: BrokerCore, countsUnsynced: Bool, timeoutMs: Int64, timesMs: [Uuid: Int64] = [:]) {
+        self.timesMs = timesMs
         self.core = core
         self.countsUnsynced = countsUnsynced
         self.timeoutMs = timeoutMs
@@ -49,7 +53,7 @@ struct PartitionEnds: Sendable {
             if leader == core.nodeID {
                 gathering.give(ownEnds(of: partitions, in: image), at: index)
             } else {
-                ask(leader, for: partitions) { gathering.give($0, at: index) }
+                ask(leader, for: partitions, in: image) { gathering.give($0, at: index) }
             }
         }
     }
@@ -63,13 +67,40 @@ struct PartitionEnds: Sendable {
                 let replica = core.replica(of: topic.id, each.partition.rawValue)
             else { continue }
             let unsynced: Offset? = countsUnsynced ? replica.endAfterSync : nil
-            ends[each] = (unsynced ?? replica.committedEnd())?.rawValue
+            guard let end = unsynced ?? replica.committedEnd() else { continue }
+            do throws(ReplicaError) {
+                var found: FoundOffset?
+                if let time = timesMs[topic.id] {
+                    found = try replica.offset(for: .timestamp(Timestamp(rawValue: time)))
+                }
+                ends[each] = (found?.offset ?? end).rawValue
+            } catch {
+                continue
+            }
         }
         return ends
     }
 
+    /// The ends come first, so that a record which arrives between the two questions is not skipped.
     private func ask(
-        _ leader: Int32, for partitions: Set<TopicPartition>,
+        _ leader: Int32, for partitions: Set<TopicPartition>, in image: MetadataImage,
+        then: @escaping @Sendable ([TopicPartition: Int64]) -> Void
+    ) {
+        var times: [TopicPartition: Int64] = [:]
+        for each in partitions { times[each] = image.topics[each.topic].flatMap { timesMs[$0.id] } }
+        list(partitions, at: [:], leader) { [times] ends in
+            guard !times.isEmpty else { return then(ends) }
+            list(Set(times.keys), at: times, leader) { found in
+                var all: [TopicPartition: Int64] = ends
+                for each in times.keys { all[each] = found[each].flatMap { $0 < 0 ? ends[each] : $0 } }
+                then(all)
+            }
+        }
+    }
+
+    /// A partition without a record from its time on gets -1.
+    private func list(
+        _ partitions: Set<TopicPartition>, at times: [TopicPartition: Int64], _ leader: Int32,
         then: @escaping @Sendable ([TopicPartition: Int64]) -> Void
     ) {
         var request = ListOffsetsRequest()
@@ -78,7 +109,7 @@ struct PartitionEnds: Sendable {
             var topic = ListOffsetsRequest.Topics()
             var asked = ListOffsetsRequest.Topics.Partitions()
             asked.partitionIndex = each.partition.rawValue
-            asked.timestamp = -1
+            asked.timestamp = times[each] ?? -1
             topic.name = each.topic
             topic.partitions = [asked]
             return topic
@@ -86,7 +117,7 @@ struct PartitionEnds: Sendable {
         core.askBroker(leader, request, over: .shareLag, timeoutMs: timeoutMs) { result in
             var ends: [TopicPartition: Int64] = [:]
             for topic in (try? result.get())?.topics ?? [] {
-                for row in topic.partitions where row.errorCode == 0 && row.offset >= 0 {
+                for row in topic.partitions where row.errorCode == 0 && (row.offset >= 0 || !times.isEmpty) {
                     let index = PartitionIndex(rawValue: row.partitionIndex)
                     ends[TopicPartition(topic: topic.name, partition: index)] = row.offset
                 }

@@ -42,7 +42,18 @@ package final class ShareGroupDriver: Sendable {
                 for run in postponed.withLock({ exchange(&$0, with: []) }) { run() }
             },
             PeriodicTask { [self] round in followTopics(wallTime: round.wallTime) },
+            PeriodicTask(everyMs: timeoutMs) { [self] _ in finishDeletions() },
         ]
+    }
+
+    /// Deletes the state that failed deletions have left, so that no group keeps a part of its positions.
+    private func finishDeletions() {
+        guard core.isServing, core.image.topics[TopicName.shareGroupState] != nil else { return }
+        for partition in core.groups.all {
+            for (id, topics) in partition.unfinishedShareDeletions.sorted(by: { $0.key < $1.key }) {
+                run(.delete(topics), of: id, in: partition, attempts: 0) { _ in }
+            }
+        }
     }
 
     /// Initializes new partitions without waiting for a heartbeat, so that the lag of an idle group counts them.

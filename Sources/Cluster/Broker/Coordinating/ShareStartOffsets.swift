@@ -9,7 +9,8 @@ import Telemetry
 
 /// Finds and stores where a share group begins in its new partitions, before any member gets them.
 ///
-/// A partition that was added begins at offset 0. With `latest` any other begins where it ends at the subscription. The
+/// A partition that was added begins at offset 0. With `latest` any other begins where it ends at the subscription; after a
+/// failure, the records' timestamps tell where that was. The
 /// rest get no start here: their leaders choose it at the first fetch.
 final class ShareStartOffsets: Sendable {
     typealias Offsets = [SharePartitionKey: Int64]
@@ -56,7 +57,7 @@ final class ShareStartOffsets: Sendable {
         var known: Offsets = added
         for key in keys { known[key] = kept[key] }
         addEnds(
-            of: keys.filter { known[$0] == nil }, to: known,
+            of: keys.filter { known[$0] == nil }, at: plan.subscribedMs, to: known,
             until: core.clock().advanced(byMilliseconds: Self.leaderRetryMs), then: then)
     }
 
@@ -67,11 +68,11 @@ final class ShareStartOffsets: Sendable {
     }
 
     private func addEnds(
-        of keys: [SharePartitionKey], to known: Offsets, until deadline: Instant,
+        of keys: [SharePartitionKey], at timesMs: [Uuid: Int64], to known: Offsets, until deadline: Instant,
         then: @escaping @Sendable (Offsets) -> Void
     ) {
         let timeoutMs = core.configuration.shares.writeTimeoutMs
-        PartitionEnds(core, countsUnsynced: false, timeoutMs: timeoutMs).ask(for: keys) {
+        PartitionEnds(core, countsUnsynced: false, timeoutMs: timeoutMs, timesMs: timesMs).ask(for: keys) {
             [weak self] ends in
             let found = known.merging(ends) { first, _ in first }
             let rest = keys.filter { ends[$0] == nil }
@@ -84,7 +85,7 @@ final class ShareStartOffsets: Sendable {
                 return then(found)
             }
             let again: @Sendable () -> Void = { [weak self] in
-                self?.addEnds(of: rest, to: found, until: deadline, then: then)
+                self?.addEnds(of: rest, at: timesMs, to: found, until: deadline, then: then)
             }
             self.postponed.withLock { $0.append(again) }
             self.core.signal.hasten()

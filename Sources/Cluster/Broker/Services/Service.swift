@@ -24,6 +24,9 @@ package protocol Service: AnyObject, Sendable {
     /// The tasks run in this order on the thread that looks after files. They may keep `broker`.
     func tasks(of broker: BrokerCore) -> [PeriodicTask]
 
+    /// Gives it the broker with all its parts, before any task runs; the broker owns the service, so keep it weakly.
+    func attach(to broker: LocalBroker)
+
     /// Tells of a replica that was opened, or whose partition or settings have changed.
     ///
     /// The replica takes its new role after the call. The thread that publishes images calls it, so it must not wait.
@@ -61,6 +64,7 @@ extension Service {
         in image: MetadataImage
     ) {}
 
+    package func attach(to broker: LocalBroker) {}
     package func imageChanged(on broker: BrokerCore) {}
 
     package func checkFirstJoin(of image: MetadataImage) throws(ClusterError) {}

@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 package import ClusterCoordination
 package import KafkaProtocol
 package import Syscalls
@@ -29,7 +29,7 @@ extension OffsetsPartition {
                     return nil
                 }
                 answer = try group.heartbeat(request, topics: topics, now: now)
-                let plan = group.planMissingState(topics)
+                let plan = group.planMissingState(topics, at: wallTime)
                 answer = group.hasten(answer)
                 return plan
             } catch {
@@ -57,7 +57,7 @@ extension OffsetsPartition {
             do throws(GroupError) {
                 let step = try changeShare(id, creates: false, topics, wallTime) {
                     group throws(GroupError) in
-                    group.planMissingState(topics)
+                    group.planMissingState(topics, at: wallTime)
                 }
                 if let plan = step.value { plans.append((id, plan, step.goal)) }
             } catch {
@@ -109,6 +109,17 @@ extension OffsetsPartition {
             group.roster.records.append(.epoch(epoch, subscriptionHash: hash))
             return nil
         }.goal
+    }
+
+    /// The share groups without members of which a failed deletion has left state, with the topics of that state.
+    package var unfinishedShareDeletions: [String: Set<Uuid>] {
+        state.withLock { state in
+            var found: [String: Set<Uuid>] = [:]
+            for (id, group) in state.groups.all where group.share?.unfinishedDeletions.isEmpty == false {
+                found[id] = group.share?.unfinishedDeletions
+            }
+            return found
+        }
     }
 
     /// The ids of the share groups that have members, in no order.

@@ -1,4 +1,5 @@
 package import Bytes
+import Syscalls
 
 /// The share partitions whose state the share coordinators must initialize or delete for a group.
 ///
@@ -10,6 +11,8 @@ package struct ShareStatePlan: Sendable, Equatable {
     package let stateEpoch: Int32?
     /// The partitions that were created after the group first saw their topic; it consumes them from the beginning.
     package var added: PartitionSet = PartitionSet()
+    /// For the topics of an earlier plan that has failed, when that was made, in milliseconds since 1970.
+    package var subscribedMs: [Uuid: Int64] = [:]
 }
 
 /// What an administrator wants of a share group without members.
@@ -42,7 +45,7 @@ extension ShareGroup {
     }
 
     /// Plans the missing state of subscribed or added partitions, including those for which an earlier plan has failed.
-    mutating func planMissingState(_ topics: TopicDirectory) -> ShareStatePlan? {
+    mutating func planMissingState(_ topics: TopicDirectory, at time: Timestamp) -> ShareStatePlan? {
         let added = partitions.added(in: topics)
         var missing = added
         for (id, indexes) in partitions.initializing.topics
@@ -51,10 +54,18 @@ extension ShareGroup {
         }
         guard !missing.isEmpty else { return nil }
         isSettled = false
+        let earlier: [Uuid: Int64] = partitions.subscribedMs
+        for id in missing.subtracting(added).topics.keys where earlier[id] == nil {
+            partitions.subscribedMs[id] = time.rawValue
+        }
         guard !hasPlan else { return nil }
         hasPlan = true
-        return ShareStatePlan(partitions: missing, stateEpoch: roster.epoch, added: added)
+        return ShareStatePlan(
+            partitions: missing, stateEpoch: roster.epoch, added: added, subscribedMs: earlier)
     }
+
+    /// The topics whose deletion has failed, and can be finished now.
+    var unfinishedDeletions: Set<Uuid> { hasPlan || !roster.members.isEmpty ? [] : partitions.deleting }
 
     /// Begins a command; nil while another plan is under way.
     mutating func plan(_ command: ShareGroupCommand, _ topics: TopicDirectory) throws(GroupError)
@@ -98,5 +109,6 @@ extension ShareGroup {
             }
         }
         partitions.initializing = partitions.initializing.subtracting(partitions.initialized)
+        partitions.subscribedMs = partitions.subscribedMs.filter { !partitions.initializing[$0.key].isEmpty }
     }
 }

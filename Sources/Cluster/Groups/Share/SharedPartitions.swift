@@ -13,6 +13,8 @@ package struct SharedPartitions: Sendable, Equatable {
     package internal(set) var initialized: PartitionSet = PartitionSet()
     /// Topics whose state is to go.
     var deleting: Set<Uuid> = []
+    /// For the topics with partitions that are ``initializing``, when a member has subscribed, in milliseconds since 1970.
+    var subscribedMs: [Uuid: Int64] = [:]
     /// The names of all these topics.
     var names: [Uuid: String] = [:]
 
@@ -47,6 +49,7 @@ package struct SharedPartitions: Sendable, Equatable {
     }
 
     mutating func beginDeleting(_ id: Uuid) {
+        subscribedMs[id] = nil
         initializing.remove(topic: id)
         initialized.remove(topic: id)
         deleting.insert(id)
@@ -67,7 +70,10 @@ extension SharedPartitions {
         initialized = PartitionSet(value.initializedTopics.map { ($0.topicId, $0.partitions) })
         deleting = Set(value.deletingTopics.map { $0.topicId })
         for topic in value.deletingTopics { names[topic.topicId] = topic.topicName }
-        for topic in value.initializingTopics { names[topic.topicId] = topic.topicName }
+        for topic in value.initializingTopics {
+            names[topic.topicId] = topic.topicName
+            if topic.subscribedMs > 0 { subscribedMs[topic.topicId] = topic.subscribedMs }
+        }
         for topic in value.initializedTopics { names[topic.topicId] = topic.topicName }
     }
 
@@ -82,6 +88,7 @@ extension SharedPartitions {
             topic.topicId = id
             topic.topicName = names[id] ?? ""
             topic.partitions = initializing[id].sorted()
+            topic.subscribedMs = subscribedMs[id] ?? 0
             return topic
         }
         value.initializedTopics = initialized.sorted.map { id, partitions in

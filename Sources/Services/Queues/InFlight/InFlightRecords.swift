@@ -8,7 +8,7 @@ import Syscalls
 ///         ↑          ↓  ↘
 ///         └─── delayed    archiving → archived
 ///
-/// Locks and delays are not stored. All other changes gather until ``takeChanges(stateEpoch:)``.
+/// Locks and delays are not stored, so a new leader begins each delay anew. All other changes gather until ``takeChanges(stateEpoch:)``.
 struct InFlightRecords: Sendable {
     var rules: DeliveryRules
     private(set) var records: RecordRuns
@@ -180,6 +180,16 @@ struct InFlightRecords: Sendable {
         release(records.start..<records.end, now: now) { $0.owner != nil && $0.deadline <= now }
         records.update(records.start..<records.end) {
             if $1.deadline <= now { $1.phase = .available }
+        }
+        records.tidy()
+    }
+
+    /// Delays the records that have failed, as if that had happened now.
+    mutating func restartDelays(now: Instant) {
+        let rules = rules
+        records.update(records.start..<records.end) { _, delivery in
+            guard delivery.phase == .available, delivery.count > 0 else { return }
+            delivery.phase = rules.rest(after: delivery.count, now: now)
         }
         records.tidy()
     }

@@ -16,7 +16,7 @@ import Testing
         request.memberID = "m"
         request.topicNames = ["t"]
         let answer = try group.heartbeat(request, topics: topics, now: Instant(nanoseconds: 0))
-        return (answer.assignment, group.planMissingState(topics))
+        return (answer.assignment, group.planMissingState(topics, at: Timestamp(rawValue: 5)))
     }
 
     @Test
@@ -59,6 +59,29 @@ import Testing
             matching: { _ in nil })
     }
 
+    @Test func `the next coordinator knows the time of a subscription whose plan has failed`() throws {
+        var group = ShareGroup(id: "g")
+        #expect(try join(&group).plan?.subscribedMs == [:])
+        group.hasPlan = false
+        group.partitions = SharedPartitions(group.partitions.value)
+        let plan = group.planMissingState(topics, at: Timestamp(rawValue: 9))
+        #expect(plan?.subscribedMs == [Self.topic: 5])
+        group.complete(try #require(plan), for: both)
+        #expect(group.partitions.subscribedMs.isEmpty)
+    }
+
+    @Test func `a deletion that has failed is left to be finished`() throws {
+        var group = ShareGroup(id: "g")
+        let reset = try group.plan(.reset(both), topics)
+        group.complete(try #require(reset), for: both)
+        group.hasPlan = false
+        let deletion = try group.plan(.delete([Self.topic]), topics)
+        #expect(group.unfinishedDeletions.isEmpty)
+        group.complete(try #require(deletion), for: PartitionSet())
+        group.hasPlan = false
+        #expect(group.unfinishedDeletions == [Self.topic])
+    }
+
     @Test func `only partitions that a reset has not seen count as added, also after a failure`()
         throws
     {
@@ -69,7 +92,7 @@ import Testing
         group.hasPlan = false
         #expect(!group.lacksState(topics))
         for _ in 0..<2 {
-            let plan = group.planMissingState(Self.directory(partitionCount: 3))
+            let plan = group.planMissingState(Self.directory(partitionCount: 3), at: Timestamp(rawValue: 5))
             #expect(plan?.partitions == PartitionSet([(Self.topic, [2])]))
             #expect(plan?.added == plan?.partitions)
             group.complete(try #require(plan), for: PartitionSet())
