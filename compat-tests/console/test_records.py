@@ -240,9 +240,17 @@ def test_dead_letters_go_back_from_the_page_of_their_group(site: Site, tab: Tab)
     tab.click("Send back")
     tab.fill({"Filter": "n > 0"})
     tab.click("Preview")
-    tab.sees("This sends 1 record back", "a second run sends them again")
+    tab.sees("This sends 1 record back")
     tab.finish("Send back")
     assert [found[:3] for found in site.read("jobs")] == [(None, b'{"n": 1}', None)]
+    tab.click("Send back")
+    tab.click("Preview")
+    tab.sees("This sends 1 record back", "It leaves out 1 letter")
+    tab.page.get_by_label("sent before").check()
+    tab.click("Preview")
+    tab.sees("This sends 2 records back")
+    tab.finish("Send back")
+    assert len(site.read("jobs")) == 3
     tab.follow("All in dlq.jobs")
     tab.sees("2 records", "Send back")
 

@@ -37,8 +37,8 @@ extension KafkaClient {
     /// The versions that name topics by their names.
     private static let newestByName: Int16 = 9
 
-    /// All offsets that a group has committed, by topic and partition.
-    package func committedOffsets(of group: String, isShare: Bool = false) throws(ClientError)
+    /// All offsets that a group has committed, by topic and partition; `withUnset` includes those of -1.
+    package func committedOffsets(of group: String, isShare: Bool = false, withUnset: Bool = false) throws(ClientError)
         -> [CommittedOffset]
     {
         var wanted = OffsetFetchRequest.Groups()
@@ -58,7 +58,7 @@ extension KafkaClient {
             try checkGroup(found.errorCode, group, nil)
             return found.topics.flatMap(Self.offsets)
         }
-        return offsets.filter { $0.offset >= .zero }.sorted {
+        return offsets.filter { withUnset || $0.offset >= .zero }.sorted {
             ($0.topic, $0.partition) < ($1.topic, $1.partition)
         }
     }

@@ -40,8 +40,10 @@ def test_letters_go_back_with_their_bytes(api: Api) -> None:
     cursor = preview["start"]
     while cursor:
         cursor = api.post("/topics/dlq.jobs/redrive", cursor=cursor, timeoutMs=1)["cursor"]
-    api.post("/topics/dlq.jobs/redrive", group="pointing")
-    assert "a second run sends them again" in strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", *at)
+    assert api.post("/topics/dlq.jobs/redrive", group="pointing")["sentBefore"] == 3
+    assert "Left out: 1 letter" in strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", *at)
+    api.post("/topics/dlq.jobs/redrive", group="pointing", again=True)
+    strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", "--again", *at)
     assert [each[2:] for each in stored(api, "jobs")] == jobs * 4 + jobs[:1]
     api.post("/topics/jobs/redrive", cursor=preview["start"], status=400)
 
@@ -54,6 +56,7 @@ def test_forged_letters_lift_no_mask(api: Api) -> None:
     write(api, "dlq.cards", [{"value": "x" * 600, "headers": origin("cards")}, {"headers": origin("cards", 0, 99)},
                              *({"value": '{"card":4}', "headers": headers} for headers in places)])
     assert fates(api.post("/topics/dlq.cards/redrive", filter="card = 4")) == []
+    assert "TOO_LARGE" in fates(api.post("/topics/dlq.cards/redrive/preview", timeoutMs=30_000))[0][2]
     found = fates(api.post("/topics/dlq.cards/redrive", timeoutMs=30_000))
     for (_, _, reason), words in zip(found, ["TOO_LARGE", "is deleted", "lacks a mask", "internal", "not exist", "name no topic"]):
         assert words in reason, found
@@ -77,3 +80,15 @@ def test_a_condition_chooses_no_letter_that_it_cannot_read(api: Api) -> None:
     write(api, "dlq.framed", [{"value": b"\0\0\0\0\1\x08mail", "headers": origin("framed")}])
     assert "needs --decode" in strom("topic", "redrive", "dlq.framed", "--where", "kind != 'mail'", "-b", api.broker.bootstrap, code=1)
     assert stored(api, "framed") == []
+
+
+def test_scattered_letters_are_sent_once_and_a_dry_run_names_its_doubts(api: Api) -> None:
+    create(api, "dlq.many")
+    create(api, "many", 1, "cleanup.policy=compact")
+    write(api, "dlq.many", [{"key": str(n) if n else None, "value": json.dumps({"n": n % 3}), "headers": origin("many")} for n in range(30)])
+    assert "INVALID_RECORD" in fates(api.post("/topics/dlq.many/redrive/preview", timeoutMs=30_000))[0][2]
+    for where, earlier in ("n = 2", 0), ("n != 1", 10), ("n >= 0", 19), ("n >= 0", 29):
+        assert api.post("/topics/dlq.many/redrive", filter=where, timeoutMs=30_000)["sentBefore"] == earlier
+    assert sorted(int(each[2]) for each in stored(api, "many")) == list(range(1, 30))
+    strom("config", "set", "--topic", "many", "confluent.value.schema.validation=true", "-b", api.broker.bootstrap)
+    assert "validates schemas" in api.post("/topics/dlq.many/redrive/preview", again=True)["warnings"][0]

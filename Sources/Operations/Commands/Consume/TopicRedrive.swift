@@ -17,15 +17,14 @@ struct TopicRedrive: ParsableCommand {
             Each record is written to the partition that it came from, without the __dlq
             headers. Every group that reads that topic gets it again.
 
-            \(secondRun)
+            The letters stay where they are. The group strom.redrive.TOPIC remembers those
+            that were sent, and a second run leaves them out.
 
             EXAMPLES
               strom topic redrive dlq.jobs --dry-run
               strom topic redrive dlq.jobs --group workers --where "kind = 'mail'"
             """)
 
-    private static let secondRun =
-        "The letters stay where they are, so a second run sends them again."
 
     @Argument(help: "The dead-letter topic.")
     var topic: String
@@ -40,6 +39,9 @@ struct TopicRedrive: ParsableCommand {
 
     @Option(help: "Continue a run that has failed.")
     var cursor: String?
+
+    @Flag(help: "Also send the letters that an earlier run has sent.")
+    var again = false
 
     @Flag(help: "Only show what would be sent.")
     var dryRun = false
@@ -63,6 +65,7 @@ struct TopicRedrive: ParsableCommand {
             try TopicLeaders(of: topic, by: client), .readCommitted, ReservedMemory { _ in })
         let redrive = try Redrive(from: source, cursor: cursor, sends: !dryRun)
         redrive.group = group
+        redrive.repeats = again
         let undecoded = RecordPart.allCases.filter { !decode && asked.readsMembers(of: $0) }
         do {
             try redrive.run { record, place, partition in
@@ -98,8 +101,12 @@ struct TopicRedrive: ParsableCommand {
 
     private func report(_ redrive: Redrive, error: String?) throws {
         guard !options.json else { return try Output.print(redrive.json(error: error)) }
+        for warning in redrive.warnings { Notice.print("warning: \(warning)") }
+        let earlier: [String] =
+            redrive.sentBefore == 0
+            ? [] : ["Left out: \(Count.of(redrive.sentBefore, "letter")) that an earlier run has sent; --again sends those too."]
         guard !redrive.outcomes.isEmpty else {
-            return error == nil ? try Output.print(["No dead letter matches."]) : ()
+            return error == nil ? try Output.print(earlier.isEmpty ? ["No dead letter matches."] : earlier) : ()
         }
         var table = Table("TOPIC", "RECORDS", "FIRST", "OUTCOME")
         for outcome in redrive.outcomes {
@@ -107,6 +114,6 @@ struct TopicRedrive: ParsableCommand {
                 outcome.topic ?? "-", "\(outcome.records)", outcome.first,
                 outcome.reason.map { "skipped: \($0)" } ?? (dryRun ? "would be sent" : "sent"))
         }
-        try Output.print(table.lines + ["", Self.secondRun])
+        try Output.print(table.lines + earlier)
     }
 }

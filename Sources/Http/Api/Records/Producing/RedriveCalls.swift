@@ -10,7 +10,7 @@ import Syscalls
 
 /// Sends dead letters back, for as long as a page of records may take.
 enum RedriveCalls {
-    static let names: [String] = ["filter", "search", "group", "cursor", "timeoutMs"]
+    static let names: [String] = ["filter", "search", "group", "again", "cursor", "timeoutMs"]
     /// Bounds the answer, since each letter can name another topic.
     private static let maxOutcomes: Int = 1000
 
@@ -34,6 +34,7 @@ enum RedriveCalls {
         let redrive = try Redrive(
             from: query.source(by: call.client), cursor: call.query.text("cursor"), sends: sends)
         redrive.group = call.query.text("group")
+        redrive.repeats = try call.query.flag("again")
         redrive.objection = { topic in
             guard call.request.rights.shows(.write, onTopic: topic) else {
                 return "you may not write the topic"

@@ -2,9 +2,9 @@
 /** @import {Query} from "../lib/api.js" */
 /** @import {View} from "../ui/view.js" */
 import { call, Failure, path } from "../lib/api.js";
-import { count, plural, sum } from "../lib/format.js";
+import { count, plural, sentence, sum } from "../lib/format.js";
 import { ask, warn } from "../ui/dialog.js";
-import { field } from "../ui/form.js";
+import { check, field } from "../ui/form.js";
 import { dim, notice, row } from "../ui/parts.js";
 import { grid } from "../ui/table.js";
 
@@ -19,6 +19,9 @@ class Run {
     /** @type {Api.Redrive["outcomes"]} */
     outcomes = [];
     start = "";
+    sentBefore = 0;
+    /** @type {Set<string>} */
+    warnings = new Set();
 
     /** @param {string} route @param {Query} query */
     constructor(route, query) {
@@ -37,6 +40,8 @@ class Run {
             const step = await call("POST", this.route, { query: { ...this.query, timeoutMs: 1000 } });
             this.start ||= step.start;
             this.query.cursor = step.cursor;
+            this.sentBefore += step.sentBefore;
+            for (const warning of step.warnings) this.warnings.add(warning);
             for (const found of step.outcomes) {
                 const known = this.outcomes.find((o) => o.topic === found.topic && o.skipped === found.skipped);
                 if (known) known.records += found.records;
@@ -52,9 +57,11 @@ const plan = (run) => [
     notice(
         run.sent ? "warn" : "info",
         `This sends ${plural(run.sent, "record")} back.`,
-        run.sent > 0 &&
-            "Every group that reads these topics gets them. The letters stay, so a second run sends them again.",
+        run.sent > 0 && "Every group that reads these topics gets them.",
     ),
+    run.sentBefore > 0 &&
+    notice("info", `It leaves out ${plural(run.sentBefore, "letter")} that an earlier run has sent.`),
+    [...run.warnings].map((warning) => notice("warn", sentence(warning))),
     run.outcomes.length > 0 && grid("outcomes", run.outcomes, [
         { title: "Topic", value: (o) => o.topic, classes: "wrap" },
         { title: "Records", value: (o) => o.records, format: count },
@@ -79,6 +86,7 @@ export function redrive(view, topic, { filter, search, group }) {
                 hint: "Such as offset >= 120. The whole topic is searched.",
             }),
             row(field("Text", "search", { value: search }), field("Group", "group", { value: group })),
+            check("Also the letters that were sent before", "again", { value: "true" }),
         ],
         async preview(values) {
             const dry = new Run(`${route}/preview`, { ...values }), dialog = document.querySelector("dialog");
@@ -98,6 +106,7 @@ export function redrive(view, topic, { filter, search, group }) {
                 `${count(o.records)} from ${o.first} on: ${o.skipped}.`
             );
             if (left.length) warn("Some letters were skipped", left.join(" "));
+            else if (run.warnings.size) warn("The letters were sent", [...run.warnings].map(sentence).join(" "));
             return `Sent ${plural(run.sent, "record")} back`;
         },
     });

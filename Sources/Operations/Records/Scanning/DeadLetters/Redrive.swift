@@ -9,7 +9,8 @@ import Syscalls
 /// Sends dead letters back to the partitions that they came from, for the API and the command line.
 ///
 /// A record keeps the bytes of its key, value and headers, and gets the present time. Letters are sent one by one and
-/// never repeated, so the cursor tells exactly how far a run has come, and one refused record holds up no other.
+/// never repeated, so the cursor tells exactly how far a run has come, and one refused record holds up no other. A letter
+/// that an earlier run has sent is left out.
 package final class Redrive {
     /// The letters for one topic that had the same fate.
     package struct Outcome {
@@ -29,7 +30,13 @@ package final class Redrive {
     package var group: String?
     /// Tells why a topic must not get letters.
     package var objection: (_ topic: String) -> String? = { _ in nil }
+    /// Whether it also sends the letters that an earlier run has sent.
+    package var repeats: Bool = false
     package private(set) var outcomes: [Outcome] = []
+    /// How many chosen letters it has left out for that reason.
+    package private(set) var sentBefore: Int = 0
+    private var sent: SentLetters
+    private var previews: [String: RedriveTarget] = [:]
     private let source: RecordSource
     private let sends: Bool
     private let start: String
@@ -49,6 +56,13 @@ package final class Redrive {
             try cursor.map { try RedriveCursor($0, source.leaders) }
             ?? RedriveCursor(source.leaders)
         start = position.text
+        sent = try SentLetters(of: source.leaders.name, by: source.leaders.client)
+    }
+
+    /// What the report cannot promise.
+    package var warnings: [String] {
+        [sent.warning].compactMap(\.self)
+            + previews.compactMap { topic, target in target.doubt.map { "\(topic) may still refuse letters: \($0)" } }.sorted()
     }
 
     /// Continues the run; nil at its end.
@@ -65,7 +79,8 @@ package final class Redrive {
         }
         return .object([
             ("dryRun", .bool(!sends)), ("outcomes", .array(rows)), ("start", .string(start)),
-            ("cursor", text(cursor)), ("error", text(error)),
+            ("cursor", text(cursor)), ("error", text(error)), ("sentBefore", JSON(sentBefore)),
+            ("warnings", .array(warnings.map(JSON.string))),
         ])
     }
 
@@ -75,9 +90,16 @@ package final class Redrive {
     package func run(choosing isChosen: Choice, pauses: () -> Bool) throws {
         while let partition = position.partition {
             let (letters, next) = try read(Int32(partition), isChosen)
+            defer { sent.store() }
             for letter in letters {
                 let offset = letter.record.place.offset
-                note(letter, try attempt(letter))
+                if !repeats, sent.contains(offset, in: Int32(partition)) {
+                    sentBefore += 1
+                } else {
+                    let refusal: String? = try attempt(letter)
+                    note(letter, refusal)
+                    if sends, refusal == nil { sent.insert(offset, in: Int32(partition)) }
+                }
                 position.advance(partition, to: offset.advanced(by: 1))
                 if pauses() { return }
             }
@@ -180,12 +202,16 @@ package final class Redrive {
         guard givenUp < 0 || max(0, copy.record.place.timestamp) - givenUp <= Self.maxSkewMs else {
             return "the letter has no copy, and is older than the record at its offset"
         }
-        guard sends else { return nil }
         var builder = RecordBatchBuilder()
         builder.append(
             timestamp: Timestamp.now().rawValue, key: copy.record.key, value: copy.record.value,
             headers: copy.ownHeaders)
         let batch = builder.finish()
+        guard sends else {
+            let preview: RedriveTarget = try previews[topic] ?? RedriveTarget(topic, by: target.client)
+            previews[topic] = preview
+            return preview.refusal(ofBatch: batch.count, hasKey: copy.record.key != nil).map { "refused with \($0)" }
+        }
         try target.ask(partition) {
             _ = try target.client.produce(
                 batch, topic: topic, partition: partition, acknowledged: .all)
