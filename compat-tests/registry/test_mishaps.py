@@ -40,9 +40,9 @@ def test_unclean_election(enter):
 
 
 def raise_ids(broker):
-    line = '{"keytype":"NOOP","subject":":.__GLOBAL:","magic":0}|{"maxId":5000000}\n'
+    line = '{"keytype":"NOOP","subject":":.__GLOBAL:","magic":0}|{"maxId":50000000}\n'
     strom("produce", "_schemas", "--key-separator", "|", "-b", broker.bootstrap, text=line)
-    assert register(broker, "new") == 5_000_001
+    assert register(broker, "new") == 50_000_001
 
 
 def test_backup(broker_with):
@@ -110,3 +110,28 @@ def test_too_large_for_catalog():
                 producer.produce("_schemas", key=str(number), value=bytes(900_000))
             assert producer.flush(60) == 0
             until(lambda: is_reported(broker, "catalog"), "an alert")
+
+
+def test_another_writer_is_reported(broker_with):
+    broker = broker_with(SERVED)
+    first = register(broker, "first")
+    register(broker, "second")
+    assert not is_reported(broker, "another program")
+    key = {"keytype": "SCHEMA", "subject": "other", "version": 1, "magic": 1}
+    value = {"subject": "other", "version": 1, "id": first + 2, "deleted": False, **schema("other")}
+    line = "|".join(json.dumps(each, separators=(",", ":")) for each in (key, value))
+    strom("produce", "_schemas", "--key-separator", "|", "-b", broker.bootstrap, text=line)
+    assert register(broker, "third") == first + 3
+    until(lambda: is_reported(broker, "another program"), "the alert")
+
+
+def test_what_is_not_applied_gets_a_warning(broker_with):
+    broker = broker_with(SERVED)
+    pattern = {"type": "string", "pattern": "(a"}
+    assert "cannot check the pattern" in ask(broker, "POST", "/subjects/t-value/versions", {"schemaType": "JSON", "schema": json.dumps(pattern)})[1]["warning"]
+    strom("topic", "create", "t", "--config", "confluent.value.schema.validation=true", "--config", "strom.payload.validation=true", "-b", broker.bootstrap)
+    strom("produce", "t", "--schema", "-b", broker.bootstrap, text='"b"')
+    assert broker.says("a pattern that Strom cannot check")
+    for query, warnings in ("", None), ("?aliases=true", '299 - "Strom ignores aliases=true"'):
+        with urllib.request.urlopen(f"http://{address(broker)}/schemas{query}") as answer:
+            assert answer.headers["Warning"] == warnings

@@ -22,11 +22,15 @@ final class ChangeDecider: Sendable {
 
     private let runner: ServiceRunner
     private let copy: RegistryCopy
+    private let alerts: RegistryAlerts
+    /// Where its last records have ended.
+    private let written: Lock<(replica: ObjectIdentifier, epoch: LeaderEpoch, end: Offset)?> = Lock(nil)
     private let oneAtATime = Semaphore(permits: 1)
     /// Above this memory use, the registry accepts only deletions and changes of settings.
     private let maxBytes: Int
 
-    init(_ copy: RegistryCopy, _ runner: ServiceRunner, maxBytes: Int) {
+    init(_ copy: RegistryCopy, _ runner: ServiceRunner, _ alerts: RegistryAlerts, maxBytes: Int) {
+        self.alerts = alerts
         self.copy = copy
         self.runner = runner
         self.maxBytes = maxBytes
@@ -59,7 +63,7 @@ final class ChangeDecider: Sendable {
         }
         let end = Offset(rawValue: copy.position.nextOffset)
         let (decision, needed) = copy.use { contents in
-            contents.registry.note(losses: log.losses)
+            contents.registry.note(losses: log.losses, atMs: runner.broker.wallTime.rawValue)
             return change.decision(of: &contents.registry)
         }
         guard needed.isEmpty else { return .needs(needed) }
@@ -134,7 +138,13 @@ final class ChangeDecider: Sendable {
                 guard last == nil else { return .unknown }
                 throw RegistryFailure(error)
             }
-            guard appended != nil else { return last == nil ? nil : .unknown }
+            guard let appended else { return last == nil ? nil : .unknown }
+            let before = written.withLock { exchange(&$0, with: (ObjectIdentifier(replica), proposal.epoch, appended.end)) }
+            if last == nil, let before, before.replica == ObjectIdentifier(replica), before.epoch == proposal.epoch,
+                copy.figures.lastSchemaOffset >= before.end.rawValue
+            {
+                alerts.noteOtherWriter(at: runner.now)
+            }
             last = appended
         }
         guard let last else { preconditionFailure("a proposal has records") }

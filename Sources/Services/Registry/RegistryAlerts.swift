@@ -11,6 +11,13 @@ final class RegistryAlerts: Sendable {
     private let log: Log
     private let failures = Lock<(count: Int64, last: Instant?)>((0, nil))
 
+    private let otherWrite: Lock<Instant?> = Lock(nil)
+    private let warnedTopics: Lock<Set<String>> = Lock([])
+
+    /// Bounds the memory of those names.
+    private static let maxWarnedTopics: Int = 1000
+    /// How long the alert stays after this registry and another writer have taken turns.
+    private static let otherWriterMs: Int64 = 3_600_000
     /// How long the alert stays after a failed request; its text says "the last minute".
     private static let reportedMs: Int64 = 60_000
 
@@ -30,12 +37,31 @@ final class RegistryAlerts: Sendable {
             because: answer)
     }
 
+    /// Notes that another program has written a schema to the topic between two changes of this registry.
+    func noteOtherWriter(at now: Instant) {
+        otherWrite.withLock { $0 = now }
+        raise(
+            "writer", "another program has written schemas to _schemas within the last hour, between changes of this registry",
+            because: .storeFailed("Two registries can give one id twice. Stop the other, or send all changes to it"))
+    }
+
+    /// Warns once for each topic that validates payloads by a schema with a pattern that is not checked.
+    func noteUnchecked(_ pattern: String, in topic: String) {
+        guard warnedTopics.withLock({ $0.count < Self.maxWarnedTopics && $0.insert(topic).inserted }) else { return }
+        log.warning(
+            "a topic validates by a pattern that Strom cannot check, so it refuses no value",
+            ["topic": topic, "pattern": pattern])
+    }
+
     /// Ends the alerts whose cause is gone; `topicProblem` says why `_schemas` cannot take changes.
     func review(at now: Instant, topicProblem: RegistryFailure?) {
         if let topicProblem {
             raise("topic", "the schema registry takes no changes", because: topicProblem.cause)
         } else {
             alerts.clear(.failingRegistry, subject: "topic")
+        }
+        if let last = otherWrite.withLock({ $0 }), now.milliseconds(since: last) >= Self.otherWriterMs {
+            alerts.clear(.failingRegistry, subject: "writer")
         }
         guard let last = failures.withLock({ $0.last }),
             now.milliseconds(since: last) >= Self.reportedMs

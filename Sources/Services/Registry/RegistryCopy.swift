@@ -35,6 +35,8 @@ final class RegistryCopy: Sendable {
         var hasTopic = false
         /// A number that rises before each change of the registry.
         var revision = 0
+        /// The offset of the last record that has registered or changed a schema.
+        var lastSchemaOffset: Int64 = -1
         fileprivate var memory = 0
     }
 
@@ -140,7 +142,10 @@ final class RegistryCopy: Sendable {
             log.warning(
                 "the topic _schemas has lost records or was deleted; the registry begins anew")
         }
-        noted.withLock { $0.revision += 1 }
+        noted.withLock {
+            $0.revision += 1
+            $0.lastSchemaOffset = -1
+        }
         var position = LogPosition()
         position.topicId = page.topicId
         position.lastEpoch = LeaderEpoch.none.rawValue
@@ -178,6 +183,9 @@ final class RegistryCopy: Sendable {
         let copied = RegistryRecord(
             key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value), timestamp: timestamp
         )
+        if copied.value != nil, copied.key.starts(with: #"{"keytype":"SCHEMA""#.utf8) {
+            noted.withLock { $0.lastSchemaOffset = offset.rawValue }
+        }
         guard let reason = contents.registry.apply(copied, at: offset.rawValue) else { return }
         let count = noted.withLock { figures in
             figures.skippedRecords += 1

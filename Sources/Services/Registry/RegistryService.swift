@@ -78,7 +78,9 @@ package final class RegistryService: Service {
                 method: asked.method, segments: asked.segments, query: asked.query, body: asked.body
             )
             registry(on: broker).answer(request, asked.rights) {
-                reply.send(HttpAnswer($0, type: type))
+                var answer = HttpAnswer($0, type: type)
+                answer.headers += request.ignoredParameters.map { ("Warning", "299 - \"Strom ignores \($0)\"") }
+                reply.send(answer)
             }
         }
         return [route]

@@ -48,7 +48,7 @@ final class RunningRegistry: Sendable {
         reader = RegistryReader(
             runner: runner, copy: copy, catchUp: catchUp,
             lists: WorkQueue(name: "strom-lists", .serial, execution: context.execution))
-        decider = ChangeDecider(copy, runner, maxBytes: context.memory.ceiling / 2)
+        decider = ChangeDecider(copy, runner, alerts, maxBytes: context.memory.ceiling / 2)
         router = ChangeRouter(runner: runner, copy: copy, catchUp: catchUp, decider: decider)
     }
 

@@ -74,9 +74,11 @@ package struct RegistryClient {
     /// Adds a version, unless the subject has the schema already, and returns the schema's id.
     package func register(
         _ schema: RegisteredSchema, under subject: String, normalize: Bool
-    ) throws(RegistryError) -> Int64 {
+    ) throws(RegistryError) -> (id: Int64, warning: String?) {
         let path = Self.path(subject) + "/versions" + Self.query(["normalize": normalize])
-        return try connection.ask("POST", path, body: schema.request) { $0["id"]?.integer }
+        return try connection.ask("POST", path, body: schema.request) { answer in
+            answer["id"]?.integer.map { ($0, answer["warning"]?.string) }
+        }
     }
 
     /// The version of the subject that has the schema.

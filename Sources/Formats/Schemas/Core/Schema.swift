@@ -26,6 +26,9 @@ package protocol Schema: Sendable {
     /// The names of the fields of its outermost records.
     var outerFieldNames: [String] { get }
 
+    /// The start of a pattern that its codec does not check, in quotes; nil if it checks all.
+    var uncheckedPattern: String? { get }
+
     /// The first violation of a rule that does not prevent reading the schema's data.
     ///
     /// Registries hold such schemas from before they enforced the rule, so only a new one is refused.
@@ -46,6 +49,8 @@ package protocol Schema: Sendable {
 }
 
 extension Schema {
+    package var uncheckedPattern: String? { nil }
+
     /// Returns nil, because most languages refer to whole files, which cannot be inlined.
     package var inlinedText: String? { nil }
 

@@ -27,6 +27,10 @@ package struct JSONSchema: Schema {
         document.withDistinctMembers(sorted: normalized).withNumbersOfJava.text(escaping: .minimal)
     }
 
+    package var uncheckedPattern: String? {
+        table.uncheckedPattern.map { JSON.string(String($0.prefix(100))).text }
+    }
+
     package var outerFieldNames: [String] { document["properties"]?.members?.map(\.0) ?? [] }
 
     /// The first reasons, at most 50.

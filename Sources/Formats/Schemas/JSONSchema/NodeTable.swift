@@ -31,6 +31,8 @@ struct NodeTable {
     let nodes: [Node]
     let links: [Link]
     let outline: Outline
+    /// The first pattern that refuses no value, because it cannot be compiled.
+    var uncheckedPattern: String?
 
     /// Follows a short chain of schemas that are only a reference, and returns the node at its end.
     func referent(of node: NodeIndex) -> NodeIndex {

@@ -51,6 +51,8 @@ struct PatternTable {
     static let refusedSize: Int = 5_000
 
     private var patterns: [Name: Pattern] = [:]
+    /// The first one that is not checked.
+    private(set) var unchecked: String?
     private var size: Int = 0
 
     /// Compiles a pattern, or returns it from the table.
@@ -76,6 +78,7 @@ struct PatternTable {
             if let tree = parser.tree() { form = .tree(tree, recalled: parser.recalled) }
             size += min(max(ownSize, parser.size), Self.refusedSize)
         }
+        if case .unchecked = form { unchecked = unchecked ?? text.text }
         guard size <= Self.maxTotalSize else {
             throw SchemaError(
                 "is past the limit of \(Self.maxTotalSize) characters in all patterns, "

@@ -1,5 +1,6 @@
 import Encoding
 import SchemaClient
+import SchemaCore
 import SchemaFormats
 
 /// What an id stands for: the text of a schema with its references, metadata and rules.

@@ -7,10 +7,12 @@ import Encoding
 ///
 /// The cluster counts the losses outside the topic. The floor's record stores the count for which it
 /// was raised. If a later loss takes that record too, the counts differ by more, and so the floor rises
-/// further.
+/// further. A backup that is restored twice has the same count both times, so the time adds to the skip.
 struct IDFloor: Sendable {
     /// The number of losses that the cluster has counted.
     var losses: Int32 = 0
+    /// The time of the decision, in milliseconds since 1970.
+    var timeMs: Int64 = 0
     private var recorded: (id: Int32, losses: Int32) = (0, 0)
 
     /// The distance to skip for one loss, which is more ids than a loss is expected to take.
@@ -33,6 +35,8 @@ struct IDFloor: Sendable {
         guard mustRise else { return recorded.id }
         let highest = known.values.reduce(recorded.id, max)
         let steps = max(Int64(losses) - Int64(recorded.losses), 1)
-        return highest + Int32(min(steps * Self.step, Int64(Int32.max - highest) / 2))
+        // Two restores share ids only if the first gave more than 16 for each second between them, modulo six days.
+        let extra: Int64 = max(timeMs, 0) / 64 % (1 << 23)
+        return highest + Int32(min(steps * Self.step + extra, Int64(Int32.max - highest) / 2))
     }
 }

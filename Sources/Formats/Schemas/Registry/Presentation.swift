@@ -53,8 +53,11 @@ struct Presentation {
     var text: [UInt8] { Array(version.schema.definition.text.utf8) }
 
     /// The answer to a registration.
-    var registered: [UInt8] {
-        version.schema.body(after: [("id", JSON(version.id)), ("version", JSON(version.number))])
+    func registered(withUnchecked pattern: String?) -> [UInt8] {
+        let warning: String? = pattern.map { "Strom cannot check the pattern \($0), so it refuses no value" }
+        return version.schema.body(
+            after: [("id", JSON(version.id)), ("version", JSON(version.number))],
+            before: warning.map { [("warning", .string($0))] } ?? [])
     }
 
     /// The answer to a look-up by id or GUID, which names the version only if the request names a subject.

@@ -21,6 +21,8 @@ package struct RecordRule: Sendable {
         package let codec: (any Codec)?
         /// The bytes that it holds, roughly.
         package let memory: Int
+        /// A pattern that the codec lets every value pass.
+        package var uncheckedPattern: String?
     }
 
     let naming: Naming
@@ -81,7 +83,7 @@ package struct RecordRule: Sendable {
         guard let codec else { return AcceptedPrefix(prefix: prefix, codec: nil, memory: 256) }
         return AcceptedPrefix(
             prefix: prefix, codec: resolved.isBareBytes ? BareBytesCodec(codec) : codec,
-            memory: 2048 + 16 * resolved.size)
+            memory: 2048 + 16 * resolved.size, uncheckedPattern: schema.uncheckedPattern)
     }
 
     /// Whether the rule needs the parsed schema, for its record name or to check payloads.

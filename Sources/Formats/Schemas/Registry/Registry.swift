@@ -1,5 +1,6 @@
 import Encoding
 package import SchemaClient
+import SchemaCore
 package import SchemaFormats
 
 /// A schema registry with Confluent's API, as a value without a network or a disk.
@@ -44,7 +45,10 @@ package struct Registry: Sendable {
     }
 
     /// Sets how often the topic may have lost records; after each loss, new ids skip ahead.
-    package mutating func note(losses: Int32) { state.floor.losses = losses }
+    package mutating func note(losses: Int32, atMs time: Int64 = 0) {
+        state.floor.losses = losses
+        state.floor.timeMs = time
+    }
 
     /// Parses the next few schemas whose text may not be canonical, and says whether none is left.
     ///
@@ -118,7 +122,10 @@ package struct Registry: Sendable {
         case .checkCompatibility: return try search.checkCompatibility(&parsed)
         case .register:
             let version = try Registration(call, state).decide(&change, &parsed)
-            return try show(version) { $0.registered }
+            let pattern: String? =
+                version.schema.definition.type == "JSON"
+                ? (try? parsed.schema(of: version, in: state.table))?.uncheckedPattern : nil
+            return try show(version) { $0.registered(withUnchecked: pattern) }
         case .deleteSubject: return try Deletion(call, state).deleteSubject(&change)
         case .deleteVersion: return try Deletion(call, state).deleteVersion(&change)
         case .deleteContext: return try Deletion(call, state).deleteContext(&change)

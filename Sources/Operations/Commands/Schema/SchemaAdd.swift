@@ -30,7 +30,8 @@ struct SchemaAdd: ParsableCommand {
         let client = try options.client()
         let subject = subject.text
         let schema = try source.schema(in: file, for: subject, client)
-        let id = try client.register(schema, under: subject, normalize: source.normalize)
+        let (id, warning) = try client.register(schema, under: subject, normalize: source.normalize)
+        if let warning { Notice.print("warning: \(warning)") }
         // The registration has succeeded even if this lookup fails, for lack of permission or because a server lags.
         let version = try? client.version(of: schema, under: subject, normalize: source.normalize)
         guard options.json else {

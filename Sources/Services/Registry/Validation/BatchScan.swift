@@ -44,6 +44,8 @@ struct BatchScan: ~Copyable {
     private var heldBytes: Int = 0
     /// Whether a schema was added to those that have passed.
     private(set) var hasLearned: Bool = false
+    /// A pattern of such a schema that is not checked.
+    private(set) var uncheckedPattern: String?
 
     /// No frame is longer: a GUID, and the position of the deepest message.
     private static let maxFrameBytes = 17 + 5 * (SchemaLimits.depth + 1)
@@ -132,7 +134,9 @@ struct BatchScan: ~Copyable {
         } else {
             switch try pass(front, inHeader: inHeader, as: part.name, by: part.rule) {
             case .failure(let error): return Self.sentence(part.name, "is refused", error)
-            case .success(let new): index = part.add(new, maxBytes: maxBytes)
+            case .success(let new):
+                index = part.add(new, maxBytes: maxBytes)
+                uncheckedPattern = uncheckedPattern ?? new.uncheckedPattern
             }
             hasLearned = true
         }

@@ -37,4 +37,12 @@ import Testing
         topic.registry.note(losses: losses)
         register("int", under: "a", in: &topic, as: id)
     }
+
+    @Test(arguments: [(64_000, 1_001_002), (128_000, 1_002_002)] as [(Int64, Int)])
+    func `restores of one backup at different times skip to different ids`(time: Int64, id: Int) {
+        var topic = RegistryTopic()
+        register("int", under: "a", in: &topic, as: 1)
+        topic.registry.note(losses: 1, atMs: time)
+        register("long", under: "c", in: &topic, as: id)
+    }
 }

@@ -52,7 +52,7 @@ struct ProxyTopic {
         if let version = version(of: schema, under: subject) {
             return SchemaChoice(subject: subject, version: .number(version))
         }
-        let id = try registry.register(schema.registered, under: subject, normalize: false)
+        let id = try registry.register(schema.registered, under: subject, normalize: false).id
         return SchemaChoice(subject: subject, id: Int32(clamping: id))
     }
 

@@ -1,11 +1,9 @@
-import SchemaCore
-
-/// The hash of which GUIDs are made (RFC 1321).
+/// The hash of which the GUIDs of schemas, and UUIDs of version 3, are made (RFC 1321).
 ///
-/// It names schemas and protects nothing. OpenSSL may be absent, or may refuse MD5.
-enum MD5 {
+/// It names things and protects nothing. OpenSSL may be absent, or may refuse MD5.
+package enum MD5 {
     /// The digest, with its first byte as the highest.
-    static func hash(_ message: [UInt8]) -> UInt128 {
+    package static func hash(_ message: [UInt8]) -> UInt128 {
         var bytes = message
         bytes.append(0x80)
         bytes += repeatElement(0, count: (120 - bytes.count % 64) % 64)
