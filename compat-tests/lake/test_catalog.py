@@ -307,6 +307,19 @@ def test_the_table_of_an_earlier_namesake_needs_a_right_on_the_id_of_its_topic(b
     commands.strom(broker, "lake", "verify", earlier, *as_ann)
 
 
+def test_a_table_keeps_its_readers_although_its_id_has_no_acl(broker_with) -> None:
+    def status(name: str) -> int:
+        return ask(broker, f"{NAMESPACES}/strom/tables/{name}", basic("ann:a+b:c")).status
+
+    broker = broker_with([*SCRAM, *HTTP, "allow.everyone.if.no.acl.found=true"])
+    fill(broker, "orders", "a")
+    strom(broker, "topic", "delete", "orders")
+    strom(broker, "topic", "create", "orders")
+    assert status("orders") == 200
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders")
+    until(lambda: status("orders") == 403, "the right on the new topic does not open the old table")
+
+
 def test_the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows() -> None:
     text = pathlib.Path(ROOT, "docs/how-to/lake.md").read_text().partition("## Quick start")[2].partition("In DuckDB")[0]
     _, create, register, produce = text.replace("\n    ", "\n").split("$ strom ")[1:]
@@ -329,11 +342,15 @@ def test_the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows()
 
 
 def test_a_stopping_broker_says_so_to_a_flush() -> None:
+    def questions(broker: Broker) -> list[str]:
+        return re.findall(r'requests_total{api="AskLake"} \d+', ask(broker, "/metrics").body.decode())
+
     with socket.create_server(("127.0.0.1", 0)) as silent, tempfile.TemporaryDirectory() as store:
         with Broker([*HTTP, f"strom.lake.store=file://{store}", f"strom.lake.catalog=http://127.0.0.1:{silent.getsockname()[1]}"]) as broker:
             fill(broker, "orders", "a")
+            earlier = questions(broker)
             with subprocess.Popen([binary(), "lake", "flush", "orders", "-b", broker.bootstrap], stderr=subprocess.PIPE, text=True) as flush:
-                until(lambda: re.search(r'requests_total{api="AskLake"} [1-9]', ask(broker, "/metrics").body.decode()), "the flush waits")
+                until(lambda: questions(broker) != earlier, "the flush waits")
                 os.kill(broker.pid, signal.SIGTERM)
                 assert "broker 1 is stopping" in (said := flush.communicate()[1]), said
             silent.close()

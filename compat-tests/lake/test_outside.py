@@ -380,16 +380,15 @@ def test_an_upsert_table_stops_at_the_commit_of_another_and_keeps_its_history_fr
     assert not orphans_of(table()) and not orphans_of(catalog(broker).load_table("strom.keyed__changelog"))
     own = table().current_snapshot().snapshot_id
     compact()
-    assert "undo it with `strom lake settle keyed" in failure("flush")
-    until(lambda: "another writer has committed" in " ".join(strom(broker, "cluster", "status", code=None).stdout.split()), "the alert", pause=0.2)
-    strom(broker, "lake", "settle", "keyed")
+    assert not failure("verify") and not failure("flush") and broker.says("undid another writer's compaction")
     assert table().current_snapshot().snapshot_id == own
     table().delete("value = 'a2'")
     put(broker, "keyed", "b")
-    assert all(f"since Strom's snapshot {own}" in failure(command) for command in ("settle", "verify"))
+    assert all(f"since Strom's snapshot {own}" in failure(command) for command in ("flush", "verify"))
+    until(lambda: "another writer has committed" in " ".join(strom(broker, "cluster", "status", code=None).stdout.split()), "the alert", pause=0.2)
     table().manage_snapshots().rollback_to_snapshot(own).commit()
     strom(broker, "config", "delete", "--topic", "keyed", "strom.lake")
-    strom(broker, "lake", "drop", "keyed")
+    assert "strom-histories/" in strom(broker, "lake", "drop", "keyed").stdout
     strom(broker, "config", "set", "--topic", "keyed", "strom.lake=iceberg", "strom.lake.history=binlog")
     assert "has another strom.lake.mode" in failure("flush")
     strom(broker, "config", "set", "--topic", "keyed", "strom.lake.history=changelog")

@@ -197,7 +197,7 @@ def test_every_procedure_works_beside_the_broker(table: Table) -> None:
 
 
 @pytest.mark.parametrize("is_outside, is_upsert", [(True, True)])
-def test_a_commit_of_spark_stops_the_table_until_it_is_undone(table: Table) -> None:
+def test_a_compaction_of_spark_is_undone_and_its_delete_stops_the_table(table: Table) -> None:
     def complaint() -> str:
         table.produce(1)
         text = " ".join(strom(table.broker, "lake", "flush", "t", code=1).split())
@@ -207,8 +207,7 @@ def test_a_commit_of_spark_stops_the_table_until_it_is_undone(table: Table) -> N
     clean_up(table)
     for statement in (MANIFESTS, DATA):
         table.rewrite(statement)
-        complaint()
-        strom(table.broker, "lake", "settle", "t")
+        table.produce(1)
         table.check()
     table.change(DELETE)
     snapshot = re.findall(r"snapshot (\d+)", complaint())[-1]

@@ -95,7 +95,7 @@ package final class RowPage {
         guard record.key != nil else { return false }
         guard record.value != nil, table.unwraps else { return record.value == nil }
         try writer.prepare(record, at: place)
-        return writer.isDelete(record, at: place)
+        return writer.event(record, at: place) == .delete
     }
 
     /// Only checks that the table has the columns of a record; it throws like ``add(_:at:as:causedBy:)``.
@@ -238,10 +238,11 @@ package final class RowPage {
     /// Only an upsert table has the earlier row from which such a value could be taken.
     private func unavailableValues(in used: Set<Int>) -> [Int: String] {
         let starts: RowStarts = RowStarts(of: rows)
+        let placeholders: [[UInt8]] = table.placeholders
         var reasons: [Int: String] = [:]
         for column in columns where used.contains(column.field.id) {
             for row in 0..<rows.rowCount
-            where rows.has(oneOf: DebeziumPlaceholders.all, in: column.leaf, ofRow: row, starts) {
+            where rows.has(oneOf: placeholders, in: column.leaf, ofRow: row, starts) {
                 reasons[row] =
                     "Debezium has sent no value for \(column.field.name), because the source table lacks REPLICA IDENTITY FULL"
             }

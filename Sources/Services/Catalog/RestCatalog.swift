@@ -197,7 +197,7 @@ struct RestCatalog: Sendable {
         precondition(request.method == "GET", "a request that is refused commits a table")
         // The flush ends before the request, so that the client gets its reason.
         let limitMs: Int32 = isLive(request) ? Self.timeoutMs - 500 : Self.columnsMs
-        lake.flush(topic, on: broker, withinMs: limitMs) { fault in
+        lake.flush(topic, on: broker, withinMs: limitMs, awaitsDefaults: isLive(request)) { fault in
             // A table without its topic or the setting has no newer records to wait for.
             if isLive(request), let fault, fault.code != .unknownTopicOrPartition {
                 let reason =
@@ -242,8 +242,9 @@ struct RestCatalog: Sendable {
         if let grant, !store.isServed { members.append(grant.credentials) }
         // The file is not parsed: with a thousand snapshots, that would cost more than all else.
         let start = JSON.object(members).text.utf8.dropLast()
+        let isDuckDB: Bool = request.header("user-agent")?.lowercased().contains("duckdb") ?? false
         var file: [UInt8] = metadata.bytes.backdated(
-            withSnapshots: isLive(request), nowMs: Timestamp.now().rawValue)
+            withSnapshots: isLive(request) && isDuckDB, nowMs: Timestamp.now().rawValue)
         if broker.image.clusterVersion >= 2 { file = file.forbiddingCleanUp() }
         let body: [UInt8] = Array(start) + Array(#","metadata":"#.utf8) + file + [0x7d]
         var answer = HttpAnswer(200, type: HttpAnswer.jsonType, body)

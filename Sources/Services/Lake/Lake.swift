@@ -174,6 +174,17 @@ final class Lake: Sendable {
         return answers.flatMap(\.reports).sorted { $0.index < $1.index }
     }
 
+    /// Throws if most of the other brokers that answer have a time that is earlier than `time` by more than `skewMs`.
+    func checkClock(_ time: Timestamp, allowingMs skewMs: Int64) async throws {
+        let request = AskLakeRequest(.listOffsets, timeoutMs: Self.quickTimeoutMs)
+        let others: [Int32] = broker.image.liveBrokers.map(\.id).filter { $0 != broker.nodeID }
+        let clocks: [Int64] = try await ask(others.map { ($0, request) }).map(\.clockMs).filter { $0 > 0 }
+        guard 2 * clocks.count(where: { time.rawValue - $0 > skewMs }) > clocks.count else { return }
+        throw LakeError.permanent(
+            "the clock of broker \(broker.nodeID) is far ahead of the others, and Hudi's instants "
+                + "could never go back; correct it")
+    }
+
     // MARK: Answering
 
     /// Answers the request of a broker, on any thread; `listOffsets` is answered at once.
@@ -181,13 +192,14 @@ final class Lake: Sendable {
         switch LakeOperation(rawValue: request.question) {
         case .write, .upsert:
             runner.startHere { [self] in done(try await WriteJob.run(request, in: self)) }
-        case .offsets, .values, .keys:
+        case .offsets, .values, .keys, .sample:
             let start = now
             runner.start { [self] in
                 done(try await OffsetListing(request, in: self).run(since: start))
             }
         default:
             var response = AskLakeResponse()
+            response.clockMs = broker.wallTime.rawValue
             response.partitions = request.partitions.map { asked in
                 do throws(LakeError) {
                     return try CommittedRecords(resuming: asked, of: request.topicId, on: broker)

@@ -23,7 +23,7 @@ enum LakeConnection {
         let shard: Int = request.table.utf8.reduce(0) { ($0 + Int($1)) % Self.shards }
         switch LakeOperation(rawValue: request.question) {
         case .listOffsets, .precheck: self = .quick
-        case .offsets, .values, .keys: self = .background
+        case .offsets, .values, .keys, .sample: self = .background
         case .write, .upsert:
             let isLong: Bool = request.timeoutMs > Lake.firstWriteTimeoutMs
             self =

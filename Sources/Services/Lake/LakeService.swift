@@ -89,14 +89,16 @@ package final class LakeService: Service {
     /// Commits every record of a topic that is stable now, whichever broker commits its table.
     ///
     /// A table gets at most one such commit a second. `done` is called at most once, on any thread, and must not
-    /// wait. If it gets nil, this broker's image has the pointer. It may not come if the broker stops.
+    /// wait. If it gets nil, this broker's image has the pointer. It may not come if the broker stops. With
+    /// `awaitsDefaults`, it also waits while maintenance gives older rows the default of a new field.
     package func flush(
         _ topic: String, on broker: BrokerCore, withinMs milliseconds: Int32,
+        awaitsDefaults: Bool = false,
         _ done: @escaping @Sendable (LakeError?) -> Void
     ) {
-        answer(AskLakeRequest(.flush, table: topic, timeoutMs: milliseconds), on: broker) {
-            done($0.fault)
-        }
+        var request = AskLakeRequest(.flush, table: topic, timeoutMs: milliseconds)
+        request.awaitsDefaults = awaitsDefaults
+        answer(request, on: broker) { done($0.fault) }
     }
 
     /// Answers a request whose rights were checked; `done` is called at most once, on any thread.

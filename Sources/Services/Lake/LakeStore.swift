@@ -68,16 +68,33 @@ package struct LakeStore: Sendable {
         return "\(folder)\(rest) of the data directory in which it was made"
     }
 
-    /// Throws if a folder lacks the commit marker that the table's committer has put there.
+    /// Throws if a folder lacks the marker that the table's committer has put there.
     ///
-    /// The same path can be another folder on each machine. The tables of an outside catalog have no markers.
-    func checkShared(_ location: String, by node: Int32) throws(LakeError) {
-        guard url.hasPrefix("file:"), catalog == nil else { return }
-        let markers = try CommitMarkers(in: TableFolder(objects, prefix: prefix(at: location)))
-        guard markers.keys.isEmpty else { return }
+    /// The same path can be another folder on each machine. The tables of an outside catalog have no commit markers,
+    /// and their committers call ``markShared(_:)`` from level 3 of the cluster on.
+    func checkShared(_ location: String, by node: Int32, clusterVersion: Int16) throws(LakeError) {
+        guard url.hasPrefix("file:"), catalog == nil || clusterVersion >= 3 else { return }
+        let folder = TableFolder(objects, prefix: try prefix(at: location))
+        guard try CommitMarkers(in: folder).keys.isEmpty,
+            (try? objects.size(of: Self.sharedKey(folder.prefix))) == nil
+        else { return }
         throw .permanent(
             "broker \(node) does not see the table in \(url); mount the same folder on all brokers")
     }
+
+    /// Lets the leaders know that they share the folder of a table in an outside catalog.
+    func markShared(_ location: String) throws(LakeError) {
+        let key: String = Self.sharedKey(try prefix(at: location))
+        guard url.hasPrefix("file:"), (try? objects.size(of: key)) == nil else { return }
+        do throws(ObjectStoreError) {
+            try objects.put(key, [UInt8]())
+        } catch {
+            throw LakeError(error, at: key)
+        }
+    }
+
+    /// It lies outside the table's folder, in which others would take it for an orphan.
+    private static func sharedKey(_ prefix: String) -> String { "strom-folders/\(prefix)shared" }
 
     /// The URL of a new table's folder.
     ///
@@ -122,7 +139,9 @@ package struct LakeStore: Sendable {
         let folder = TableFolder(objects, prefix: try prefix(of: table))
             .folder(of: table.history, isOutside: table.outsideName != nil)
         if table.history == nil, let outside = try OutsideTable(table, in: catalog) {
-            return (folder, outside.metadata)
+            // Another writer's compaction of an upsert table changes no row, and the next round undoes it.
+            let own: TableMetadata? = outside.metadata.isUpsert ? outside.metadata.beforeCompaction : nil
+            return (folder, own ?? outside.metadata)
         }
         let key = try metadataKey(of: table)
         do throws(TableError) {

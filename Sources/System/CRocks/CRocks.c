@@ -31,12 +31,13 @@ enum { PUT, REMOVE, REMOVE_RANGE, MERGE };
 // changes sink to the last level after a week, so that the values that they replace leave the disk.
 // The format is that of RocksDB 7.8, so that a store stays readable when an older library takes the place of a newer.
 // The files of the first level are soon merged, so only the others are compressed.
+// Each change begins a new manifest, because an old one would keep the first and last keys of deleted files.
 #define OPTIONS                                                                                                        \
     "create_if_missing=true;write_buffer_size=%zu;max_write_buffer_number=2;max_bytes_for_level_base=%zu;"             \
     "level_compaction_dynamic_level_bytes=true;compression_per_level=kNoCompression:%s;max_open_files=256;"            \
     "table_cache_numshardbits=0;memtable_whole_key_filtering=true;memtable_prefix_bloom_size_ratio=0.02;"              \
     "compression=kNoCompression;ttl=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                    \
-    "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
+    "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=1;"                \
     "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;"                                   \
     "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
     "cache_index_and_filter_blocks=true;index_type=kTwoLevelIndexSearch;partition_filters=true;"                       \

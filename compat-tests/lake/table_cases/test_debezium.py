@@ -127,17 +127,17 @@ def test_upserts_unwrap_debeziums_events(broker) -> None:
         *[("-U", "Oslo"), ("+U", "Oslo")] * 2, ("-D", "Ulm"), ("+I", "Ulm"), ("-U", "Ulm"), ("+U", "Ulm"), ("-D", "Linz")]
     strom(broker, "lake", "status", "--check")
 
-    source.commit(change("t"), change("m"), change("u"), (None, change("c", 6, "Cork")[1]), change("u", 7, TOAST))
+    source.commit(change("m"), change("u"), (None, change("c", 6, "Cork")[1]), change("u", 7, TOAST))
     assert source.rows("id", "city", "__error")[3:] == [
-        (None, None, "value: the source table was truncated, and this table keeps its rows"), (None, None, "value: the event is no change of a row"),
+        (None, None, "value: the event is no change of a row"),
         (None, None, "value: a change without a key cannot find its row; set message.key.columns"), (6, "Cork", None),
         (7, None, "city: Debezium has sent no value, and no earlier row has it")]
     told = status(broker, source.topic)
-    assert told["badRecords"] == 4 and "may differ from its source table" in told["error"], told
+    assert told["badRecords"] == 3 and "may differ from its source table" in told["error"], told
     assert "divergedTable" in json.dumps(strom(broker, "cluster", "status"))
     strom(broker, "lake", "settle", source.topic)
     assert status(broker, source.topic)["error"] is None
-    compared = {"avro": 3, "protobuf": 3, "json": 3, "connect": 4, "connect__changelog": 14, "connect__binlog": 14}
+    compared = {"avro": 3, "protobuf": 3, "json": 3, "connect": 4, "connect__changelog": 13, "connect__binlog": 13}
     assert [found["comparedRows"] for found in strom(broker, "lake", "verify", *compared)] == list(compared.values())
 
 
@@ -171,9 +171,9 @@ def test_unwrapping_completes_arrays_and_reports_an_altered_source(shop) -> None
     shop.commit("avro", event("c", {"days": [1], "sizes": [2], "ids": ["a"], "data": b"b"}, **kinds), event("u", toast, **kinds, **added))
     rows = shop.sql.execute("SELECT days::text, sizes, ids, data FROM lake.strom.avro").fetchall()
     assert rows == [("[1970-01-02]", [2], ["a"], b"b")], rows
-    assert "values of serial until" in status(shop.broker, "avro")["error"]
+    assert "values of constant, serial until" in status(shop.broker, "avro")["error"]
     shop.commit("inline", inline(old=0), inline(renamed=None), inline(renamed=None, empty=None, constant=7))
-    assert "values of old, renamed, constant until" in status(shop.broker, "inline")["error"]
+    assert "values of old, constant, renamed until" in status(shop.broker, "inline")["error"]
     strom(shop.broker, "lake", "settle", "inline")
     assert status(shop.broker, "inline")["error"] is None
     older, newer, dropped = (event("c", {"n": 1}, "late", n="int", **more) for more in ({}, added, {"constant": added["constant"]}))
@@ -182,4 +182,55 @@ def test_unwrapping_completes_arrays_and_reports_an_altered_source(shop) -> None
     shop.commit("late", older)
     shop.commit("late_inline", inline(n=None, empty=None, serial=0), inline(n=None))
     for topic in ("late", "late_inline"):
-        assert "values of serial until" in (status(shop.broker, topic)["error"] or ""), topic
+        assert "serial" in (status(shop.broker, topic)["error"] or ""), topic
+
+
+def test_a_truncation_empties_a_table_of_one_partition_and_alerts_elsewhere(broker) -> None:
+    for partitions in 1, 2:
+        source = Source(broker, f"of{partitions}", "AVRO", "strom.lake.unwrap=debezium", "strom.lake.history=changelog", partitions=partitions)
+        source.commit(change("c", 1, "Bern"), change("c", 2, "Graz"))
+        source.commit(change("c", 3, "Ulm"), change("t"), change("t"), change("c", 2, "Oslo"))
+        strom(broker, "lake", "verify", source.topic)
+        if partitions == 2:
+            assert "was truncated" in source.rows("__error")[2][0] and "may differ from its source" in status(broker, source.topic)["error"]
+            continue
+        source.commit(change("c", 1, "Linz"))
+        for reader, table in readings(broker, source.topic):
+            assert sorted(table["city"].to_pylist()) == ["Linz", "Oslo"], reader
+        assert sorted(source.rows("__change", "city", suffix="__changelog")[3:]) == [
+            ("+I", "Linz"), ("+I", "Oslo"), ("-D", "Bern"), ("-D", "Graz"), ("-D", "Ulm")]
+        strom(broker, "lake", "status", "--check")
+
+
+def test_a_topic_names_its_placeholder(broker) -> None:
+    for topic, setting in ("text", "unsent"), ("hex", "hex:" + b"unsent".hex()):
+        source = Source(broker, topic, "AVRO", "strom.lake.unwrap=debezium", f"strom.lake.unwrap.placeholder={setting}")
+        source.commit(change("c", 1, "Bern"), change("u", 1, "unsent"), change("c", 2, TOAST))
+        assert source.rows("city") == [("Bern",), (TOAST,)]
+
+
+def test_changes_that_bring_no_new_column_are_reported(shop) -> None:
+    """Each list has the columns of a source table over time."""
+    number, millis, micros = (["null", "int"], None), *((["null", {"type": "long", "connect.name": f"io.debezium.time.{unit}Timestamp"}], None) for unit in ("", "Micro"))
+    histories = {
+        "returns": [{"a": number, "b": number}, {"a": number}, {"a": number, "b": number}], "moves": [{"b": number, "a": number}, {"a": number, "b": number}],
+        "rounds": [{"b": micros}, {"b": millis}], "harmless": [{"a": millis}, {"a": micros}, {"a": micros, "b": number}, {"b": number}],
+    }
+    for topic, layouts in histories.items():
+        create(shop.broker, topic, *NEVER, "strom.lake.unwrap=debezium", partitions=1)
+        for key, kinds in enumerate(layouts):
+            schema = record("Envelope", after=record("Value", **kinds), op="string")
+            shop.commit(topic, (b"%d" % key, shop.framed(f"{topic}-value", schema, {"after": dict.fromkeys(kinds, 1), "op": "c"})))
+        alert = status(shop.broker, topic)["error"]
+        assert alert is None if topic == "harmless" else "values of b until" in alert, (topic, alert)
+
+
+def test_plain_numeric_becomes_a_decimal_and_what_does_not_fit_an_error(shop) -> None:
+    numeric = record("io.debezium.data.VariableScaleDecimal", scale="int", value="bytes")
+    create(shop.broker, "t", *NEVER, "strom.lake.numeric.scale=2", partitions=1)
+    numbers = [(0, 9), (0, 100), (1, -15), (4, 12300), (3, 1), (0, 10**37)]
+    values = ({"n": {"scale": scale, "value": digits.to_bytes(16, signed=True)}} for scale, digits in numbers)
+    shop.commit("t", *((None, shop.framed("t-value", record("Row", n=numeric), value)) for value in values))
+    rows = shop.sql.execute("SELECT n::text, __error[:8] FROM lake.strom.t ORDER BY n").fetchall()
+    assert rows == [("-1.50", None), ("1.23", None), ("9.00", None), ("100.00", None), (None, "column n"), (None, "column n")]
+    assert status(shop.broker, "t")["badRecords"] == 2

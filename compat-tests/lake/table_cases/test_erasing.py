@@ -4,12 +4,14 @@ import datetime
 import decimal
 import json
 import pathlib
+import random
 import signal
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
+from confluent_kafka import Producer
 from confluent_kafka.schema_registry import Schema
 from lib.cluster import Cluster, until
 from lib.commands import run
@@ -17,8 +19,8 @@ from lib.strom import Broker
 from strom import lake
 from tier.records import SETTINGS
 
-from .judges import CLUSTER, create, status, strom
-from .keyed import TEXTS, all_read, folder_of, readings, write
+from .judges import CLUSTER, NEVER, create, status, strom
+from .keyed import TEXTS, all_read, folder_of, indexes_of, readings, write
 from .leftovers import await_none, holders
 from .shop import array, record
 
@@ -49,7 +51,7 @@ def test_erased_values_leave_all_formats_through_a_kill(shop) -> None:
     for email in EMAIL, "dan":
         shop.producer.produce("t", person(email, 3)[1])
     assert shop.producer.flush(60) == 0
-    (told,) = strom(broker, "lake", "delete", "t", "--where", f"email = '{EMAIL}'", "--dry-run")
+    (told,) = strom(broker, "lake", "delete", "t", "--where", f"email = '{EMAIL}'", "--dry-run", code=1)
     assert (told["rows"], told["undecodedRows"], status(broker, "t")["rows"]) == (3, 1, 7), told
     assert delete(broker, "t", f"value contains '{EMAIL}'", "--grace", "1s") == [(4, 0)]
     assert holders(folder, *secrets)
@@ -114,7 +116,8 @@ def test_erased_rows_are_those_that_consume_finds(shop) -> None:
         "price = 19.9 and next.price = -1.5 or price < -1", "paid < '2020-06-01' and timestamp > '-1d'", "key.id = 17 and value is null",
         """items contains '"sizes":[1,2]' and value contains 'DE'""",
     )
-    for where, complaint in ("nmae != 'Ann'", "value.nmae"), ("items[*].skew is null", "items.skew"), ("paid > 5", "as a time"):
+    doubts = {"nmae != 'Ann'": "value.nmae", "items[*].skew is null": "items.skew", "paid > 5": "as a time", "value contains '19.90'": "name the field"}
+    for where, complaint in doubts.items():
         assert complaint in strom(broker, "lake", "delete", "avro", "--where", where, code=1)
     assert status(broker, "avro")["rows"] == 5
     document = {"user": {"ids": [-300, 2.5, 10**20], "name": "ü" * 40, "ok": True}}
@@ -172,6 +175,66 @@ def test_erased_rows_are_never_guessed(shop) -> None:
     refuses("proto", "next.mood = 'CALM'", "a zero")
     refuses("proto", "value contains 'mail'", "name the field")
     refuses("proto", "ttl != '5s'", "by its fields")
+
+
+def test_no_file_keeps_erased_bytes_whatever_the_schema_and_the_settings(shop, seed) -> None:
+    """Ann moves away from the address, so later events have it as their old row. Some rows keep their bytes in `__value`."""
+    def leaf(secret: str) -> tuple[Any, Any, str]:
+        """A random type with the text inside it, such a value, and the path to the text."""
+        kind, value, path = "string", secret, ""
+        for depth, wrap in enumerate(shape):
+            kind, value, path = {
+                "record": (record(f"R{depth}", x=kind), {"x": value}, f".x{path}"), "array": (array(kind), [value], f"[*]{path}"),
+                "map": ({"type": "map", "values": kind}, {"k": value}, f".k{path}"),
+            }[wrap]
+        return kind, value, path
+
+    chance, broker = random.Random(seed), shop.broker
+    nanos = {"type": "long", "connect.name": "io.debezium.time.NanoTimestamp"}
+    for topic in (f"t{number}" for number in range(8)):
+        shape = chance.choices(["record", "array", "map"], k=chance.randrange(3))
+        unwraps = topic < "t5"
+        modes = ["unwrap=debezium"] if unwraps else [f"mode={chance.choice(['append', 'upsert'])}"]
+        modes += chance.sample(["history=changelog,binlog", "history=binlog", "maintenance=false"], chance.randrange(2) * (modes != ["mode=append"]))
+        create(broker, topic, chance.choice(["strom.lake=iceberg", "strom.lake=iceberg,delta"]), QUICK, *(f"strom.lake.{each}" for each in modes), partitions=1)
+        kind, _, path = leaf("")
+        schema = record("Envelope", before=["null", record("Value", address=kind, at=nanos)], after=["null", "Value"], op="string")
+        rows: dict[bytes, Any] = {}
+        for key, text in [(b"ann", EMAIL), (b"bob", "bob"), (b"ann", "moved"), (b"cem", EMAIL), (b"cem", "moved")]:
+            new = {"address": leaf(text)[1], "at": chance.choice([1000, 1001, 1001])}
+            shop.commit(topic, (key, shop.framed(f"{topic}-value", schema, {"before": rows.get(key), "after": new, "op": "u" if key in rows else "c"})))
+            rows[key] = new
+        named = f"address{path} = '{EMAIL}'" if unwraps else f"after.address{path} = '{EMAIL}' or before.address{path} = '{EMAIL}'"
+        print(topic, shape, modes, where := chance.choice([named, f"value contains '{EMAIL}'"]))
+        delete(broker, topic, where, "--grace", "0s")
+        await_none(folder_of(broker, topic), EMAIL.encode())
+        assert status(broker, topic)["rows"] == (3 if unwraps else 1)
+        strom(broker, "lake", "verify", topic)
+
+
+def test_an_erasure_fails_if_records_are_not_rows_and_a_new_table_tells_of_it(broker) -> None:
+    def complaint() -> str:
+        return " ".join(run(broker, "lake", "delete", "t", "--where", "key = 'ann'", code=1).stderr.split())
+
+    create(broker, "t", *NEVER, "strom.lake.mode=upsert", partitions=1)
+    write(broker, "ann:1 bob:1")
+    write(broker, "ann:2")
+    (index,) = indexes_of(broker)
+    with Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "open"}) as producer:
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("t", "3", "ann")
+        producer.flush()
+        assert "open transaction" in complaint()
+        strom(broker, "config", "delete", "--topic", "t", "strom.lake")
+        producer.commit_transaction()
+    until(lambda: not index.exists(), "the hashes of the keys are gone", 120, pause=0.2)
+    assert "records that it lacks" in complaint()
+    warnings = " ".join(run(broker, "lake", "delete", "t", code=0).stderr.split())
+    assert "drops the whole table" in warnings and "a new table gets those again" in warnings
+    strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg")
+    strom(broker, "lake", "flush", "t")
+    assert "erased from the topic's earlier table" in status(broker, "t")["error"]
 
 
 def test_erased_values_leave_a_quiet_compacted_log(broker_with) -> None:

@@ -64,8 +64,7 @@ def test_evolution_widens_columns_in_place(shop) -> None:
         assert sorted(split["columns"][-1] for split in splits) == ["amount__3", "parts.fee__3", "parts.rates__2", "weight__2"], splits
         assert all(word in split["reason"] for split in splits), splits
     assert "shared: one field is split over weight, weight__2: " in run(broker, "lake", "status", "shared", code=0).stdout
-    strom(broker, "config", "set", "--topic", "plain", FORMATS)
-    until(lambda: "column amount was widened" in " ".join(run(broker, "lake", "flush", "plain", code=None).stderr.split()), "Delta is refused")
+    assert "was widened" in strom(broker, "config", "set", "--topic", "plain", FORMATS, code=1)
 
 
 def test_evolution_fills_defaults_into_older_files(shop) -> None:

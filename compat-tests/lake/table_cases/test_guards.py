@@ -14,7 +14,8 @@ from lib.strom import Broker, binary
 from strom import lake
 
 from .judges import FORMATS, NEVER, create, fails, http, status, strom
-from .keyed import folder_of, readings
+from .keyed import TEXTS, folder_of, readings, write
+from .shop import record
 
 
 def produce(broker, topic, lines="a\n"):
@@ -121,3 +122,67 @@ def test_readers_find_fields_with_the_names_of_arrows_own(broker):
     fill_with_a_row(broker, "t", dict.fromkeys(names, "long"))
     for reader, table in readings(broker, "t"):
         assert [table[f"{name}__2"].to_pylist() for name in names] == [[1]] * 4, reader
+
+
+def test_verify_finds_a_changed_value(broker):
+    for topic, text in ("t", "alpha"), ("other", "omega"):
+        create(broker, topic, *NEVER, "strom.lake.value=string", "strom.lake.partition.by=none", partitions=1)
+        produce(broker, topic, text)
+        strom(broker, "lake", "flush", topic)
+    assert strom(broker, "lake", "verify", "t")[0]["sampledRows"] == 1
+    (own,), (other,) = (pathlib.Path(folder_of(broker, topic)).rglob("*.parquet") for topic in ("t", "other"))
+    own.write_bytes(other.read_bytes())
+    broker.restart()
+    (found,) = strom(broker, "lake", "verify", "t", code=1)
+    assert found["changedRows"] == 1 and "value at 0:0" in found["problems"][0], found
+
+
+def test_a_lost_file_stops_only_its_partition(broker):
+    create(broker, "t", *TEXTS[:2], *TEXTS[3:], "strom.lake.maintenance=false", partitions=2)
+    write(broker, "a:1 b:1", partition=0)
+    (lost,) = pathlib.Path(folder_of(broker, "t")).rglob("*.parquet")
+    write(broker, "c:1", partition=1)
+    lost.unlink()
+    broker.restart()
+    for partition, pairs in enumerate(["a:2", "d:1"]):
+        write(broker, pairs, partition, flushes=False)
+    assert lost.name in "".join(run(broker, "lake", "flush", "t", code=1).stderr.split())
+    assert status(broker, "t")["nextOffsets"] == [2, 2]
+
+
+def test_only_duckdb_gets_false_times(broker):
+    create(broker, "t", *NEVER)
+    produce(broker, "t")
+    live, stored = (catalog(broker).load_table((space, "t")).current_snapshot() for space in ("live", "strom"))
+    assert live.timestamp_ms == stored.timestamp_ms
+    produce(broker, "t")
+    assert attached(broker).execute("SELECT count(*) FROM lake.live.t").fetchall() == [(2,)]
+
+
+def test_a_payload_that_two_versions_read_differently_is_marked(shop):
+    for topic, new in ("swapped", {"b": "int", "a": "int"}), ("wider", {"a": "long", "b": "long"}):
+        create(shop.broker, topic, *NEVER, "strom.lake.value=latest", partitions=1)
+        for fields in {"a": "int", "b": "int"}, new:
+            payload = shop.framed(f"{topic}-value", record("R", **fields), {"a": 1, "b": 2})[5:]
+        shop.commit(topic, (None, payload))
+        assert shop.sql.execute(f"SELECT a, __error[:7] FROM lake.strom.{topic}").fetchall() == [(1, "version" if topic == "swapped" else None)]
+
+
+def test_live_waits_for_a_default_and_a_truncated_decimal_gets_a_warning(shop):
+    price = {"type": "bytes", "logicalType": "decimal", "precision": 6, "scale": 2}
+    create(shop.broker, "t", *NEVER, "strom.lake.partition.by=__offset", partitions=1)
+    shop.commit("t", *[(None, shop.framed("t-value", record("R", price=["null", price]), {"price": None}))] * 9)
+    shop.producer.produce("t", shop.framed("t-value", record("R", price=["null", price], unit=("string", "kg")), {"price": None, "unit": "g"}))
+    shop.producer.flush()
+    rows = until(lambda: catalog(shop.broker).load_table("live.t").scan().to_arrow(), "the table", 60)
+    assert sorted(rows["unit"].to_pylist(), key=str) == ["g", *["kg"] * 9]
+    assert "DuckDB" in run(shop.broker, "config", "set", "--topic", "t", "strom.lake.partition.by=truncate(10,price)", code=0).stderr
+
+
+def test_the_last_key_schema_that_a_table_can_list_raises_the_alert(shop):
+    create(shop.broker, "t", *NEVER, "strom.lake.mode=upsert", partitions=1)
+    keys = [shop.framed("t-key", record("Key", id="long") | {"doc": str(number)}, {"id": 1}) for number in range(257)]
+    shop.commit("t", *((key, b"a") for key in keys[:9]))
+    assert status(shop.broker, "t")["error"] is None
+    shop.commit("t", *((key, b"a") for key in keys))
+    assert "so many schemas" in status(shop.broker, "t")["error"]

@@ -13,7 +13,7 @@ from lib.lake import duck
 from lib.strom import Broker
 from pyiceberg.catalog.rest import RestCatalog
 from pyiceberg.table import Table
-from pyiceberg.transforms import VoidTransform
+from pyiceberg.transforms import IdentityTransform, VoidTransform
 
 from ..outside_catalogs.gate import Gate
 from ..outside_catalogs.mock import Mock
@@ -126,15 +126,15 @@ def test_verify_reads_the_files_of_others_and_knows_what_they_have_removed() -> 
         assert "69999 committed records have no row" in failed.stdout and "drop" not in failed.stderr, failed
 
 
-def test_expiry_follows_the_policy_of_the_table_and_leaves_tags_and_branches() -> None:
+def test_expiry_follows_the_policy_of_the_table_and_of_its_tags_and_branches() -> None:
     with shared("snapshot.retention.ms=0", "maintenance.expiry=false") as table:
         table.write(*"abcde")
         ids = [snapshot.snapshot_id for snapshot in table.metadata.snapshots][-5:]
-        table.table().manage_snapshots().create_tag(ids[0], "audit", max_ref_age_ms=1).commit()
+        table.table().manage_snapshots().create_tag(ids[0], "audit", max_ref_age_ms=10**9).create_tag(ids[1], "brief", max_ref_age_ms=1).commit()
         table.table().manage_snapshots().create_branch(ids[2], "trial", max_snapshot_age_ms=1).commit()
         with table.gate.lock:
             table.metadata.refs["main"] = table.metadata.refs["main"].model_copy(update={"min_snapshots_to_keep": 2})
-        before = dict(table.metadata.refs)
+        before = {name: each for name, each in table.metadata.refs.items() if name != "brief"}
         table.write("f")
         table.strom("config", "set", "--topic", "t", "strom.lake.maintenance.expiry=true")
         until(lambda: table.flush() or [each.snapshot_id for each in table.metadata.snapshots][:-1] == ids[::2], "the others expire")
@@ -154,3 +154,14 @@ def test_erased_rows_leave_the_files_of_others_once_no_tag_keeps_them() -> None:
             until(lambda: [table.table().manage_snapshots().remove_tag("audit").commit()], "the tag is removed")
             table.broker.restart()
             await_none(table.gate.catalog.home.name, b"Ann@secret")
+
+
+def test_settings_that_are_not_kept_are_reported() -> None:
+    with shared() as table:
+        assert "delta in strom.lake has no effect" in " ".join(table.strom("config", "set", "--topic", "t", "strom.lake=iceberg,delta").stderr.split())
+        table.write("a")
+        assert "has no effect" in table.strom("lake", "status", "--check").stdout
+        with table.table().update_spec() as update:
+            update.add_field("value", IdentityTransform(), "letter")
+        table.write("b")
+        assert "changed its partitions" in table.strom("lake", "status", "--check", code=1).stdout

@@ -38,13 +38,15 @@ package struct AlteredColumns: Equatable, Sendable {
         _ source: Source, inline: String?, version: Int?, in columns: [Column], after oldCount: Int
     ) {
         let row: JSON? = inline.flatMap { JSON(reading: Array($0.utf8))?.connectField("after") }
+        // The schema does not tell whether a default came with the column or after it. A column that is not nullable had
+        // one, even if it has none now.
         func hasUnknownDefault(_ field: SourceField) -> Bool {
-            if let row { return row.connectField(field.name)?["default"] != nil }
+            if let own = row?.connectField(field.name) {
+                return own["default"] != nil || own["optional"]?.boolean == false
+            }
             guard let avro = source.schema?.schema as? AvroSchema else { return true }
-            let value = JSON.object(avro.types[field.step.type].properties)["connect.default"]
-            guard let text = value?.string ?? value?.text else { return false }
-            // Debezium gives the zero of its type for a default that it cannot compute, such as `now()`.
-            return text.hasPrefix("1970-01-01") || text.allSatisfy("\00.-:Z".contains)
+            return field.step.nullBranch < 0
+                || JSON.object(avro.types[field.step.type].properties)["connect.default"] != nil
         }
         let fields = source.root.parts
         guard oldCount > 0 else {

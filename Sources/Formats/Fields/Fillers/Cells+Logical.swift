@@ -12,7 +12,10 @@ extension Cells {
 
     mutating func unfit(_ step: Step, _ repetition: Int) {
         if step.leaf == Step.noted { tape.last.isUnfit = true }
-        if step.leaf >= 0 { isLossy = true }
+        if step.leaf >= 0 {
+            isLossy = true
+            unfitLeaf = step.leaf
+        }
         null(step, repetition)
     }
 

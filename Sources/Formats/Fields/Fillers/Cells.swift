@@ -24,6 +24,8 @@ package struct Cells: ~Copyable {
     var variant: VariantEncoder = VariantEncoder()
     /// Whether the cells hold less than the payload, so that its bytes must be kept.
     package internal(set) var isLossy: Bool = false
+    /// A leaf that has got null for a value that is malformed or out of range; whoever reads this clears it.
+    package var unfitLeaf: Int?
     var hasUnknownFields: Bool = false
     /// Whether values pass that their format allows and no column could hold, as they do for paths.
     var isLenient: Bool = false

@@ -20,6 +20,8 @@ package struct ColumnDefault {
 package final class Plan {
     package let format: Source.Format
     package let defaults: [ColumnDefault]
+    /// The fields of the row in a change event, in the order of the source table; empty unless it unwraps.
+    package private(set) var layout: [SourceColumn] = []
     /// The last is that of the root.
     let steps: [Step]
     let texts: [UInt8]
@@ -34,6 +36,7 @@ package final class Plan {
         self.init(
             StepList(source, columns: columns, leaves: leaves, only: wanted),
             source.schema?.format ?? .plain)
+        if source.envelope != nil { layout = source.root.parts.map(SourceColumn.init) }
     }
 
     /// Compiles a plan that fills nothing, and only checks that payloads fit a schema.

@@ -63,6 +63,13 @@ package struct SourceField {
         step.action = action
     }
 
+    /// Makes each decimal inside it whose values carry their own scale a decimal of 38 digits with this scale.
+    package mutating func fixDecimals(at scale: Int) {
+        for index in 0..<parts.count + defaults.count { self[child: index].fixDecimals(at: scale) }
+        guard kind == .string, step.action == .scaled else { return }
+        ConnectType.applyDecimal(.scaled, precision: nil, scale: String(scale), to: &self)
+    }
+
     /// Gives a field that was cut off the content of its mapped type.
     mutating func expand(to inner: SourceField) {
         isCut = false

@@ -83,6 +83,12 @@ struct PartDecoder: ~Copyable {
     /// Whether the record that was prepared last has a plan, so that its columns say something about it.
     var hasPlan: Bool { plan != nil }
 
+    /// See ``VersionChoice/rivalID``.
+    var rivalID: Int32? { versions?.rivalID }
+
+    /// See `Plan.layout`.
+    var layout: [SourceColumn] { plan?.layout ?? [] }
+
     /// Finds the schema of a key or a value that is not null.
     @inline(__always) mutating func prepare(
         _ bytes: RawSpan, of record: borrowing Record, at timestamp: Int64
@@ -144,23 +150,25 @@ struct PartDecoder: ~Copyable {
         return cells.isLossy || isGuess ? .kept : .complete
     }
 
-    /// Does the same for a change event of Debezium, and refuses one that an upsert table cannot apply.
-    func fill(event bytes: RawSpan, hasKey: Bool, _ cells: inout Cells) -> (Outcome, isDelete: Bool)
+    /// Does the same for a change event of Debezium, and refuses one that is no change of a row.
+    func fill(event bytes: RawSpan, hasKey: Bool, _ cells: inout Cells) -> (Outcome, RowWriter.Event)
     {
         let outcome = fill(bytes, &cells)
-        if case .bad = outcome { return (outcome, false) }
+        if case .bad = outcome { return (outcome, .other) }
         let change = plan?.change(in: cells)
         let reason: String
         switch (change.map { Unicode.Scalar($0.op) }, change?.hasRow) {
         case (nil, _): reason = "it has no schema of the topic; JSON needs schemas.enable=true"
         case ("u", _) where !hasKey, ("d", _) where !hasKey:
             reason = "a change without a key cannot find its row; set message.key.columns"
-        case ("d", _): return (outcome, true)
-        case ("r", true), ("c", true), ("u", true): return (outcome, false)
-        case ("t", _): reason = "the source table was truncated, and this table keeps its rows"
+        case ("d", _): return (outcome, .delete)
+        case ("r", true), ("c", true), ("u", true): return (outcome, .other)
+        case ("t", _):
+            reason = "the source table was truncated, and this table keeps its rows"
+            return (refuse(DataError(reason), &cells), .truncation)
         default: reason = "the event is no change of a row"
         }
-        return (refuse(DataError(reason), &cells), false)
+        return (refuse(DataError(reason), &cells), .other)
     }
 
     /// Gives a leaf the name of that record's schema.

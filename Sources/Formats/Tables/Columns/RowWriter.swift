@@ -1,5 +1,5 @@
 import Encoding
-import Fields
+package import Fields
 package import KafkaProtocol
 package import Parquet
 import SchemaCore
@@ -42,8 +42,16 @@ package struct RowPlace: Equatable, Sendable {
 /// optionally call ``value(ofField:in:at:)``, and finally ``append(_:at:to:)``. A writer asks only once
 /// for the versions of a subject, so use a new one for each round.
 package struct RowWriter: ~Copyable {
-    /// Whether the record of the last row was a delete that the table unwraps.
-    package private(set) var wasDelete: Bool = false
+    /// What a record is to a table that unwraps change events.
+    package enum Event {
+        case delete
+        /// Its row is that of a bad record, for the readers that cannot apply it.
+        case truncation
+        case other
+    }
+
+    /// What the record of the last row was.
+    package private(set) var lastEvent: Event = .other
     private let unwraps: Bool
     /// A bit for each `RecordColumn` that it fills.
     private let ownColumns: Int
@@ -101,11 +109,14 @@ package struct RowWriter: ~Copyable {
         }
     }
 
-    /// Whether the record that was prepared last is a delete that the table unwraps.
-    package mutating func isDelete(_ record: borrowing Record, at place: RowPlace) -> Bool {
+    /// The columns of the source table in the change event that was prepared last; empty for any other value.
+    package var layout: [SourceColumn] { value.layout }
+
+    /// What the record that was prepared last is.
+    package mutating func event(_ record: borrowing Record, at place: RowPlace) -> Event {
         _ = fill(record, at: place)
         cells.rows.discardRow()
-        return wasDelete
+        return lastEvent
     }
 
     /// What a field will hold in the row of the record that was prepared last: the source of a partition value.
@@ -161,11 +172,11 @@ package struct RowWriter: ~Copyable {
         } else {
             null(.timestamp)
         }
-        wasDelete = false
+        lastEvent = .other
         if decodesValue { fill(valueOf: record) }
         if let bytes = record.key {
             if fills(.key) { cells.rows.append(bytes, to: leaf(.key)) }
-            if decodesKey { note(key.fill(bytes, &cells), of: .key, hasPlan: key.hasPlan) }
+            if decodesKey { note(key.fill(bytes, &cells), of: .key) }
         } else {
             null(.key)
             if decodesKey { cells.rows.appendNull(to: key.leaves) }
@@ -194,14 +205,14 @@ package struct RowWriter: ~Copyable {
         }
         let outcome: PartDecoder.Outcome
         if unwraps {
-            (outcome, wasDelete) = value.fill(event: bytes, hasKey: record.key != nil, &cells)
+            (outcome, lastEvent) = value.fill(event: bytes, hasKey: record.key != nil, &cells)
         } else {
             outcome = value.fill(bytes, &cells)
         }
         if case .complete = outcome {
             null(.value)
         } else {
-            note(outcome, of: .value, hasPlan: value.hasPlan)
+            note(outcome, of: .value)
             if fills(.value) { cells.rows.append(bytes, to: leaf(.value)) }
         }
         if fills(.schemaID), let id = value.schemaID {
@@ -213,11 +224,21 @@ package struct RowWriter: ~Copyable {
     }
 
     @inline(__always)
-    private mutating func note(_ outcome: PartDecoder.Outcome, of part: RecordPart, hasPlan: Bool) {
-        if case .bad(let error) = outcome {
-            reasons.append("\(part.rawValue): \(error)")
-        } else if isNarrow, !hasPlan {
-            reasons.append("\(part.rawValue): it is only bytes")
+    private mutating func note(_ outcome: PartDecoder.Outcome, of part: RecordPart) {
+        if case .complete = outcome { return }
+        let unfit: Int? = cells.unfitLeaf.take()
+        if case .bad(let error) = outcome { return reasons.append("\(part.rawValue): \(error)") }
+        guard !isNarrow else {
+            if part == .key ? key.hasPlan : value.hasPlan { return }
+            return reasons.append("\(part.rawValue): it is only bytes")
+        }
+        if let unfit {
+            let name: String = cells.rows.leaves[unfit].path.joined(separator: ".")
+            reasons.append("column \(name): its value is malformed or does not fit, and is null")
+        }
+        if let rival = part == .key ? key.rivalID : value.rivalID {
+            reasons.append(
+                "version: the \(part.rawValue) also fits schema \(rival), which reads it differently")
         }
     }
 

@@ -10,10 +10,14 @@ import SchemaCore
 final class VersionChoice {
     /// Why the subject has no version.
     private(set) var problem: DataError?
+    /// The id of an older version that the last payload also fits, and that would give its fields other values.
+    private(set) var rivalID: Int32?
     private let supplier: any TableSupplier
     private let compile: (Route) throws -> Plan?
     /// The newest comes first.
     private var versions: [(route: Route, timestamp: Int64, check: Plan?)] = []
+    /// For each version that was chosen, the older ones that read the same bytes differently.
+    private var rivals: [Int: [Int]] = [:]
     private var scratch: Cells = Cells(fields: [])
 
     init(_ supplier: any TableSupplier, compile: @escaping (Route) throws -> Plan?) {
@@ -25,7 +29,12 @@ final class VersionChoice {
     func route(of payload: RawSpan, at timestamp: Int64) throws -> Route? {
         if versions.isEmpty, problem == nil { try load() }
         guard !versions.isEmpty else { return nil }
-        let route = versions[choose(for: payload, at: timestamp)].route
+        let chosen: Int = choose(for: payload, at: timestamp)
+        let route = versions[chosen].route
+        rivalID = nil
+        for older in rivals(of: chosen) where rivalID == nil && fits(payload, older) {
+            rivalID = versions[older].route.id
+        }
         guard route.plan == nil, route.error == nil else { return route }
         do { route.plan = try compile(route) } catch let error as SchemaError {
             route.error = DataError(error.description)
@@ -59,7 +68,37 @@ final class VersionChoice {
         return chosen
     }
 
+    private func rivals(of chosen: Int) -> [Int] {
+        if let known = rivals[chosen] { return known }
+        let found: [Int] = versions.indices.dropFirst(chosen + 1).filter { older in
+            guard let own = versions[chosen].route.schema as? AvroSchema,
+                let other = versions[older].route.schema as? AvroSchema
+            else { return false }
+            var seen: Set<[Int]> = []
+            return !own.reads(own.root, like: other.root, of: other, &seen)
+        }
+        rivals[chosen] = found
+        return found
+    }
+
     private func fits(_ payload: RawSpan, _ version: Int) -> Bool {
         (try? versions[version].check?.fill(payload, &scratch)) != nil
+    }
+}
+
+extension AvroSchema {
+    /// Whether a type gives the same values as one of an older schema, for all bytes that both can read.
+    fileprivate func reads(_ own: Int, like other: Int, of older: AvroSchema, _ seen: inout Set<[Int]>)
+        -> Bool
+    {
+        guard seen.insert([own, other]).inserted else { return true }
+        let new: AvroType = types[own]
+        let old: AvroType = older.types[other]
+        guard new.kind == old.kind || Set([new.kind, old.kind]) == [.int, .long],
+            new.logical == old.logical, zip(new.symbols, old.symbols).allSatisfy({ $0 == $1 }),
+            zip(new.fields, old.fields).allSatisfy({ ([$0.name] + $0.aliases).contains($1.name) })
+        else { return false }
+        return zip(new.parts + new.fields.map(\.type), old.parts + old.fields.map(\.type))
+            .allSatisfy { reads($0, like: $1, of: older, &seen) }
     }
 }

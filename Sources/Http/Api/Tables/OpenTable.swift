@@ -136,6 +136,8 @@ final class OpenTable {
         try loadPlan(
             TablePlan.Origin(metadataOffset: metadataOffset, registryRevision: revision), registry)
         guard known == nil else { return try reserveColumns() }
+        columns.placeholder = settings.placeholder
+        columns.numericScale = settings.numericScale
         columns.free(takenNames)
         // No file may have a column with the id of one that only readers know.
         columns.skipIDs(upTo: 1 << 28)

@@ -56,7 +56,7 @@ struct ConfigSet: ParsableCommand {
         } catch {
             throw file?.locate(Failure(error)) ?? Failure(error)
         }
-        client.warnOfAppendMode(of: target.resource, after: set)
+        client.warnOfTable(of: target.resource, after: set)
         try ConfigSet.report(set.map(\.key) + unset, of: target.resource, asJSON: options.json)
     }
 

@@ -5,7 +5,9 @@ import Commands
 import Configuration
 internal import Encoding
 import Filtering
+import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 import ServiceMessages
 import Syscalls
 import Telemetry
@@ -19,6 +21,7 @@ struct LakeDelete: ParsableCommand {
             It flushes the table, and ends when readers no longer get the rows. After
             --grace, all earlier snapshots and their files are deleted. This cannot be
             undone. The topic keeps its records. If the command fails, run it again.
+            It ends with 1 if it cannot search some rows, or if records are not rows yet.
             Without --where it is `strom lake drop`, which deletes the whole table.
 
             EXAMPLES
@@ -51,6 +54,9 @@ struct LakeDelete: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
+    /// It waits so long for the transactions that are open at its start.
+    private static let transactionMs: Int64 = 5000
+
     func validate() throws {
         guard try FilterOptions.filter(condition).paths.isEmpty else { return }
         throw ValidationError(
@@ -61,7 +67,7 @@ struct LakeDelete: ParsableCommand {
         if !dryRun { try options.announceCluster() }
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
-        if !status.formats.isEmpty { _ = try client.ask(.flush, about: status.topic) }
+        let lack: String? = try flush(status, by: client)
         var deletion = AskLakeRequest.Deletion()
         deletion.id = Uuid(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
         deletion.condition = condition
@@ -69,28 +75,64 @@ struct LakeDelete: ParsableCommand {
         deletion.keyFormat = keyFormat?.rawValue ?? ""
         deletion.graceMs = grace?.milliseconds ?? 3_600_000
         deletion.isDryRun = dryRun
-        let reports = try client.delete(deletion, from: table)
+        var reports = try client.delete(deletion, from: table)
+        for (index, report) in reports.enumerated() where report.undecodedRows > 0 {
+            reports[index].problems.append(
+                "\(Count.of(Int(report.undecodedRows), "row")) could not be decoded, and may match; "
+                    + "--where \"value contains 'TEXT'\" searches the bytes")
+        }
+        if let lack { reports[0].problems.append(lack) }
         if options.json {
             try Output.print(.array(reports.map(json)))
         } else {
             try Output.print(lines(reports))
         }
-        guard let problem = reports.flatMap(\.problems).first else { return }
-        throw Failure("table \(table): \(problem)", advice: "See docs/how-to/erasing.md.")
+        let problems: [String] = reports.flatMap { report in
+            report.problems.map { "table \(report.table): \($0)" }
+        }
+        guard !problems.isEmpty else { return }
+        throw Failure(problems.joined(separator: "; "), advice: "See docs/how-to/erasing.md.")
+    }
+
+    /// Brings the records that the topic has now into the table, and says why if some stay out.
+    private func flush(_ status: TableReport, by lake: LakeClient) throws -> String? {
+        guard ["new", "active", "off"].contains(status.state) else { return nil }
+        let client: KafkaClient = try options.client()
+        let partitions: [PartitionName] = try client.topic(status.topic).partitions.map {
+            PartitionName(status.topic, $0.partitionIndex)
+        }
+        let starts = try client.offsets(.beginning, of: partitions)
+        let ends = try client.offsets(.end, of: partitions)
+        func lags(_ positions: [Int64]) -> Bool {
+            partitions.contains { partition in
+                guard let start = starts[partition], let end = ends[partition] else { return true }
+                let position: Int64 = positions.dropFirst(Int(partition.index)).first ?? 0
+                return max(position, start.offset.rawValue) < end.offset.rawValue
+            }
+        }
+        guard !status.formats.isEmpty else {
+            return lags(status.nextOffsets)
+                ? "its topic has records that it lacks, and that become rows when strom.lake is set again; repeat the command then"
+                : nil
+        }
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.transactionMs)
+        while lags(try lake.ask(.flush, about: status.topic)?.tables.first?.nextOffsets ?? []) {
+            guard Instant.now() < deadline else {
+                return "matching records may wait behind an open transaction, which "
+                    + "`\(commandLine("txn producers", status.topic))` shows; repeat the command when it has ended"
+            }
+            Thread.sleep(milliseconds: 200)
+        }
+        return nil
     }
 
     private func lines(_ reports: [AskLakeResponse.Deletions]) -> [String] {
         var list = Table("TABLE", "ROWS", "HIDDEN", "FILES")
-        var notes: [String] = []
         for report in reports {
             list.add(report.table, "\(report.rows)", "\(report.hiddenRows)", "\(report.files)")
-            guard report.undecodedRows > 0 else { continue }
-            notes.append(
-                "\(report.table): \(Count.of(Int(report.undecodedRows), "other row")) could not be decoded; "
-                    + "--where \"value contains 'TEXT'\" searches the bytes")
         }
         let time: String = Timestamp(rawValue: reports[0].purgeTimeMs).iso8601
-        return list.lines + notes + [
+        return list.lines + [
             dryRun
                 ? "these rows would be erased"
                 : "erased; earlier snapshots and their files are due for deletion at \(time)"

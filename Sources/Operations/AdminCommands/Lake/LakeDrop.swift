@@ -32,6 +32,12 @@ struct LakeDrop: ParsableCommand {
     @Flag(help: "If a table does not exist, succeed.")
     var ifExists = false
 
+    @Flag(help: "Do not ask on a terminal after a warning.")
+    var yes = false
+
+    @Flag(help: ArgumentHelp("The command was `strom lake delete` without --where.", visibility: .private))
+    var asDelete = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -44,6 +50,7 @@ struct LakeDrop: ParsableCommand {
                 return try Output.print(options.json ? [] : ["\(name): does not exist"])
             }
             try report.requireUnfilled()
+            try confirm(report)
             // If the table is already gone, an earlier attempt has dropped it and its response was lost.
             if !dryRun { _ = try client.ask(.drop, about: name) }
             dropped.append(report.json)
@@ -53,10 +60,32 @@ struct LakeDrop: ParsableCommand {
         }
     }
 
+    /// Warns of what the user may not expect, and asks on a terminal if rows may be lost by that.
+    private func confirm(_ report: TableReport) throws {
+        var doubts: [String] = []
+        if asDelete {
+            doubts.append("without --where, `strom lake delete` drops the whole table \(report.name)")
+        }
+        if report.mayBeShared, report.outsideName == nil, report.state != "inherited" {
+            doubts.append(
+                "\(report.name) has had no commit since the broker started; if this cluster is a copy "
+                    + "of one that is stopped, that one loses the table too")
+        }
+        for doubt in doubts { Notice.print("warning: \(doubt)") }
+        if report.hasErasures, report.state == "off", report.outsideName == nil {
+            Notice.print(
+                "warning: rows were erased from \(report.name); a new table gets those again that the topic still has")
+        }
+        guard !doubts.isEmpty, !yes, !dryRun, StandardStream.input.isTerminal else { return }
+        Notice.print("type yes to drop it")
+        try Confirmation.read()
+    }
+
     private func line(_ report: TableReport) -> String {
         let start = "\(report.name): \(dryRun ? "would be " : "")"
         if let outside = report.outsideName {
             return "\(start)forgotten; it stays in the catalog as \(outside), with its files"
+                + (report.mode == "upsert" ? ", and any history stays in strom-histories/ of the store" : "")
         }
         if let error = report.lastError, report.state != "inherited" {
             return "\(start)dropped, but its files may stay in \(report.location): \(error)"

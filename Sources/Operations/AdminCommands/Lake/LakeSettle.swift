@@ -15,8 +15,7 @@ struct LakeSettle: ParsableCommand {
             A table keeps the rows of records that an unclean election, a damaged log or a
             restored backup has taken from its topic, and raises an alert. So does a change
             event that it cannot apply. This command ends the alert for what
-            `strom lake status` shows. It also undoes another writer's compaction of an
-            upsert table in an outside catalog. It changes no row.
+            `strom lake status` shows. It changes no row.
 
             EXAMPLES
               strom lake verify orders

@@ -14,10 +14,11 @@ struct LakeVerify: ParsableCommand {
         discussion: """
             A broker reads the partition, leader epoch and offset of every row. COMPARED
             counts the rows whose records it has found in the log or the tier. It compares
-            no values, and changes nothing. The command ends with 1 if a file cannot be
-            read, or if a row is missing, repeated or without a record. A table may take an
-            hour, or as long as --timeout says. An upsert table must have the last record
-            of each key, and no other. Rows that were deleted on purpose are not missing.
+            the values of up to 16,000 rows, at random places, and changes nothing. The
+            command ends with 1 if a file cannot be read, or if a row is missing, repeated,
+            changed or without a record. A table may take an hour, or as long as --timeout
+            says. An upsert table must have the last record of each key, and no other. Rows
+            that were deleted on purpose are not missing.
 
             EXAMPLES
               strom lake verify
@@ -56,6 +57,9 @@ struct LakeVerify: ParsableCommand {
                 notes.append(
                     "\(name): \(Count.of(Int(found.deletedRows), "row")) removed on purpose")
             }
+            if found.changedRows > 0, found.problems.isEmpty {
+                notes.append("\(name): another writer has changed \(found.changedRows) of \(found.sampledRows) sampled rows")
+            }
             notes += found.splitKeyLines(of: name)
             results.append(json(of: name, found).with(found.splitKeyMembers))
         } end: {
@@ -77,6 +81,7 @@ struct LakeVerify: ParsableCommand {
             ("comparedRows", .int(found.comparedRows)), ("repeatedRows", .int(found.repeatedRows)),
             ("earlyRows", .int(found.earlyRows)), ("missingRows", .int(found.missingRows)),
             ("surplusRows", .int(found.surplusRows)), ("deletedRows", .int(found.deletedRows)),
+            ("sampledRows", .int(found.sampledRows)), ("changedRows", .int(found.changedRows)),
             ("problems", .array(found.problems.map(JSON.string))),
         ])
     }

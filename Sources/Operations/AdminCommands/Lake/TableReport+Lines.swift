@@ -31,6 +31,7 @@ extension TableReport {
         if lostOffsets > 0 {
             lines.append("\(lostOffsets) offsets were deleted before the table had them")
         }
+        lines += remarks
         if let lastError { lines.append(lastError) }
         return lines.map { "\(name): \($0)" }
     }

@@ -66,6 +66,6 @@ struct TopicAlter: ParsableCommand {
             }
         }
         if !changes.isEmpty { try changes.apply() }
-        client.warnOfAppendMode(of: .topic(name), after: set)
+        client.warnOfTable(of: .topic(name), after: set)
     }
 }

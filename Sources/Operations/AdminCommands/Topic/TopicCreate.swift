@@ -73,7 +73,7 @@ struct TopicCreate: ParsableCommand {
                         "\(name) is diskless, so it gets one replica; the object store keeps its records"
                     )
                 }
-                if !dryRun { client.warnOfAppendMode(of: .topic(name), after: config) }
+                if !dryRun { client.warnOfTable(of: .topic(name), after: config) }
                 if KafkaOutput.isWanted, !dryRun {
                     try notify("Created topic \(name).")
                 } else {

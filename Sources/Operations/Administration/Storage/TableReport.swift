@@ -39,6 +39,7 @@ extension TableReport {
             ("formats", .array(formats.map(JSON.string))),
             ("mode", mode.isEmpty ? .null : .string(mode)),
             ("nextOffsets", .array(nextOffsets.map(JSON.int))), ("splitFields", .array(splits)),
+            ("remarks", .array(remarks.map(JSON.string))),
         ]
         members += counts.map { ($0, $1 < 0 ? .null : .int($1)) }
         return .object(members + [("outsideName", JSON(outsideName)), ("error", JSON(lastError))])

@@ -52,6 +52,15 @@ package final class Filter {
         guard search.isEmpty || self.search != nil else { throw reader.error("it is too long") }
     }
 
+    /// Makes the same filter for other paths, which have the positions of its own.
+    package init(_ filter: Filter, paths: [FieldPath]) {
+        condition = filter.condition
+        flat = filter.flat
+        search = filter.search
+        byteCount = filter.byteCount
+        self.paths = paths
+    }
+
     /// Whether it searches the text of all parts of a record.
     package var searches: Bool { search != nil }
 
@@ -72,6 +81,18 @@ package final class Filter {
     /// Whether `matches`, `like` or `contains` is applied to the path with this number.
     package func hasPattern(for path: Int) -> Bool {
         flat.nodes.contains { if case .pattern(path, _) = $0 { true } else { false } }
+    }
+
+    /// The quoted texts and the patterns with which the path with this number is compared, as they were written.
+    package func texts(of path: Int) -> [[UInt8]] {
+        flat.nodes.flatMap { node -> [[UInt8]] in
+            switch node {
+            case .pattern(path, let pattern): [flat.patterns[pattern].text]
+            case .order(path, _, _, let literals):
+                flat.literals[literals].filter { $0.number == nil }.map(\.bytes)
+            default: []
+            }
+        }
     }
 
     /// Whether the record meets the condition, and has the text.

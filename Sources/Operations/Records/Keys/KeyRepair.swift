@@ -37,6 +37,8 @@ package final class KeyRepair {
         return max(0, startMs - (limit - min(limit / 2, 3_600_000)))
     }
 
+    private let placeholders: [[UInt8]]
+
     private typealias Move = RepairWriter.Move
 
     private struct RecordID: Hashable {
@@ -48,20 +50,23 @@ package final class KeyRepair {
     private static let maxKeys: Int = 50_000
     private static let maxBytes: Int = 64 << 20
 
-    /// Those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
-    private static let placeholders: [[UInt8]] = {
-        let plain: [[UInt8]] = DebeziumPlaceholders.all.map { Array($0.dropFirst(4)) }
+    /// Returns those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
+    private static func placeholders(of configuration: TopicConfiguration) -> [[UInt8]] {
+        var columns: TableColumns = TableColumns()
+        columns.placeholder = configuration.table?.placeholder
+        let plain: [[UInt8]] = columns.placeholders.map { Array($0.dropFirst(4)) }
         let texts: [String] =
             [Base64.text(plain[0])]
             + [",", ".0,"].map { plain[0].map { "\($0)" }.joined(separator: $0) }
         return plain + texts.map { Array($0.utf8) } + [plain[0].flatMap { [$0 << 1 | 0x80, 1] }]
-    }()
+    }
 
     /// Runs a census, and notes the keys that may need a repair.
     package init(
         after census: KeyCensus, _ configuration: TopicConfiguration, _ schemas: KeySchemas,
         _ spool: Spool
     ) throws {
+        placeholders = Self.placeholders(of: configuration)
         self.census = census
         self.schemas = schemas
         self.configuration = configuration
@@ -201,7 +206,7 @@ package final class KeyRepair {
             return isKept && copy.value != nil ? nil : record
         }
         guard !old.isEmpty else { return [] }
-        if configuration.table?.unwraps == true, Self.hasPlaceholder(newest.value ?? []) {
+        if configuration.table?.unwraps == true, hasPlaceholder(newest.value ?? []) {
             skippedCount += 1
             return []
         }
@@ -222,7 +227,7 @@ package final class KeyRepair {
     }
 
     /// Whether a value may have one of Debezium's placeholders, in Avro or JSON.
-    private static func hasPlaceholder(_ value: [UInt8]) -> Bool {
+    private func hasPlaceholder(_ value: [UInt8]) -> Bool {
         placeholders.contains { pattern in
             value.indices.contains { value[$0] == pattern[0] && value[$0...].starts(with: pattern) }
         }

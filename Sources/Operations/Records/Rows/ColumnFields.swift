@@ -179,6 +179,9 @@ extension Column {
     /// Whether a record's JSON has several spellings for one of its values.
     var losesSpelling: Bool { kind.unit != nil || [.float, .double, .decimal].contains(kind) }
 
+    /// The same for it or for anything inside it.
+    var hasLostSpelling: Bool { losesSpelling || parts.contains(where: \.hasLostSpelling) }
+
     /// Whether it belongs to a field of Protobuf, which has its number among the keys.
     var isProtobuf: Bool { keys.joined().contains(UInt8(ascii: "#")) }
 

@@ -22,8 +22,10 @@ package final class RowFilter {
     package private(set) var unknownPaths: Set<Int> = []
     /// Why the columns cannot give the result that the records would; nil if they can.
     package private(set) var objection: String?
-    /// Whether the filter asks for fields of the value, and the last row's value could not be decoded.
+    /// Whether the filter asks for fields of a key or a value that the last row has only as bytes which cannot be decoded.
     package private(set) var wasUndecoded: Bool = false
+    /// Whether the last row does not meet the condition, but something else in its `__value` does; see ``KeptBytes``.
+    package private(set) var keepsMatch: Bool = false
 
     private let filter: Filter
     private let lens: RecordLens
@@ -34,7 +36,8 @@ package final class RowFilter {
     /// Where each ``RecordColumn`` is among the fields.
     private let places: [Int?]
     private let roots: Set<FieldRoot>
-    private let readsMembers: Bool
+    private let readsMembers: (key: Bool, value: Bool)
+    private let keptBytes: KeptBytes
     private let unwraps: Bool
     private let mapping: Int
     private let supplier: (any SchemaSupplier)?
@@ -57,7 +60,8 @@ package final class RowFilter {
                 ? nil : fields.firstIndex { $0.id == column.id }
         }
         roots = Set(filter.paths.map(\.root))
-        readsMembers = options.readsMembers(of: .value)
+        readsMembers = (options.readsMembers(of: .key), options.readsMembers(of: .value))
+        keptBytes = KeptBytes(options, filter, ways: value.ways, unwraps: table.unwraps)
         unwraps = table.unwraps
         mapping = table.mapping
         supplier = options.schemas[.value]
@@ -68,6 +72,15 @@ package final class RowFilter {
             }
             let name = path.names.joined(separator: ".")
             let (hasNumber, hasTime) = filter.operands(of: index)
+            let wholes: [Column] =
+                value.ways[index].isRoot
+                ? value.columns : value.ways[index].all.filter(\.rest.isEmpty).flatMap(\.end.parts)
+            if wholes.contains(where: \.hasLostSpelling),
+                filter.texts(of: index).contains(where: Self.hasFractionOrTime)
+            {
+                objection =
+                    "the table does not keep the spelling of the fractions and times in \(name); name the field"
+            }
             for column in value.ways[index].all.map(\.end) {
                 let kind = column.kind
                 if filter.hasPattern(for: index), !path.steps.isEmpty, column.losesSpelling {
@@ -119,8 +132,8 @@ package final class RowFilter {
         try read(.value, kept, pairs, provesPaths: !hasSchema)
         let keyBytes = own(.key).bytes ?? []
         let valueBytes = kept ?? []
-        wasUndecoded = false
-        if readsMembers, let kept, isBad || !hasSchema {
+        wasUndecoded = readsMembers.key && own(.key) != .null && lens.flaw(of: .key) != nil
+        if !wasUndecoded, readsMembers.value, let kept, isBad || !hasSchema {
             wasUndecoded =
                 isBad || (kept.first == 0 ? lens.flaw(of: .value) != nil : !Self.isJSON(kept))
         }
@@ -129,6 +142,16 @@ package final class RowFilter {
             own(.timestamp).integer.map { $0 / 1000 } ?? -1
         )
         let passes: Bool = try passes(facts, keyBytes, valueBytes)
+        keepsMatch = false
+        if !passes, !isBad, hasSchema, roots.contains(.value), let bytes = own(.value).bytes {
+            keepsMatch = try keptBytes.match(bytes, header: Self.header(of: .value, in: pairs)) {
+                filter, bytes, fields in
+                try filter.passes(
+                    RecordView(
+                        facts, key: unsafe keyBytes.span.bytes, value: unsafe bytes.span.bytes,
+                        RecordView.Parts(key: key, value: fields, headers: headers)))
+            }
+        }
         guard roots.contains(.timestamp), own(.timestamp) == .null else { return passes }
         facts.timestamp = .max
         guard try self.passes(facts, keyBytes, valueBytes) == passes else {
@@ -160,7 +183,26 @@ package final class RowFilter {
         return schemas[id]
     }
 
+    /// Whether a text has, between the marks of JSON or of a pattern, a fraction, a date or a time of day.
+    private static func hasFractionOrTime(_ text: [UInt8]) -> Bool {
+        let plain: String = String(decoding: text, as: UTF8.self).filter { $0 != "\\" }
+        return plain.split(whereSeparator: #"",{}[]()%^$*"#.contains).contains { piece in
+            let piece: Substring = piece.drop { $0 == ":" || $0 == " " }
+            let shape: String = String(piece.map { $0.isNumber ? "0" : $0 })
+            guard shape.allSatisfy("0+-.:eETZ ".contains) else { return false }
+            return Double(piece) != nil && shape.contains(where: ".eE".contains)
+                || shape.indices.contains { start in
+                    ["00:00", "0000-00-00"].contains(where: shape[start...].hasPrefix)
+                }
+        }
+    }
+
     private typealias Header = (name: [UInt8], value: [UInt8]?)
+
+    /// The value of the header that names a part's schema.
+    private static func header(of part: RecordPart, in pairs: [Header]) -> [UInt8]? {
+        pairs.last { $0.name.elementsEqual(part.header.utf8) }?.value
+    }
 
     private static func isJSON(_ bytes: [UInt8]) -> Bool {
         JSONText(unsafe bytes.span.bytes) != nil
@@ -188,7 +230,7 @@ package final class RowFilter {
         guard roots.contains(root) else { return }
         let array = kept ?? []
         let bytes = unsafe array.span.bytes
-        let header = pairs.last { $0.name.elementsEqual(part.header.utf8) }?.value
+        let header = Self.header(of: part, in: pairs)
         let stored = kept == nil ? nil : try lens.read(part, bytes, header: header)
         fields.stored = provesPaths ? stored : nil
         for path in unknownPaths where filter.paths[path].root == root {

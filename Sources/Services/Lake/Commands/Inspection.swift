@@ -6,6 +6,7 @@ import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
+import Parquet
 import ServiceMessages
 import ServiceToolkit
 import Spooling
@@ -58,7 +59,7 @@ final class Inspection {
             guard table.pointer.shape.isUpsert, table.history == nil else {
                 return try await Verification(self).run(metadata, in: folder)
             }
-            if table.outsideName != nil { try metadata.checkOnlyWriter(of: table.topicName) }
+            if table.outsideName != nil { try metadata.checkOnlyWriter() }
             columns = try TableColumns(of: metadata) ?? columns
             let schemas = TableSchemas(of: table.topicID, for: columns, in: lake)
             let keys = topic == nil ? TableKeys() : try await schemas.keys()
@@ -71,6 +72,7 @@ final class Inspection {
         for (count, problem) in counts where count > 0 {
             findings.problems.append("\(count) \(problem)")
         }
+        if findings.problems.isEmpty { try await lake.verifications.withPermit { try await compareValues() } }
         var response = AskLakeResponse()
         response.findings = findings
         response.tables = [TableStatus(table, in: lake.broker.image)]
@@ -83,22 +85,47 @@ final class Inspection {
         try checkDeadline()
     }
 
-    /// Asks the partition's leader to list the first part of an offset range, and retries transient errors.
-    ///
-    /// It returns nil if the table has no topic or the range is empty.
+    /// Compares the values of a sample.
+    private func compareValues() async throws {
+        let difference: String?
+        do {
+            difference = try await ValueSample(self)?.run()
+        } catch let error as LakeError where error.isForeignForm {
+            return
+        } catch let error as TableError {
+            throw LakeError(error)
+        } catch let error as ParquetError {
+            throw LakeError.permanent("a leader's sample cannot be read: \(error)")
+        }
+        // Other writers may update the rows of an append table in an outside catalog.
+        guard let difference, table.outsideName == nil || table.pointer.shape.isUpsert else { return }
+        findings.problems.append(
+            "\(findings.changedRows) of \(findings.sampledRows) sampled rows have other values than their records, such as \(difference)")
+    }
+
+    /// Asks the partition's leader to list the first part of an offset range; nil if the table has no topic or the range is empty.
     func list(_ operation: LakeOperation, _ offsets: Range<Int64>, of partition: Int32) async throws
         -> PartitionReport?
     {
+        try await ask(operation, offsets, of: partition, in: columns)?.reports[0]
+    }
+
+    /// The same with the whole answer, and for any columns; it retries transient errors.
+    func ask(
+        _ operation: LakeOperation, _ offsets: Range<Int64>, of partition: Int32, in columns: TableColumns
+    ) async throws -> Lake.LeaderAnswer? {
         let start = LakeTable.Position(nextOffset: Offset(rawValue: offsets.lowerBound))
+        let settings: TableConfiguration? = topic.flatMap(lake.broker.image.tableSettings)
         var request = AskLakeRequest(operation, timeoutMs: Lake.firstWriteTimeoutMs)
         request.order.columns = Array(columns.json.text.utf8)
-        request.order.valueMode = topic.flatMap(lake.broker.image.tableSettings)?.value ?? "auto"
+        request.order.keyMode = settings?.key ?? "auto"
+        request.order.valueMode = settings?.value ?? "auto"
         var failures = 0
         while let topic, !offsets.isEmpty {
             let asked = PartitionRequest(partition, of: topic, from: start, to: offsets.upperBound)
-            let report = try await lake.askLeaders(request, about: [asked], of: topic)[0].reports[0]
+            let answer = try await lake.askLeaders(request, about: [asked], of: topic)[0]
             try checkDeadline()
-            guard let fault = report.fault else { return report }
+            guard let fault = answer.reports[0].fault else { return answer }
             let pauseEnd = lake.runner.next(Self.pauseMs).upperBound
             guard fault.isRetriable, failures < Self.maxFailures, pauseEnd < deadline else {
                 throw fault

@@ -46,7 +46,7 @@ final class KeyVerification {
         let allFiles = Array(files)
         while true {
             try await addRows(in: folder)
-            try await compare(logStart: try await addRecords())
+            try await compare(logStart: try await addRecords(truncatedAt: metadata[.truncatedEnd]))
             // Only as many keys may lack their rows as were erased.
             inspection.findings.deletedRows = min(
                 inspection.findings.deletedRows, metadata.removedRows)
@@ -145,14 +145,17 @@ final class KeyVerification {
     // MARK: The log
 
     /// Adds the partition's committed records, and returns where its log starts.
-    private func addRecords() async throws -> Int64 {
+    private func addRecords(truncatedAt truncatedEnd: Int64) async throws -> Int64 {
         let end: Int64 = inspection.table.pointer.position(partition).nextOffset.rawValue
         var offset: Int64 = 0
         while true {
             let report = try await inspection.list(.keys, offset..<Int64.max, of: partition)
             try await nextStep()
             guard let report else { return .max }
-            for record in KeyedRecord.all(in: report) { try keys.add(record, end: end) }
+            for var record in KeyedRecord.all(in: report) {
+                if record.id.offset < truncatedEnd { record.isTombstone = true }
+                try keys.add(record, end: end)
+            }
             guard !report.isAtEnd, report.nextOffset < report.endOffset else {
                 return report.startOffset
             }

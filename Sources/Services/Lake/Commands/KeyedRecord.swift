@@ -9,7 +9,7 @@ struct KeyedRecord {
 
     let key: KeyHash
     let id: RowID
-    let isTombstone: Bool
+    var isTombstone: Bool
     /// It travels in a list of its own, which Strom 0.2 does not send.
     var timeMs: Int64 = -1
 

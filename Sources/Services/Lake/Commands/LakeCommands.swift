@@ -17,6 +17,8 @@ struct LakeCommands: Sendable {
 
     /// A flush pauses so long after a transient error, which gives a failover time to advance.
     private static let pauseMs: Int64 = 100
+    /// A flush that waits for defaults asks so seldom, because each flush interrupts the rewriting.
+    private static let rewriteMs: Int64 = 250
 
     private var runner: ServiceRunner { lake.runner }
 
@@ -92,6 +94,15 @@ struct LakeCommands: Sendable {
         while true {
             let topic = try flushedTopic(of: request)
             let response = try await askCommitter(of: topic, request, until: time.upperBound)
+            if response.fault == nil, response.lacksDefaults, request.awaitsDefaults, !request.isForwarded {
+                let next: Instant = runner.next(Self.rewriteMs).upperBound
+                guard next < time.upperBound else {
+                    throw LakeError(
+                        .requestTimedOut, "older rows are still getting the default of a new field")
+                }
+                try await runner.sleep(until: next)
+                continue
+            }
             guard let fault = response.fault else {
                 try await awaitVersion(response.tables.first?.version ?? 0, of: topic, during: time)
                 return response
@@ -182,7 +193,9 @@ struct LakeCommands: Sendable {
             response.tables = [status]
             done(response)
         }
-        reply(try await entry.completed(of: table, topic, complaint: complaint, in: lake))
+        var full = try await entry.completed(of: table, topic, complaint: complaint, in: lake)
+        full.mayBeShared = table.map { dropped.others.mayShare($0, in: lake) } ?? false
+        reply(full)
     }
 
     // MARK: Drop

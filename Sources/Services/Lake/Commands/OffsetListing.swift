@@ -1,13 +1,17 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
+import Parquet
 import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
 import Spooling
 import Syscalls
 
-/// A leader's list of the offsets that have committed records, for a part of one partition.
+/// A leader's list of the committed records in a part of one partition: their offsets, their keys or their rows.
 final class OffsetListing {
     private let request: AskLakeRequest
     private let lake: Lake
@@ -15,8 +19,11 @@ final class OffsetListing {
     /// The encoded ``KeyedRecord`` values, for the operation `keys`.
     private var keyed: [Int64] = []
     private var timesMs: [Int64] = []
+    /// The rows, for the operation `sample`, and the one that is being made.
+    private var sample: PackedRows = PackedRows()
+    private var row: RowGroup = RowGroup(fields: [])
     private var keys: TableKeys = TableKeys()
-    /// Nil unless the table unwraps; it decodes as the table's writers do, so that both see the same deletes.
+    /// Nil unless it makes rows or the table unwraps; it decodes as the table's writers do, so that both see the same deletes.
     private var writer: RowWriter?
     /// Why the last record was not taken; nil if the answer is full.
     private var obstacle: (any Error)?
@@ -24,6 +31,10 @@ final class OffsetListing {
     /// An answer ends after the page that exceeds one of these, which bounds its size and the wait of other requests.
     private static let maxRuns = 20_000
     private static let maxDurationMs: Int64 = 2000
+    /// A sample ends with the row that exceeds this.
+    private static let maxSampleBytes: Int = 256 << 10
+
+    private var isSample: Bool { request.question == LakeOperation.sample.rawValue }
 
     init(_ request: AskLakeRequest, in lake: Lake) {
         self.request = request
@@ -36,6 +47,7 @@ final class OffsetListing {
         guard let partition = request.partitions.first else { return response }
         do {
             response.partitions = [try await list(partition, since: start)]
+            if sample.byteCount > 0 { sample.takePage { response.files += $0.array } }
         } catch let error as LakeError {
             response.partitions = [PartitionReport(of: partition, error)]
         }
@@ -48,8 +60,17 @@ final class OffsetListing {
             obstacle = error
             return false
         }
-        let isDelete = writer?.isDelete(record, at: place) ?? false
-        let isTombstone = record.deletesKey || isDelete
+        guard !isSample else {
+            guard sample.byteCount < Self.maxSampleBytes, place.offset < request.partitions[0].endOffset
+            else { return false }
+            _ = writer?.append(record, at: place, to: &row)
+            sample.take(from: &row)
+            return true
+        }
+        let event: RowWriter.Event? = writer?.event(record, at: place)
+        let isTombstone =
+            record.deletesKey || event == .delete
+            || event == .truncation && lake.broker.image.appliesTruncations(of: request.topicId)
         let id = RowID(epoch: Int64(place.leaderEpoch), offset: place.offset)
         switch LakeOperation(rawValue: request.question) {
         case .keys:
@@ -65,7 +86,8 @@ final class OffsetListing {
     }
 
     private func makeWriter(_ columns: TableColumns, _ schemas: TableSchemas) throws(LakeError) {
-        let modes = try ColumnModes(key: "bytes", value: request.order.valueMode)
+        let modes = try ColumnModes(key: isSample ? request.order.keyMode : "bytes", value: request.order.valueMode)
+        if isSample { row = RowGroup(fields: columns.fields) }
         writer = RowWriter(columns, modes: modes, schemas.supplier)
     }
 
@@ -78,7 +100,7 @@ final class OffsetListing {
             ? TableColumns() : try TableColumns(text: request.order.columns)
         let schemas = TableSchemas(of: request.topicId, for: columns, in: lake)
         keys = try await schemas.keys()
-        if columns.unwraps { try makeWriter(columns, schemas) }
+        if columns.unwraps || isSample { try makeWriter(columns, schemas) }
         var records = try CommittedRecords(partition, of: request.topicId, on: lake.broker)
         let held = HeldMemory(in: lake.context.memory)
         while true {
@@ -90,6 +112,7 @@ final class OffsetListing {
                 runs.count < Self.maxRuns
                 && lake.now.milliseconds(since: start) <= Self.maxDurationMs
             switch (outcome, obstacle.take()) {
+            case (.stopped, is MissingColumns) where isSample: return records.report
             case (.stopped, let missing as MissingColumns):
                 let before = columns
                 try await schemas.use {

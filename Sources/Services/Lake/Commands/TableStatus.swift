@@ -39,7 +39,8 @@ extension TableStatus {
         outsideName = table.outsideName
         mode = table.history?.rawValue ?? table.pointer.shape.mode
         if table.history != nil { location += "/" + mode }
-        if outsideName != nil, isFilled { formats = ["iceberg"] }
+        hasErasures = table.pointer.erasureCount > 0
+        if outsideName != nil { keepOnlyIceberg() }
         if outsideName != nil, table.history != nil {
             // Such a history is not in the outside catalog, and only its metadata says where it lies.
             outsideName = nil
@@ -58,6 +59,14 @@ extension TableStatus {
         if isFilled { committer = source.partition(0)?.leader ?? -1 }
     }
 
+    private mutating func keepOnlyIceberg() {
+        let others: [String] = formats.filter { $0 != "iceberg" }
+        guard !others.isEmpty else { return }
+        formats = ["iceberg"]
+        remarks.append(
+            "an outside catalog takes only Iceberg, so \(others.joined(separator: ", ")) in strom.lake has no effect")
+    }
+
     /// Whether its topic has `strom.lake`.
     var isFilled: Bool { !formats.isEmpty }
 
@@ -70,6 +79,7 @@ extension TableStatus {
             reports = try await lake.listOffsets(of: topic, from: table?.pointer)
         }
         var status = self
+        if table == nil, lake.store.catalog != nil { status.keepOnlyIceberg() }
         let fault = reports?.lazy.compactMap(\.fault).first
         status.lastError = complaint ?? fault?.reason ?? (isFilled ? table?.unsettledLosses : nil)
         if let reports, fault == nil {
@@ -95,7 +105,12 @@ extension TableStatus {
             let (folder, metadata) = try lake.store.load(table)
             if location.isEmpty { status.location = metadata.location }
             if outsideName != nil, isFilled, metadata.isUpsert {
-                try metadata.checkOnlyWriter(of: topic)
+                try metadata.checkOnlyWriter()
+            }
+            let terms: [PartitionTerm] =
+                lake.broker.image.topics[table.topicID].flatMap(lake.broker.image.tableSettings)?.partitioning ?? []
+            status.remarks += metadata.truncatedDecimals(among: terms).map {
+                "DuckDB 1.5 misses rows of a table that is partitioned by truncate of the decimal \($0)"
             }
             let snapshot = metadata.currentSnapshot
             status.rows = snapshot?.rowCount ?? 0

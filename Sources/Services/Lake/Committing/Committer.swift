@@ -141,7 +141,6 @@ final class Committer: Sendable {
         let positions = lake.broker.image.lakeTables[topic: topicID]?.pointer.positions ?? []
         notes.withLock {
             $0.settledCounts = positions.map(\.lossCount)
-            $0.undoesCompaction = true
             $0.settledEvents = $0.divergence?.count ?? 0
         }
     }
@@ -196,6 +195,7 @@ final class Committer: Sendable {
             state.withLock { $0.quietUntil = start.advanced(byMilliseconds: Self.flushMs) }
         }
         var response = result.fault.map { AskLakeResponse($0) } ?? AskLakeResponse()
+        response.lacksDefaults = notes.withLock { $0.fillsDefaults }
         response.tables =
             lake.broker.image.lakeTables[topic: topicID].map { [.init($0, in: lake.broker.image)] }
             ?? []

@@ -3,6 +3,7 @@ import Fields
 import Iceberg
 import KafkaProtocol
 import LakeColumns
+import SchemaFormats
 
 /// Why a table may not show what was written to its topic, although it has all records that the log has.
 struct Divergence: Sendable {
@@ -18,13 +19,14 @@ struct Divergence: Sendable {
     init?(of metadata: TableMetadata, _ columns: TableColumns, partitionCount: Int) {
         let unapplied: Int64 = columns.unwraps ? metadata[.badRecords] : 0
         let moving = Int64(partitionCount > 1 ? columns.movingKeySchemaCount : 0)
-        let altered: [String] = columns.altered.names
+        let layouts: SourceLayouts = metadata.sourceLayouts
+        let altered: [String] = columns.altered.names.filter { !layouts.names.contains($0) } + layouts.names
         missedOffsets = metadata[metadata.isUpsert ? .lostOffsets : .compactedOffsets]
         maySplitKeys = moving > 0 || metadata[.addedPartitions] > 0
         let reasons: [(count: Int64, text: String)] = [
             (
                 unapplied,
-                "it may differ from its source table, because the events with an __error were not applied"
+                "it may differ from its source table, because the events with an __error were not applied in full"
             ),
             (
                 moving,
@@ -41,10 +43,22 @@ struct Divergence: Sendable {
                     : "compaction has removed records before it had them"
             ),
             (
-                Int64(altered.count),
-                "its source table was altered, so older rows may lack their values of "
+                Int64(columns.altered.names.count) &+ layouts.count,
+                "its source table was altered, so older rows may have wrong values of "
                     + altered.suffix(20).joined(separator: ", ")
                     + " until Debezium takes a new snapshot"
+            ),
+            (
+                columns.isFullOfKeySchemas ? 1 : 0,
+                "its keys have had so many schemas that those of further ones are compared by their bytes"
+            ),
+            (
+                metadata[.earlierErasures],
+                "rows were erased from the topic's earlier table, and it has those again that the log still has"
+            ),
+            (
+                metadata[.replacedSpecs],
+                "another writer has changed its partitions, and strom.lake.partition.by has replaced that"
             ),
         ]
         count = reasons.reduce(0) { $0 &+ $1.count }
@@ -63,6 +77,8 @@ extension TableDraft {
         metadata[.badRecords] &+= round.counts.badRecords
         metadata[.lostOffsets] &+= round.counts.lostOffsets
         metadata[.compactedOffsets] &+= round.compactedOffsets
+        if round.truncatedEnd > 0 { metadata[.truncatedEnd] = round.truncatedEnd }
+        for layouts in round.layouts { metadata.sourceLayouts.merge(layouts, in: columns[.value]) }
         let old = round.positions.prefix(pointer.positions.count)
         guard metadata.isUpsert, old.contains(where: { $0.lastEpoch != .none }) else { return }
         metadata[.addedPartitions] &+= Int64(round.positions.count - old.count)

@@ -1,5 +1,6 @@
 import ClusterMetadata
 import Encoding
+import Fields
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
@@ -23,6 +24,9 @@ struct RoundResult: Sendable {
     private(set) var ended: Set<Int32> = []
     private(set) var fault: LakeError?
     private(set) var neededSchemas: [SchemaUse] = []
+    /// What each leader has seen of the source table, and the offset behind a truncation that one has applied, or 0.
+    private(set) var layouts: [SourceLayouts] = []
+    private(set) var truncatedEnd: Int64 = 0
 
     /// Each response must name exactly the partitions of its request.
     init(
@@ -66,6 +70,8 @@ struct RoundResult: Sendable {
                 throw LakeError(error)
             }
             counts.badRecords &+= response.badRecords
+            if let json = JSON(reading: response.sourceLayouts) { layouts.append(SourceLayouts(json)) }
+            truncatedEnd = max(truncatedEnd, response.truncatedEnd)
             neededSchemas += SchemaUse.all(in: response.neededSchemas)
         }
         change.replacesRows = !change.addedDeletes.isEmpty || !change.removed.isEmpty

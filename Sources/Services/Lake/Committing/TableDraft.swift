@@ -33,6 +33,8 @@ struct TableDraft {
 
     /// How long the image may take to show an accepted commit; an unconfirmed one gets a second.
     private static let commitMs: Int64 = 15_000
+    /// An instant of Hudi that is later than the last by more than this needs the consent of the other brokers' clocks.
+    private static let maxLeapMs: Int64 = 3_600_000
 
     /// Loads the table, and completes its other formats if a crash may have interrupted the last commit.
     init(of topic: Uuid, in lake: Lake, _ notes: Lock<TableNotes>) throws(LakeError) {
@@ -110,6 +112,12 @@ struct TableDraft {
         }
         self.columns = columns
         self.columns.skipIDs(upTo: metadata.lastFieldId)
+        if !led.isResting {
+            self.columns.placeholder = led.settings.placeholder
+            self.columns.numericScale = led.settings.numericScale
+            let vectors: String = led.settings.vectors.joined(separator: ",")
+            metadata.properties["strom.vectors"] = vectors.isEmpty ? nil : vectors
+        }
         // An outside catalog dates the table by its own clock, and new files must not count as lacking defaults.
         let lacking = (try? MissingDefaults(of: metadata))?.instant
         let last = max(metadata.instant, known.instant, lacking ?? known.instant)
@@ -135,6 +143,7 @@ struct TableDraft {
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
             partitionBy: led.shape.isUpsert ? [] : led.settings.partitioning)
+        if outside != nil, led.clusterVersion >= 3 { metadata.noteSpec(after: loaded) }
         for index in histories.indices { histories[index].follow(columns) }
         let expires: Bool = led.settings.isMaintained && led.settings.expiresSnapshots
         let pinning: String? = expires ? metadata.expiryWarning : nil
@@ -196,15 +205,24 @@ struct TableDraft {
         let positions = positions ?? outside?.positions ?? led.table?.pointer.positions ?? []
         var next = self
         let commit: TableCommit
-        do throws(LakeError) {
+        do {
+            try await checkInstant()
             commit = try next.store(change, at: positions)
-        } catch {
+        } catch let error as LakeError {
             if !error.cause.mayHaveCommitted { discard(change.added + change.addedDeletes.entries) }
             return Outcome(fault: error)
         }
-        let pointer = LakeTable.Pointer(
+        var pointer = LakeTable.Pointer(
             location: metadata.location, version: (led.table?.pointer.version ?? 0) + 1,
             metadataKey: commit.key, positions: positions, shape: led.shape)
+        if led.clusterVersion >= 3 {
+            pointer.isWidened = columns.widenedColumn != nil
+            pointer.erasureCount = led.table?.pointer.erasureCount ?? 0
+            // The index of an upsert table also has the keys of rows that have left long ago.
+            if case .seal? = change.purge, led.shape.isUpsert || metadata[.erasedRows] > 0 {
+                pointer.erasureCount &+= 1
+            }
+        }
         if let fault = try await replacePointer(with: pointer) { return Outcome(fault: fault) }
         notes.withLock { $0.newID = nil }
         do throws(TableError) {
@@ -219,6 +237,18 @@ struct TableDraft {
         let obsolete = commit.obsolete + (markers?.keys ?? [])
         if !obsolete.isEmpty { try? folder.store.deleteInAnyOrder(obsolete) }
         return Outcome(hasCommitted: true)
+    }
+
+    private func checkInstant() async throws {
+        guard formats.contains(where: { $0.name == "hudi" }),
+            instant.rawValue - loaded.instant.rawValue > Self.maxLeapMs
+        else { return }
+        do {
+            try await lake.checkClock(instant, allowingMs: Self.maxLeapMs)
+        } catch {
+            notes.withLock { [loaded] in $0.instant = loaded.instant }
+            throw error
+        }
     }
 
     /// Deletes new files that no commit can have; each attempt would otherwise leave another copy of the backlog.
@@ -306,9 +336,11 @@ struct TableDraft {
         let lacksDefaults = lacksDefaults
         let divergence = divergence
         let warning = columnWarning(on: lake.broker)
+        let isAlone: Bool = outside == nil
         notes.withLock { [led] in
             $0.version = version
             $0.lacksDefaults = lacksDefaults
+            $0.fillsDefaults = lacksDefaults && isAlone && led.settings.isMaintained
             $0.settings = led.settings
             $0.clusterVersion = led.clusterVersion
             $0.expiry = expiry

@@ -1,6 +1,10 @@
 import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
 import Iceberg
 import KafkaProtocol
+import Parquet
 
 extension TableMetadata {
     private static let committersName: String = "strom.committers"
@@ -19,6 +23,12 @@ extension TableMetadata {
         case expiredRows = "strom.expired.rows"
         /// Rows that `strom lake delete` has removed.
         case erasedRows = "strom.erased.rows"
+        /// 1 if rows were erased from the topic's last table.
+        case earlierErasures = "strom.earlier.erasures"
+        /// How often another writer's partition spec was replaced.
+        case replacedSpecs = "strom.replaced.specs"
+        /// The offset behind the last truncation of the source table.
+        case truncatedEnd = "strom.truncated.end"
         /// The ``Divergence/count`` with which an operator has accepted the table.
         case settledEvents = "strom.settled.events"
     }
@@ -26,6 +36,23 @@ extension TableMetadata {
     subscript(count: Count) -> Int64 {
         get { properties[count.rawValue].flatMap { Int64($0) } ?? 0 }
         set { properties[count.rawValue] = newValue == 0 ? nil : String(newValue) }
+    }
+
+    /// What the change events of a table that unwraps them have shown.
+    var sourceLayouts: SourceLayouts {
+        get { SourceLayouts(properties["strom.source.layouts"].flatMap { JSON(reading: Array($0.utf8)) }) }
+        set { properties["strom.source.layouts"] = newValue.json.text }
+    }
+
+    /// Notes Strom's partition spec in an outside table, and counts it if that replaces another writer's.
+    mutating func noteSpec(after loaded: TableMetadata) {
+        func text(_ spec: PartitionSpec) -> String {
+            "[" + spec.parts.map { "\($0.transform.name)(\($0.source.id))" }.joined(separator: ",") + "]"
+        }
+        let name: String = "strom.spec"
+        let isForeign: Bool = loaded.properties[name].map { $0 != text(loaded.spec) } ?? false
+        self[.replacedSpecs] = loaded[.replacedSpecs] + (isForeign && spec.id != loaded.spec.id ? 1 : 0)
+        properties[name] = text(spec)
     }
 
     /// An estimate of a round's memory for this metadata, and for the next version as a JSON tree and as text.

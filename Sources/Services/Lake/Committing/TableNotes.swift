@@ -35,6 +35,8 @@ struct TableNotes: Sendable {
     var mergeWarning: String?
     /// Whether the table or a history has ``MissingDefaults``.
     var lacksDefaults: Bool = false
+    /// Whether maintenance is sure to fill them in, which it does not for the files of other writers.
+    var fillsDefaults: Bool = false
     /// A random number that distinguishes this committer's snapshots from those of a backup or a copy.
     var mark: UInt64
 
@@ -43,8 +45,6 @@ struct TableNotes: Sendable {
     /// The commits to it that have no certain outcome yet, the newest first, and the counts of those that it has taken.
     var doubtful: [DoubtfulCommit] = []
     var lateCounts = LakeCounts()
-    /// Whether an operator has asked to undo another writer's compaction of an upsert table.
-    var undoesCompaction: Bool = false
 
     /// By partition, the count of losses with which an operator has accepted the table.
     var settledCounts: [Int32] = []

@@ -8,6 +8,7 @@ import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
+import LogEngine
 import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
@@ -43,9 +44,13 @@ final class TableSync {
     private var bounds: [PartitionReport] = []
     private var firstSchemas = FirstSchemas()
     private var result = Result()
+    /// How many partitions have failed a round of their leader.
+    private var culpritCount: Int = 0
 
     /// The time limit of a write grows up to an hour, so that a leader that hangs is given up in the end.
     private static let maxWriteTimeoutMs: Int32 = 3_600_000
+    /// Each costs a round, so after so many a leader's failure counts for all its partitions.
+    private static let maxCulprits: Int = 8
 
     init(_ topicID: Uuid, in lake: Lake, _ notes: Lock<TableNotes>, isUrgent: Bool) {
         self.topicID = topicID
@@ -151,9 +156,12 @@ final class TableSync {
                 LakeTable.Position(nextOffset: Offset(rawValue: $0.startOffset))
             }
             draft.metadata.firstEnds = bounds.map(\.endOffset)
+            if draft.led.overrides[LakeTable.erasedName] != nil { draft.metadata[.earlierErasures] = 1 }
             let change = TableChange(offsets: starts.map(\.nextOffset.rawValue))
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
+        if !goals.isEmpty { try checkRoom(for: draft) }
+        if draft.outside != nil { try lake.store.markShared(draft.dataLocation) }
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
             abandon(answers, of: draft)
@@ -176,6 +184,17 @@ final class TableSync {
         if !round.change.added.isEmpty, !draft.led.shape.isUpsert { noteScattering(round, draft) }
         draft.count(round, after: pointer)
         return try await commit(round.change, to: draft, at: round.positions, round.counts)
+    }
+
+    /// Stops a table in the data directory before it takes the room that the logs need.
+    private func checkRoom(for draft: TableDraft) throws(LakeError) {
+        let byteCount: Int64 = draft.members.reduce(0) { $0 + (draft[$1].currentSnapshot?.byteCount ?? 0) }
+        guard lake.store.isServed, let space = try? lake.context.disk.space(),
+            space.available < min(byteCount, space.total / 5)
+        else { return }
+        throw .permanent(
+            "it is larger than the free space of the data directory, which the logs need; "
+                + "free some, or set strom.lake.retention.ms")
     }
 
     /// Has the leaders write the records from the pointer on.
@@ -215,7 +234,7 @@ final class TableSync {
         return answers
     }
 
-    /// Discards a round in which a leader has failed, and leaves that leader's partitions out of the next ones.
+    /// Discards a round in which a leader has failed, and leaves out of the next ones the partition that it names, or all of its.
     ///
     /// The leader may have stored files, which Hudi would count as rows if this round's instant were committed.
     private func abandon(_ answers: [Lake.LeaderAnswer], of draft: TableDraft) {
@@ -224,7 +243,11 @@ final class TableSync {
                 (try? DataFile.files(in: answer.response.files, spec: draft.metadata.spec)) ?? [])
         }
         for answer in answers where answer.fault != nil {
-            let lost = Set(answer.partitions.map(\.index))
+            let named: [Int32] = answer.response.partitions.map(\.index)
+            let isCulprit: Bool = named.count == 1 && culpritCount < Self.maxCulprits
+                && answer.partitions.contains { $0.index == named[0] }
+            if isCulprit { culpritCount += 1 }
+            let lost = Set(isCulprit ? named : answer.partitions.map(\.index))
             goals.removeAll { lost.contains($0.index) }
             note(answer.fault)
         }

@@ -57,8 +57,8 @@ struct Erasure: Sendable {
         if request.isDryRun {
             count(found)
         } else if !found.isEmpty {
-            func matching(_ input: LiveRows, _ member: Int?) throws(LakeError) -> Set<Int> {
-                try matcher.matches(in: input, of: member).rows
+            func matching(_ input: LiveRows, _ member: Int?) throws(LakeError) -> MergeJob.Choice {
+                try matcher.matches(in: input, of: member).choice
             }
             let job = MergeJob(
                 of: draft, in: lake, omitting: (.erasedRows, matching), until: mustYield)
@@ -114,9 +114,9 @@ struct Erasure: Sendable {
             var input = try draft.open(file.merge.files[0], of: file, in: rows)
             while !input.isAtEnd {
                 let (matching, undecoded) = try matcher.matches(in: input, of: file.history)
-                let live: Int = input.numbers.count(where: matching.contains)
+                let live: Int = input.numbers.count(where: matching.rows.contains)
                 found.rows += Int64(live)
-                found.hiddenRows += Int64(matching.count - live)
+                found.hiddenRows += Int64(matching.rows.union(matching.fields.keys).count - live)
                 reports[index].undecodedRows += undecoded
                 input.advance()
                 try await lake.runner.yield()

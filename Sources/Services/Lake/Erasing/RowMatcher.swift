@@ -67,11 +67,11 @@ struct RowMatcher {
         Set(filter.unknownPaths.map { paths[$0].names.joined(separator: ".") })
     }
 
-    /// Returns the numbers of the matching rows in the present row group, deleted ones too, and counts the others that were not decoded.
+    /// Returns what must leave the present row group, deleted rows too, and counts the other rows that were not decoded.
     ///
     /// A row of a binlog matches if the row before or after the change does.
     func matches(in input: LiveRows, of member: Int?) throws(LakeError) -> (
-        rows: Set<Int>, undecoded: Int64
+        choice: MergeJob.Choice, undecoded: Int64
     ) {
         let history: TableHistory? = member.map { draft.histories[$0].history }
         let fields: [Field] = history?.fields(for: filter.fields) ?? filter.fields
@@ -81,22 +81,29 @@ struct RowMatcher {
         memory.byteCount = rows.memoryByteCount
         defer { memory.byteCount = 0 }
         var cursor = RowCursor(fields: fields)
-        var found: (rows: Set<Int>, undecoded: Int64) = ([], 0)
+        let numberings: [FieldNumbering] = FieldNumbering.all(in: draft[member])
+        var found: MergeJob.Choice = ([], [:])
+        var undecoded: Int64 = 0
         for row in 0..<rows.rowCount {
             let values = cursor.next(in: rows)
             let copies: [RowValue] =
                 history == .binlog ? values.suffix(2) : [.group(values.suffix(filter.fields.count))]
+            var isUndecoded: Bool = false
             do {
-                for case .group(let copy) in copies where try filter.passes(copy) {
-                    found.rows.insert(row)
+                for case (.group(let copy), let numbering) in zip(copies, numberings) {
+                    if try filter.passes(copy) { found.rows.insert(row) }
+                    if filter.keepsMatch {
+                        found.fields[row, default: []].append(numbering.id(RecordColumn.value.id))
+                    }
+                    isUndecoded = isUndecoded || filter.wasUndecoded
                 }
             } catch let doubt as RowFilter.Doubt {
                 throw LakeError(.invalidRequest, doubt.reason)
             } catch {
                 throw .permanent("a row cannot be filtered: \(error)")
             }
-            if filter.wasUndecoded, !found.rows.contains(row) { found.undecoded += 1 }
+            if isUndecoded, !found.rows.contains(row) { undecoded += 1 }
         }
-        return found
+        return (found, undecoded)
     }
 }

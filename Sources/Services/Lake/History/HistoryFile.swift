@@ -16,6 +16,18 @@ extension RowGroup {
         let starts = row.held.starts
         append(leaves: leaves, ofRow: row.number, in: row.held.rows, starts, to: first)
     }
+
+    /// Copies a held row, with null in the fields with these ids, which lie in no list.
+    mutating func append(_ row: HistoryFile.Row, without ids: [Int]) {
+        var next: Int = 0
+        for (index, leaf) in leaves.enumerated() where ids.contains(leaf.id) {
+            append(leaves: next..<index, of: row, to: next)
+            appendNull(to: index..<index + 1, definition: leaf.definition - 1)
+            next = index + 1
+        }
+        append(leaves: next..<leaves.count, of: row, to: next)
+        endRow()
+    }
 }
 
 /// The rows that a leader adds to a history in one round, in no order.
@@ -46,11 +58,17 @@ final class HistoryFile {
     }
 
     /// Adds the rows that describe what a record does to its key's old row; a tombstone without such a row changes nothing.
-    func add(_ record: Row, isTombstone: Bool, replacing old: Row?) throws(LakeError) {
+    ///
+    /// Unless the record `hasKey`, they get the key of the old row.
+    func add(_ record: Row, isTombstone: Bool, replacing old: Row?, hasKey: Bool) throws(LakeError) {
         guard old != nil || !isTombstone else { return }
+        func copyPlace() {
+            copy(place.dropLast(), of: record)
+            copy(place.suffix(1), of: hasKey ? record : old)
+        }
         if history == .binlog {
             begin(isTombstone ? "delete" : old == nil ? "insert" : "update")
-            copy(place, of: record)
+            copyPlace()
             copy(all, of: old)
             copy(all, of: isTombstone ? nil : record)
             return try end()
@@ -58,7 +76,7 @@ final class HistoryFile {
         if let old {
             begin(isTombstone ? "-D" : "-U")
             copy(0..<place.lowerBound, of: old)
-            copy(place, of: record)
+            copyPlace()
             copy(place.upperBound..<all.upperBound, of: old)
             try end()
         }

@@ -12,7 +12,7 @@ import Telemetry
 /// Files stay that a copy of the cluster has written (``CommitMarkers``), or may still write (``OtherWriters``).
 final class DroppedTables: Sendable {
     private let state = Lock<(isBusy: Bool, due: Instant?)>((false, nil))
-    private let others = OtherWriters()
+    let others = OtherWriters()
 
     /// How often the broker checks for tables that were dropped through another broker.
     private static let intervalMs: Int64 = 5000

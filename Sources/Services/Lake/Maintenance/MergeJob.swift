@@ -13,9 +13,11 @@ final class MergeJob {
     /// A merge in the table, or in the draft's history with this index.
     typealias Piece = (merge: FileMerge, history: Int?)
 
-    /// Which rows of a row group to leave out, and where the table or the history counts them.
+    /// What to leave out of a row group: whole rows, and by row the ids of fields that become null.
+    typealias Choice = (rows: Set<Int>, fields: [Int: [Int]])
+    /// How to choose that, and where the table or the history counts the rows.
     typealias Omission = (
-        count: TableMetadata.Count, rows: (LiveRows, _ history: Int?) throws(LakeError) -> Set<Int>
+        count: TableMetadata.Count, choose: (LiveRows, _ history: Int?) throws(LakeError) -> Choice
     )
 
     private typealias Output = (destination: NewFiles, file: FileWriter, defaults: DefaultFiller)
@@ -34,6 +36,7 @@ final class MergeJob {
     private var nextFile: Int = 0
     /// How many rows of the input's present row group are copied.
     private var copied: Int = 0
+    private var omittedFields: [Int: [Int]] = [:]
     private var keyVersions: KeyVersions?
     private var hasRows: Bool = false
     private(set) var change = TableChange()
@@ -108,7 +111,7 @@ final class MergeJob {
             }
             // Three copies are in memory at once: the new rows, their stored chunk, and a page of that chunk.
             destination.memory.byteCount += 3 * byteCount
-            try input.copy(chosen, into: &file.rows)
+            try copy(chosen, of: input, in: piece, to: file)
             defaults.fill(&file.rows)
             destination.memory.byteCount = file.rows.memoryByteCount
             copied = chosen.count < left.count ? copied + chosen.count : 0
@@ -117,6 +120,15 @@ final class MergeJob {
         if input.isAtEnd { nextFile += 1 }
         self.input = input.isAtEnd ? nil : input
         return false
+    }
+
+    private func copy(_ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter) throws(LakeError) {
+        guard !omittedFields.isEmpty else { return try input.copy(chosen, into: &file.rows) }
+        let held = HeldRows(fields: fields(of: piece))
+        try input.copy(chosen, into: &held.rows)
+        for (number, row) in chosen.enumerated() {
+            file.rows.append((held, number), without: omittedFields[row] ?? [])
+        }
     }
 
     private func open(_ source: DataFile, of piece: Piece) throws(LakeError) -> LiveRows {
@@ -133,8 +145,10 @@ final class MergeJob {
     /// Marks the rows of the present group as deleted that the job leaves out.
     private func omitRows(of input: inout LiveRows, in member: Int?) throws(LakeError) {
         guard let omission else { return }
-        let rows: Set<Int> = try omission.rows(input, member).intersection(input.numbers)
-        guard !rows.isEmpty else { return }
+        let choice: Choice = try omission.choose(input, member)
+        let rows: Set<Int> = choice.rows.intersection(input.numbers)
+        omittedFields = choice.fields
+        guard !rows.isEmpty || input.numbers.contains(where: { choice.fields[$0] != nil }) else { return }
         for row in rows.sorted() { input.delete(row) }
         draft[member][omission.count] &+= Int64(rows.count)
         if let member {

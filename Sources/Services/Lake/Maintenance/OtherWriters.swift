@@ -61,13 +61,17 @@ final class OtherWriters: Sendable {
         }
     }
 
-    /// Whether another cluster may need the files of a table; it waits for the store.
+    /// Whether a table may belong to a cluster of which this one is a copy; nothing shows that while the other is stopped.
     ///
     /// A table to which this cluster has committed since this broker's start is its own: the first to commit keeps it.
+    func mayShare(_ table: LakeTable, in lake: Lake) -> Bool {
+        Self.hasMarks(lake) && state.withLock { $0.firstVersions?[table.id] } == table.pointer.version
+    }
+
+    /// Whether another cluster may need the files of a table; it waits for the store.
     func verdict(on table: LakeTable, in lake: Lake) throws(LakeError) -> Verdict {
-        let (first, since) = state.withLock { ($0.firstVersions?[table.id], $0.since) }
-        guard Self.hasMarks(lake), first == table.pointer.version else { return .absent }
-        let waitedMs = since.map { lake.now.milliseconds(since: $0) } ?? 0
+        guard mayShare(table, in: lake) else { return .absent }
+        let waitedMs = state.withLock { $0.since }.map { lake.now.milliseconds(since: $0) } ?? 0
         guard try renewMark(in: lake) else { return .absent }
         return waitedMs > Self.freshMs + Self.intervalMs ? .running : .unknown
     }

@@ -41,7 +41,7 @@ extension TableDraft {
                 && (file.integers(in: field.id)?.lowerBound ?? .max) / 1000 < limit.rawValue
                     - retention / 8
         }
-        func oldRows(_ input: LiveRows, _: Int?) throws(LakeError) -> Set<Int> {
+        func oldRows(_ input: LiveRows, _: Int?) throws(LakeError) -> MergeJob.Choice {
             var rows = RowGroup(fields: [field])
             try input.readAll(into: &rows)
             var old: Set<Int> = []
@@ -50,7 +50,7 @@ extension TableDraft {
                     old.insert(row)
                 }
             }
-            return old
+            return (old, [:])
         }
         guard !overdue.isEmpty else { return Outcome() }
         return try await MergeJob(

@@ -40,6 +40,8 @@ struct TableMaintenance: Sendable {
     private var sweep: OrphanSweep?
     /// The version that the sweep has seen last, and in how many passes.
     private var swept: (version: Int64, passes: Int) = (0, 0)
+    /// When all that the last pass may have spared for its age is a day old; nil once that was looked at.
+    private var sweepAgain: Timestamp?
 
     /// Planning merges reads the table's manifests, so it waits for this many commits.
     static let commitsPerPlan: Int64 = 4
@@ -117,9 +119,11 @@ struct TableMaintenance: Sendable {
         case .sweep:
             let isSwept = swept.version == led.table?.pointer.version && swept.passes >= 2
             let hasOwnFolder = led.table?.outsideName == nil || !led.shape.histories.isEmpty
-            return age >= OrphanSweep.intervalMs && !isSwept && hasOwnFolder
+            return age >= OrphanSweep.intervalMs && (!isSwept || isIdleSweepDue) && hasOwnFolder
         }
     }
+
+    private var isIdleSweepDue: Bool { sweepAgain.map { $0 <= trustedTime } ?? false }
 
     private var trustedTime: Timestamp { lake.trustedTime.withLock { $0 } }
 
@@ -197,6 +201,15 @@ struct TableMaintenance: Sendable {
             if !merges.isEmpty || lackedDefaults != draft.lacksDefaults {
                 return try await MergeJob(of: draft, in: lake, until: mustYield).run(merges)
             }
+        case .sweep where isIdleSweepDue && swept.version == draft.led.table?.pointer.version:
+            // A commit proves that this committer has no successor, and dates the table after its orphans.
+            let hasOrphans: Bool = try hasOrphans(draft)
+            sweepAgain = nil
+            if hasOrphans {
+                var outcome = try await draft.commit(TableChange())
+                outcome.hasCommitted = false
+                return outcome
+            }
         case .sweep: try sweep(draft)
         }
         return TableDraft.Outcome()
@@ -235,27 +248,12 @@ struct TableMaintenance: Sendable {
     ///
     /// So a committer that does not know of its successor deletes none of the successor's files.
     private mutating func sweep(_ draft: TableDraft) throws(TableError) {
-        let folder = draft.folder
         let version = draft.led.table?.pointer.version ?? 0
-        // The folder of an outside table has objects of the catalog and of other writers.
-        let prefix = folder.historiesPrefix(isOutside: draft.outside != nil)
-        var sweep = sweep ?? OrphanSweep(folder.store, prefix: prefix)
+        var sweep = sweep ?? OrphanSweep(draft.folder.store, prefix: draft.sweptPrefix)
         defer { self.sweep = sweep }
         do throws(ObjectStoreError) {
-            let result = try sweep.pass(at: min(trustedTime, draft.metadata.updated)) {
-                keys throws(ObjectStoreError) in
-                do throws(TableError) {
-                    // The table and each history count all keys outside their own folders as used.
-                    var used = try folder.references(among: keys, in: draft.metadata)
-                    for history in draft.histories {
-                        used = try history.folder.references(
-                            among: Array(used), in: history.metadata)
-                    }
-                    return used
-                } catch {
-                    throw .unavailable(error.reason)
-                }
-            }
+            let result = try sweep.pass(
+                at: min(trustedTime, draft.metadata.updated), references: draft.references)
             if result.deleted > 0 {
                 lake.context.log.info(
                     "deleted objects that a table does not refer to",
@@ -263,8 +261,37 @@ struct TableMaintenance: Sendable {
             }
             if let reason = result.firstFailure { throw .refused(reason) }
         } catch {
-            throw .store(error, key: folder.prefix)
+            throw .store(error, key: draft.folder.prefix)
         }
         swept = (version, swept.version == version ? swept.passes + 1 : 1)
+        sweepAgain = time(before: -OrphanSweep.graceMs)
+    }
+
+    private func hasOrphans(_ draft: TableDraft) throws(TableError) -> Bool {
+        do throws(ObjectStoreError) {
+            let keys: [String] = try draft.folder.store.listAll(draft.sweptPrefix).map(\.key)
+            return try draft.references(among: keys).count < keys.count
+        } catch {
+            throw .store(error, key: draft.folder.prefix)
+        }
+    }
+}
+
+extension TableDraft {
+    /// The folder of an outside table has objects of the catalog and of other writers.
+    fileprivate var sweptPrefix: String { folder.historiesPrefix(isOutside: outside != nil) }
+
+    /// Returns the keys that are no orphans.
+    fileprivate func references(among keys: [String]) throws(ObjectStoreError) -> Set<String> {
+        do throws(TableError) {
+            // The table and each history count all keys outside their own folders as used.
+            var used = try folder.references(among: keys, in: metadata)
+            for history in histories {
+                used = try history.folder.references(among: Array(used), in: history.metadata)
+            }
+            return used
+        } catch {
+            throw .unavailable(error.reason)
+        }
     }
 }

@@ -7,6 +7,7 @@ import Iceberg
 import LakeColumns
 import ServiceToolkit
 import Syscalls
+import Telemetry
 
 /// What makes an outside table fit for a round: no commit is in doubt, and an upsert table is as Strom has left it.
 extension OutsideTable {
@@ -28,16 +29,19 @@ extension OutsideTable {
         guard var table = try load() else { return nil }
         if try table.repeatDoubtfulCommit(notes) { table = try load() ?? table }
         notes.observe(table.metadata, in: lake)
-        let isSettled: Bool = notes.withLock { exchange(&$0.undoesCompaction, with: false) }
-        if isSettled, led.shape.isUpsert, let own = table.metadata.beforeCompaction,
+        // The index and the deletes need files of one partition each, which a compaction does not keep.
+        if led.shape.isUpsert, let own = table.metadata.beforeCompaction,
             let request = RestCommit.change(from: table.metadata, to: own)
         {
             try table.catalog.commit(table.name, request)
+            lake.context.log.warning(
+                "undid another writer's compaction of an upsert table; turn that job off",
+                ["topic": led.topic.name])
             table = try load() ?? table
         }
         do throws(LakeError) {
             try table.checkShape(of: led)
-            if led.shape.isUpsert { try table.metadata.checkOnlyWriter(of: led.topic.name) }
+            if led.shape.isUpsert { try table.metadata.checkOnlyWriter() }
         } catch {
             // Even without new records the next sync then loads the table, so the failure lasts until it is mended.
             notes.withLock { $0.version = 0 }
@@ -81,13 +85,11 @@ extension OutsideTable {
 
 extension TableMetadata {
     /// Throws if the current snapshot of this outside upsert table is not Strom's last one.
-    func checkOnlyWriter(of topic: String) throws(LakeError) {
+    func checkOnlyWriter() throws(LakeError) {
         guard currentSnapshot?.id != ownSnapshots.last else { return }
         let since = ownSnapshots.last.map { " since Strom's snapshot \($0)" } ?? ""
-        let advice =
-            beforeCompaction == nil
-            ? "see \"Upsert tables\" in docs/how-to/lake-catalog.md"
-            : "it has only rewritten files; turn that off, and undo it with `strom lake settle \(topic)`"
-        throw .permanent("another writer has committed to the upsert table\(since): \(advice)")
+        throw .permanent(
+            "another writer has committed to the upsert table\(since): "
+                + "see \"Upsert tables\" in docs/how-to/lake-catalog.md")
     }
 }

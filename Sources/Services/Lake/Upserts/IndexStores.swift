@@ -92,13 +92,14 @@ final class IndexStores: Sendable {
 
     /// - Throws: while the job of an earlier round still uses the store.
     func claim(of table: Uuid) throws(LakeError) -> Claim {
-        guard let claim = claim(table.hyphenated) else {
+        let known: LakeTable? = context.runner.broker.image.lakeTables[table]
+        guard let claim = claim(known?.indexName ?? table.hyphenated) else {
             throw .transient("the index of its keys is in use")
         }
         return claim
     }
 
-    /// Closes idle stores, and removes those of topics of which this broker has nothing; it waits for the disk.
+    /// Closes idle stores, and removes those that no table needs on this broker; it waits for the disk.
     func tidy() {
         let now = context.runner.now
         let image = context.runner.broker.image
@@ -116,7 +117,7 @@ final class IndexStores: Sendable {
                     $0.replicas.contains(node)
                 }) == true
             else { continue }
-            unused.remove(table.id.hyphenated)
+            unused.remove(table.indexName)
         }
         for name in unused.sorted() { claim(name)?.remove() }
     }
@@ -153,5 +154,12 @@ final class IndexStores: Sendable {
         try? claim.open?.store.sync()
         claim.open?.store.close()
         claim.open = nil
+    }
+}
+
+extension LakeTable {
+    /// The folder of its index; each erasure gives it a new one, so that no broker keeps the hashes of erased keys.
+    fileprivate var indexName: String {
+        id.hyphenated + (pointer.erasureCount == 0 ? "" : "-\(pointer.erasureCount)")
     }
 }

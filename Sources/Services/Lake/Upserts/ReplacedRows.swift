@@ -10,7 +10,8 @@ import ServiceToolkit
 struct ReplacedRows {
     /// The records of the batch whose rows were found.
     private(set) var found: Set<Int> = []
-    private let wanted: [RowID: Int]
+    /// Nil if the batch's only record replaces all rows.
+    private let wanted: [RowID: Int]?
     private let folder: TableFolder
     private var files: ArraySlice<UpsertFile>
     private var open: LiveRows?
@@ -27,7 +28,16 @@ struct ReplacedRows {
             }[...]
     }
 
+    /// Finds all rows of these files, for a truncation.
+    init(allOf files: [UpsertFile], in folder: TableFolder) {
+        wanted = nil
+        self.files = files[...]
+        self.folder = folder
+    }
+
     var isAtEnd: Bool { files.isEmpty }
+
+    private var isComplete: Bool { found.count == wanted?.count }
 
     /// Searches the next row group; `take` gets the numbers of the rows that it has, and of their records.
     ///
@@ -38,16 +48,16 @@ struct ReplacedRows {
         guard let file = files.first else { return nil }
         var live =
             if let open { open } else { try LiveRows(file.data, without: file.deletes, in: folder) }
-        guard !live.isAtEnd, found.count < wanted.count else {
+        guard !live.isAtEnd, !isComplete else {
             open = nil
-            files = found.count < wanted.count ? files.dropFirst() : []
+            files = isComplete ? [] : files.dropFirst()
             return live.deleted.count > file.deletes?.entry.rowCount ?? 0
                 ? (file, live.deleted) : nil
         }
         var rows: [Int] = []
         var records: [Int] = []
         try live.forEachID { row, id in
-            guard let record = wanted[id] else { return }
+            guard let record = wanted == nil ? 0 : wanted?[id] else { return }
             rows.append(row)
             records.append(record)
         }

@@ -13,9 +13,11 @@ struct UnavailableValues {
     /// The columns of the source table.
     private var columns: [(name: String, leaves: Range<Int>)] = []
     private let errorLeaf: Int
+    private let placeholders: [[UInt8]]
 
     init(_ table: TableColumns) {
         fields = table.fields
+        placeholders = table.placeholders
         errorLeaf = ColumnType.struct(fields.prefix { $0.name != "__error" }).leafCount
         for field in fields[..<TableHistory.placeColumns(in: fields).startIndex] {
             let first = columns.last?.leaves.upperBound ?? 0
@@ -25,7 +27,7 @@ struct UnavailableValues {
 
     /// Whether the row has a placeholder.
     func occur(in row: HistoryFile.Row) -> Bool {
-        columns.contains { Self.isPlaceholder($0.leaves.lowerBound, in: row) }
+        columns.contains { isPlaceholder($0.leaves.lowerBound, in: row) }
     }
 
     /// Returns a copy of the row that has the values of `old` for its placeholders; nil if it has none.
@@ -35,7 +37,7 @@ struct UnavailableValues {
         let whole = HeldRows(fields: fields)
         var unknown: [String] = []
         for (name, leaves) in columns {
-            if !Self.isPlaceholder(leaves.lowerBound, in: row) {
+            if !isPlaceholder(leaves.lowerBound, in: row) {
                 whole.rows.append(leaves: leaves, of: row, to: leaves.lowerBound)
             } else if let old, !Self.cell(leaves.lowerBound, in: old, isAmong: [[]]) {
                 whole.rows.append(leaves: leaves, of: old, to: leaves.lowerBound)
@@ -58,8 +60,8 @@ struct UnavailableValues {
         return (whole, 0)
     }
 
-    private static func isPlaceholder(_ leaf: Int, in row: HistoryFile.Row) -> Bool {
-        cell(leaf, in: row, isAmong: DebeziumPlaceholders.all)
+    private func isPlaceholder(_ leaf: Int, in row: HistoryFile.Row) -> Bool {
+        Self.cell(leaf, in: row, isAmong: placeholders)
     }
 
     private static func cell(_ leaf: Int, in row: HistoryFile.Row, isAmong values: [[UInt8]])

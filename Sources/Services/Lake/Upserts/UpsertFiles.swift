@@ -2,6 +2,7 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Encoding
 import Fields
 import Iceberg
 import KafkaMessages
@@ -30,6 +31,9 @@ final class UpsertFiles: RoundOutput {
     private var keyVersions: KeyVersions?
     /// Nil unless the table unwraps.
     private var unavailable: UnavailableValues?
+    private var layouts: SourceLayouts = SourceLayouts()
+    /// The offset behind a truncation of the source table that the round applies, or 0.
+    private var truncatedEnd: Int64 = 0
     private var histories: [HistoryFile]
     /// The index, the records and the replaced rows of the present partition.
     private var index: TableIndex?
@@ -93,7 +97,14 @@ final class UpsertFiles: RoundOutput {
 
     var fault: LakeError? { nil }
 
-    var incompleteRows: Int64 { unavailable?.badRecords ?? 0 }
+
+    /// Adds what only a table that unwraps has to tell.
+    func report(to response: inout AskLakeResponse) {
+        guard let unavailable else { return }
+        response.badRecords += unavailable.badRecords
+        response.sourceLayouts = Array(layouts.json.text.utf8)
+        response.truncatedEnd = truncatedEnd
+    }
 
     var isFull: Bool {
         histories.reduce(0) { $0 + $1.file.byteCount } >= Self.maxBytes
@@ -107,6 +118,7 @@ final class UpsertFiles: RoundOutput {
 
     func prepare(_ partition: Int32) throws(LakeError) -> Bool {
         if index == nil {
+            layouts.beginPartition()
             let count: Int? = destination.lake.broker.image.topics[topicID]?.partitions.count
             notes = count.map { KeyNotes(partition: partition, of: $0) }
             let own = files.filter { $0.partition == partition }
@@ -123,8 +135,19 @@ final class UpsertFiles: RoundOutput {
     func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
         -> Bool?
     {
-        guard batch.byteCount < destination.rowBytes else { return nil }
+        guard batch.byteCount < destination.rowBytes, !batch.truncates else { return nil }
+        if unavailable != nil, record.key == nil, writer.event(record, at: place) == .truncation,
+            destination.lake.broker.image.appliesTruncations(of: topicID)
+        {
+            guard batch.entries.isEmpty else { return nil }
+            batch.truncate(by: record, at: place, with: &writer)
+            truncatedEnd = place.offset + 1
+            return true
+        }
         let isGood: Bool = batch.append(record, at: place, with: &writer, keys)
+        if unavailable != nil, record.value != nil, let time = place.microseconds, !writer.layout.isEmpty {
+            layouts.note(writer.layout, atMicroseconds: time)
+        }
         if let key = record.key { notes?.add(key, keys.form, at: place.offset) }
         return isGood
     }
@@ -136,6 +159,10 @@ final class UpsertFiles: RoundOutput {
             guard !batch.entries.isEmpty else { return false }
             if let notes {
                 destination.lake.broker.service(KeyedTopics.self)?.watch.take(notes, of: topicID)
+            }
+            guard !batch.truncates else {
+                self.replaced = ReplacedRows(allOf: index?.files ?? [], in: folder)
+                return true
             }
             duplicates = try index?.duplicates() ?? []
             var wanted: [RowID: Int] = try index?.rows(of: batch.firsts) ?? [:]
@@ -194,7 +221,7 @@ final class UpsertFiles: RoundOutput {
             let own: HistoryFile.Row = (batch.held, record)
             let row = unavailable?.completing(own, from: old) ?? own
             for history in histories {
-                try history.add(row, isTombstone: entry.isTombstone, replacing: old)
+                try history.add(row, isTombstone: entry.isTombstone, replacing: old, hasKey: !batch.truncates)
             }
             old = entry.isTombstone ? nil : row
             next = entry.next
@@ -223,5 +250,12 @@ final class UpsertFiles: RoundOutput {
         let (name, summary) = try destination.upload(file, into: subfolder)
         uploaded.append(
             DataFile(name: name, specId: table.spec.id, partition: [], summary: summary))
+    }
+}
+
+extension MetadataImage {
+    /// Whether a truncation empties the table of a topic; with several partitions, nothing says which rows are older than it.
+    func appliesTruncations(of topic: Uuid) -> Bool {
+        clusterVersion >= 3 && topics[topic]?.partitions.count == 1
     }
 }

@@ -156,7 +156,6 @@ final class RoundFiles: RoundOutput {
 
     func settle() -> Bool { false }
 
-    var incompleteRows: Int64 { 0 }
 
     var removed: [DataFile] { [] }
 }

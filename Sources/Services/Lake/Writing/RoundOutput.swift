@@ -25,8 +25,6 @@ protocol RoundOutput: AnyObject {
     var isFull: Bool { get }
     /// An error that has ruined all files of the round.
     var fault: LakeError? { get }
-    /// How many rows have turned out to be bad after ``append(_:at:with:)``.
-    var incompleteRows: Int64 { get }
     var uploaded: [DataFile] { get }
     /// The files that leave the table.
     var removed: [DataFile] { get }

@@ -70,7 +70,7 @@ final class WriteJob {
             throw .permanent("broker \(lake.broker.nodeID) does not understand the table's columns")
         }
         if lake.broker.image.topics[request.topicId]?.partition(0)?.leader != lake.broker.nodeID {
-            try lake.store.checkShared(order.location, by: lake.broker.nodeID)
+            try lake.store.checkShared(order.location, by: lake.broker.nodeID, clusterVersion: lake.broker.image.clusterVersion)
             expiry = now.advanced(byMilliseconds: Int64(request.timeoutMs) + 1000)
         } else {
             expiry = nil
@@ -96,7 +96,15 @@ final class WriteJob {
         try await (files as? UpsertFiles)?.fetchKeyVersions(from: schemas)
         for partition in request.partitions {
             response.partitions.append(try await write(partition))
-            try await complete { try files.settle() }
+            do {
+                try await complete { try files.settle() }
+            } catch let error as LakeError where !error.isRetriable {
+                // The committer tries the other partitions again, which do not need this one's files.
+                lake.forgetObjects(of: request.topicId)
+                var failure = AskLakeResponse(error)
+                failure.partitions = [PartitionReport(of: partition)]
+                return failure
+            }
             guard !isOver else { break }
             try await lake.runner.yield()
         }
@@ -104,7 +112,7 @@ final class WriteJob {
         response.partitions += request.partitions[response.partitions.count...].map {
             PartitionReport(of: $0)
         }
-        response.badRecords += files.incompleteRows
+        (files as? UpsertFiles)?.report(to: &response)
         response.files = DataFile.bytes(of: files.uploaded, spec: spec)
         response.removedFiles = DataFile.bytes(of: files.removed, spec: spec)
         return response

@@ -88,18 +88,16 @@ import Testing
         #expect(try lake.offsets() == (history.isEmpty ? [0, 1] : [0, 1, 2]))
     }
 
-    @Test func `orphans go a day before the last commit, and only in the table's folder`() throws {
+    @Test func `orphans go after a day without new rows, and only in the table's folder`() throws {
         let lake = try trickle(1, ["strom.lake.snapshot.retention.ms": "\(99 * Self.hour)"])
         let orphan = try #require(lake.keys.first { $0.hasSuffix(".parquet") }) + ".lost.parquet"
         let keys = [orphan, "lake/t-other/file.parquet"]
         for key in keys { try lake.store.put(key, [1] as [UInt8]) }
-        lake.tick(27 * Self.hour)
-        pass(hours: 3, in: lake)
+        pass(hours: 23, in: lake)
         #expect(keys.filter(lake.keys.contains) == keys)
-        try lake.append(1)
-        pass(hours: 3, in: lake)
+        pass(hours: 10, in: lake)
         #expect(keys.filter(lake.keys.contains) == [keys[1]])
-        #expect(try lake.offsets() == [0, 1])
+        #expect(try lake.offsets() == [0])
     }
 
     @Test func `old rows go while the disk has no room for new ones`() throws {

@@ -13,6 +13,9 @@ package struct TableColumns: Equatable, Sendable {
     package let mapping: Int
     /// Whether the columns of a value are those of `after` in Debezium's change events.
     package let unwraps: Bool
+    /// The topic's `strom.lake.unwrap.placeholder` and `strom.lake.numeric.scale`, which may change.
+    package var placeholder: String?
+    package var numericScale: Int?
     /// Empty unless it unwraps.
     package private(set) var altered: AlteredColumns = AlteredColumns()
     /// Nil unless it is an upsert table with mapping 2.
@@ -45,6 +48,8 @@ package struct TableColumns: Equatable, Sendable {
         self.key = key
         lastFieldID = Int(last)
         unwraps = json["unwrap"]?.string == "debezium"
+        placeholder = json["placeholder"]?.string
+        numericScale = json["numericScale"]?.integer.flatMap { 0...38 ~= $0 ? Int($0) : nil }
         altered = AlteredColumns(json["altered"])
         keySchemas = json["keySchemas"]?.items?.compactMap { KeySchema($0) }
         usedSchemas = json["schemas"]?.items?.compactMap { UsedSchema($0) } ?? []
@@ -56,6 +61,8 @@ package struct TableColumns: Equatable, Sendable {
         ]
         if mapping > 1 { members.append(("mapping", JSON(mapping))) }
         if unwraps { members += [("unwrap", .string("debezium")), ("altered", altered.json)] }
+        if let placeholder { members.append(("placeholder", .string(placeholder))) }
+        if let numericScale { members.append(("numericScale", JSON(numericScale))) }
         if let keySchemas { members.append(("keySchemas", .array(keySchemas.map(\.json)))) }
         if !usedSchemas.isEmpty { members.append(("schemas", .array(usedSchemas.map(\.json)))) }
         return .object(members)
@@ -84,6 +91,9 @@ package struct TableColumns: Equatable, Sendable {
     package var movingKeySchemaCount: Int {
         changedKeySchemas.count { if case .guid = $0.use.identifier { false } else { true } }
     }
+
+    /// Whether it lists as many schemas of keys as it can, so that further ones are compared by their bytes.
+    package var isFullOfKeySchemas: Bool { keySchemas?.count == KeySchema.maxCount }
 
     /// Makes new field ids start above `id`, because files may still have columns that another writer has dropped.
     package mutating func skipIDs(upTo id: Int) { lastFieldID = max(lastFieldID, id) }
@@ -211,9 +221,11 @@ package struct TableColumns: Equatable, Sendable {
     func source(_ schema: any Schema, for use: SchemaUse, lineage: Lineage?) throws(SchemaError)
         -> Source
     {
-        try Source(
+        var source = try Source(
             schema, message: use.message, for: use.part, version: mapping == 1 ? .first : .second,
             lineage: lineage, unwraps: unwraps && use.part == .value)
+        if let numericScale { source.root.fixDecimals(at: numericScale) }
+        return source
     }
 
     /// Compiles a schema; nil if the table must first evolve, and an error if it cannot have the columns.

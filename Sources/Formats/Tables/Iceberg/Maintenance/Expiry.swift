@@ -40,8 +40,13 @@ extension TableFolder {
         _ table: inout TableMetadata, keepingMs retention: Int64, at now: Timestamp, id: Uuid
     ) throws(TableError) -> Bool {
         let hasDeleted: Bool = try deleteExpired(&table, dueAt: now)
+        let references: [SnapshotReference] = table.references
+        if !table.sharesFiles {
+            table.references = references.filter { table.end(of: $0).map { $0 > now } ?? true }
+        }
         let policy = SnapshotPolicy(of: table, keepingMs: retention)
         return try expire(&table, by: policy, at: now, id: id) || hasDeleted
+            || table.references != references
     }
 
     /// Lets a batch of the snapshots with lower sequence numbers expire, whatever their age.

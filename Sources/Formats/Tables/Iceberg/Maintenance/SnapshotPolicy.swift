@@ -5,7 +5,8 @@ package import Syscalls
 ///
 /// A tag keeps its snapshot. A branch keeps a number of its newest snapshots, and those up to an age. The branch's
 /// settings come before the table's properties `history.expire.*`. Where neither gives an age, `main` follows the
-/// topic's setting, and all other snapshots get Iceberg's default. No tag or branch is removed.
+/// topic's setting, and all other snapshots get Iceberg's default. A tag or a branch itself goes when its
+/// snapshot is older than its `max-ref-age-ms`.
 ///
 /// A snapshot's age counts from the next one, so that the table can be read as of any time within the retention.
 struct SnapshotPolicy {
@@ -85,7 +86,16 @@ extension TableMetadata {
     package func nextExpiry(keepingMs retention: Int64) -> Timestamp? {
         guard !sharesFiles else { return nil }
         let due: Timestamp? = SnapshotPolicy(of: self, keepingMs: retention).due
-        return [due, expiredLists.first?.due].compactMap { $0 }.min()
+        return ([due, expiredLists.first?.due] + references.map(end(of:))).compactMap { $0 }.min()
+    }
+
+    /// When a tag or a branch expires; nil for never.
+    func end(of reference: SnapshotReference) -> Timestamp? {
+        let name: String = "max-ref-age-ms"
+        guard let age = reference.settings[name] ?? properties["history.expire." + name].flatMap({ Int64($0) }),
+            1..<1 << 60 ~= age, let snapshot = snapshots.last(where: { $0.id == reference.snapshotId })
+        else { return nil }
+        return Timestamp(rawValue: snapshot.time.rawValue + age)
     }
 
     /// What the owner's policy does to expiry, if an operator should know of it.

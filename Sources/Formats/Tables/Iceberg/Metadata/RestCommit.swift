@@ -67,10 +67,12 @@ package enum RestCommit {
         let kept = Set(new.snapshots.map(\.id))
         let expired: [JSON] = old.snapshots.filter { !kept.contains($0.id) }.map { .int($0.id) }
         // A catalog would remove a tag or a branch that has moved to an expired snapshot meanwhile.
-        for other in old.references where !expired.isEmpty {
+        for other in old.references where !expired.isEmpty || !new.references.contains(other) {
             require(
                 "ref-snapshot-id", ("ref", .string(other.name)),
                 ("snapshot-id", .int(other.snapshotId)))
+            guard !new.references.contains(other) else { continue }
+            update("remove-snapshot-ref", ("ref-name", .string(other.name)))
         }
         // Some catalogs take only one id in an update.
         for id in expired { update("remove-snapshots", ("snapshot-ids", .array([id]))) }

@@ -120,6 +120,17 @@ extension PartitionSpec {
     }
 }
 
+extension TableMetadata {
+    /// The names of the decimal columns that these terms would truncate.
+    package func truncatedDecimals(among terms: [PartitionTerm]) -> [String] {
+        var lastId: Int = 0
+        return PartitionSpec.parts(for: terms, of: fields, known: [], lastId: &lastId).parts.compactMap {
+            guard case .truncate = $0.transform, case .decimal = $0.source.type else { return nil }
+            return $0.source.name
+        }
+    }
+}
+
 extension PartitionTerm.Transform {
     fileprivate var isPeriod: Bool { [.year, .month, .day, .hour].contains(self) }
 }

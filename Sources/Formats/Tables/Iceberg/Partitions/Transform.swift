@@ -13,7 +13,7 @@ extension PartitionTerm.Transform {
         self = transform
     }
 
-    var name: String {
+    package var name: String {
         switch self {
         case .identity: "identity"
         case .year: "year"

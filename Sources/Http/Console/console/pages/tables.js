@@ -29,6 +29,7 @@ function one(view, t) {
     return [
         heading(t.table, { under: "Tables", badges: stateOf(t), actions }),
         t.error && notice("bad", sentence(t.error)),
+        t.remarks.map((remark) => notice("info", sentence(remark))),
         t.splitFields.map(({ columns, reason }) =>
             notice("info", `One field is split over ${columns.join(", ")}`, prose(sentence(reason)))
         ),

@@ -92,6 +92,8 @@ struct Literal {
 
 /// What `matches`, `like`, `contains` and a search look for; RE2 takes linear time for all of them.
 package struct TextPattern {
+    /// As the filter has it.
+    let text: [UInt8]
     let compiled: CompiledPattern
     /// The steps that each byte of text is charged in the filter's budget.
     private let cost: Int
@@ -101,13 +103,14 @@ package struct TextPattern {
     package static var maxBytes: Int { 1 << 20 }
 
     init?(expression: [UInt8]) {
-        self.init(expression, isLiteral: false, Clue(expression: expression))
+        self.init(expression, as: expression, isLiteral: false, Clue(expression: expression))
     }
 
-    private init?(_ expression: [UInt8], isLiteral: Bool, _ clue: Clue) {
+    private init?(_ text: [UInt8], as expression: [UInt8], isLiteral: Bool, _ clue: Clue) {
         guard let compiled = CompiledPattern(String(decoding: expression, as: UTF8.self)) else {
             return nil
         }
+        self.text = text
         self.compiled = compiled
         self.clue = clue
         // The automaton of a short literal fits into RE2's cache, whatever the text is.
@@ -116,7 +119,7 @@ package struct TextPattern {
 
     init?(containing text: [UInt8], inAnyCase: Bool = false) {
         let flags = Array((inAnyCase ? "(?i)" : "").utf8)
-        self.init(flags + text.flatMap(Self.quoted), isLiteral: true, Clue(text))
+        self.init(text, as: flags + text.flatMap(Self.quoted), isLiteral: true, Clue(text))
     }
 
     package init?(like text: [UInt8]) {
@@ -131,7 +134,7 @@ package struct TextPattern {
             }
         }
         self.init(
-            expression + "$".utf8, isLiteral: !text.contains(UInt8(ascii: "_")),
+            text, as: expression + "$".utf8, isLiteral: !text.contains(UInt8(ascii: "_")),
             Clue(text, without: "%_\\"))
     }
 

@@ -8,7 +8,7 @@ package enum FieldRoot: String, Sendable {
 /// The way to a field, such as `items[*].sku`.
 package struct FieldPath {
     package let root: FieldRoot
-    package private(set) var steps: [PathStep] = []
+    package var steps: [PathStep] = []
 
     /// The root and the names of the members, as a mask spells them.
     package var names: [String] {

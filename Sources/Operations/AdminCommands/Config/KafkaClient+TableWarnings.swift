@@ -7,8 +7,18 @@ import KafkaProtocol
 import KeyedTables
 
 extension KafkaClient {
+    /// Warns of what the settings that were just given do to a topic's table and its rows, if a user may not expect it.
+    func warnOfTable(of resource: ConfigResource, after given: [KeyValue]) {
+        warnOfAppendMode(of: resource, after: given)
+        guard case .topic(let topic) = resource,
+            given.contains(where: { ["strom.lake", "strom.lake.partition.by"].contains($0.key) }),
+            let report = try? LakeClient(beside: self)?.status(of: topic)
+        else { return }
+        for remark in report.remarks { Notice.print("warning: \(topic): \(remark)") }
+    }
+
     /// Warns if settings that were just given have left a compacted topic in the mode `append`, which also changes its rows.
-    func warnOfAppendMode(of resource: ConfigResource, after given: [KeyValue]) {
+    private func warnOfAppendMode(of resource: ConfigResource, after given: [KeyValue]) {
         let names: [String] = ["strom.lake.mode", "cleanup.policy"]
         guard case .topic(let topic) = resource, given.contains(where: { names.contains($0.key) }),
             let configs = try? configs(of: resource, keys: names + [TopicSettings.changesName])
