@@ -9,6 +9,7 @@ import tempfile
 import time
 
 import pytest
+from lib.stores import BUCKET
 from lib.lake import catalog
 from lib.strom import Broker
 
@@ -16,6 +17,7 @@ from . import keyed
 from .judges import EXAMPLES, NEVER, create, fill_as_the_manual, http, rows_of, same, strom
 from .keyed import UPSERTS, KeyedOrders, tables_of
 from .orders import Orders
+from .shop import array, record
 
 # pyarrow looks for numpy when it is imported, so these cases need a new process.
 PACKAGES = pytest.mark.packages("lake-packages", "--no-deps", "-r", "compat-tests/lake/requirements-long.txt")
@@ -85,3 +87,52 @@ def test_upserts_are_read_by_polars(seed, broker):
         strom(broker, "lake", "flush", "orders")
     for suffix, expected in tables_of(records).items():
         keyed.same("polars", polars.scan_iceberg(catalog(broker).load_table(f"strom.orders{suffix}")).collect().to_arrow(), expected)
+
+
+def copy(broker, topic, path, *more):
+    return subprocess.run([sys.executable, "-m", "strom.lake", "lance", f"http://{broker.admin}", topic, path, "--once", *more], capture_output=True, text=True)
+
+
+@pytest.mark.parametrize("s3", ["folder", "bucket"], indirect=True)
+def test_lance_keeps_up_with_an_upsert_table_and_its_history(seed, broker, s3, tmp_path):
+    import lance
+
+    options = s3 and s3.for_delta
+    (tmp_path / "storage").write_text("".join(f"{name}={value}\n" for name, value in (options or {}).items()))
+    create(broker, "orders", *UPSERTS, NEVER[1])
+    orders = KeyedOrders([broker], "orders", seed)
+    for number in range(9):
+        orders.evolve(number // 3)
+        orders.write(200)
+        expected = tables_of(orders.expected())
+        for suffix in "", "__changelog":
+            path = f"s3://{BUCKET}/orders{suffix}.lance" if s3 else str(tmp_path / f"orders{suffix}")
+            done = copy(broker, f"orders{suffix}", path, "--storage", tmp_path / "storage")
+            assert done.returncode == 0, done.stderr
+            dataset = lance.dataset(path, storage_options=options)
+            keyed.same("Lance", dataset.to_table(), expected[suffix])
+            if number % 4 == 1:
+                dataset.optimize.compact_files()
+
+
+def test_lance_finds_neighbours_and_gives_old_rows_a_default(shop, tmp_path):
+    import lance
+
+    def write(*rows, **added):
+        schema = record("Article", title="string", embedding=array("float"), **added)
+        shop.commit("t", *((title.encode(), shop.framed("t-value", schema, {"title": title, "embedding": numbers, "lang": "de"})) for title, numbers in rows))
+        done = copy(shop.broker, "t", tmp_path)
+        assert done.returncode == 0, done.stderr
+        return done.stderr
+
+    def nearest(*columns):
+        found = lance.dataset(tmp_path).to_table(["title", *columns], nearest={"column": "embedding", "q": [1, 0], "k": 2})
+        return [tuple(row.values())[:-1] for row in found.to_pylist()]
+
+    create(shop.broker, "t", *NEVER, "strom.lake.mode=upsert", partitions=1)
+    write(("tea", [1, 0.1]), ("coffee", [0.8, 0.3]), ("nails", [0, 1]))
+    strom(shop.broker, "config", "set", "--topic", "t", "strom.lake.vectors=embedding:2")
+    assert "do not have 2 numbers" in write(("odd", [1, 0, 0]))
+    assert nearest() == [("tea",), ("coffee",)]
+    write(("tea", [-1, 0]), ("cocoa", [1, 0]), lang=("string", "en"))
+    assert nearest("lang") == [("cocoa", "de"), ("coffee", "en")]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import importlib
+import warnings
 from typing import TYPE_CHECKING, Any, Iterator, Mapping, Optional, Sequence
 
 if TYPE_CHECKING:
@@ -47,11 +48,14 @@ class Source:
         if self._catalog is None:
             self._catalog = self._connect()
         try:
-            return self._catalog.load_table(("live" if live else "strom", self.topic))
+            table = self._catalog.load_table(("live" if live else "strom", self.topic))
         except ValueError as error:
             if "'variant'" not in str(error):
                 raise
             raise LakeError(f"pyiceberg cannot load {self.topic}, which has a Variant. DuckDB reads such tables.") from error
+        if "strom.missing.defaults" in table.properties:
+            warnings.warn(f"Older rows of {self.topic} may still have null in the place of a new field's default.", stacklevel=2)
+        return table
 
     def _connect(self) -> Any:
         """pyiceberg has no setting for a time-out, and would wait for ever for a machine that has lost its power."""

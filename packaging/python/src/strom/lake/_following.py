@@ -10,7 +10,7 @@ from __future__ import annotations
 import itertools
 import time
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple, TypeVar
 
 from strom.lake._catalog import LakeError, Source, needed
 from strom.lake._position import Counts, Position
@@ -22,6 +22,8 @@ PLACE = PARTITION, EPOCH, OFFSET = "__partition", "__leader_epoch", "__offset"
 COMMIT, CHANGE = "__commit", "__change"
 # pyiceberg evaluates a filter with a term for each stretch; larger ones cost more than they save.
 MOST_STRETCHES = 64
+
+Found = TypeVar("Found")
 
 
 class Batch(NamedTuple):
@@ -62,10 +64,22 @@ def committer_of(sequence: int, table: Any) -> str:
     return next((mark for first, _, mark in entries if int(first) <= sequence), "")
 
 
+def check_history(position: Position, table: Any, topic: str) -> None:
+    """A table from a backup gives places again, so rows before the position could be new ones."""
+    if position.table_id != str(table.metadata.table_uuid):
+        raise LakeError(f"{topic} is another table than the one that was read so far. Begin anew.")
+    # A broker that has just started may be behind for a moment.
+    is_behind = table.metadata.last_sequence_number < position.sequence
+    if is_behind or position.mark and committer_of(position.sequence, table) not in ("", position.mark):
+        raise LakeError(f"{topic} lacks commits that were read, as after a restored backup. Begin anew.", may_pass=is_behind)
+
+
 class Follower:
     """Reads each snapshot twice: the places of the rows in its new files, and then these rows, batch by batch."""
 
     def __init__(self, source: Source, position: Optional[Position], batch_rows: int) -> None:
+        if batch_rows < 1:
+            raise ValueError("batch_rows must be positive")
         self._source, self._position, self._batch_rows = source, position, batch_rows
         self._terms, self._compute = needed("pyiceberg.expressions"), needed("pyarrow.compute")
         # The snapshot and the files whose rows all lie before the position.
@@ -75,7 +89,10 @@ class Follower:
     def new_batches(self, table: Any) -> Iterator[Batch]:
         """The batches of the rows behind the position."""
         position = self._position or Position(str(table.metadata.table_uuid), {}, {})
-        self._check(position, table)
+        topic = self._source.topic
+        if table.properties.get("strom.mode") == "upsert":
+            raise LakeError(f"{topic} is an upsert table, whose rows change. Follow {topic}__changelog, which strom.lake.history=changelog makes.")
+        check_history(position, table, topic)
         sequence = table.metadata.last_sequence_number
         self._position = position
         if table.metadata.current_snapshot_id == self._snapshot:
@@ -95,18 +112,6 @@ class Follower:
             self._position = position = position._replace(sequence=sequence, committer=committer_of(sequence, table)).with_counts(counts)
             yield Batch(rows.sort_by(order), position)
         self._snapshot, self._finished = table.metadata.current_snapshot_id, set(files)
-
-    def _check(self, position: Position, table: Any) -> None:
-        """A table from a backup gives places again, so rows before the position could be new ones."""
-        topic = self._source.topic
-        if table.properties.get("strom.mode") == "upsert":
-            raise LakeError(f"{topic} is an upsert table, whose rows change. Follow {topic}__changelog, which strom.lake.history=changelog makes.")
-        if position.table_id != str(table.metadata.table_uuid):
-            raise LakeError(f"{topic} is another table than the one that was read so far. Begin anew.")
-        # A broker that has just started may be behind for a moment.
-        is_behind = table.metadata.last_sequence_number < position.sequence
-        if is_behind or position.mark and committer_of(position.sequence, table) not in ("", position.mark):
-            raise LakeError(f"{topic} lacks commits that were read, as after a restored backup. Begin anew.", may_pass=is_behind)
 
     def _count(self, position: Position, table: Any, passed: int) -> Counts:
         """`passed` rows of the table's files lie before the position. Rows that were erased on purpose are not missed."""
@@ -192,21 +197,28 @@ def follow(
     restart of the broker. `url` and `properties` are those of `read`. It raises `MissedRows` if rows have expired unread, or the
     table has missed records.
     """
-    if batch_rows < 1 or interval < 0:
-        raise ValueError("batch_rows must be positive, and interval must not be negative")
     source = Source(url, topic, properties)
     # A position that went through JSON has texts for its partitions.
-    start = start and Position.from_properties(start.to_properties())
-    follower, has_loaded = Follower(source, start, batch_rows), False
+    follower = Follower(source, start and Position.from_properties(start.to_properties()), batch_rows)
+    yield from watch(source, follower.new_batches, wait=wait, interval=interval, live=live, patience=patience)
+
+
+def watch(
+    source: Source, look: Callable[[Any], Iterator[Found]], *, wait: bool, interval: float, live: bool = True, patience: float = 300.0,
+) -> Iterator[Found]:
+    """Yields what `look` finds in each version of the table that it loads; the options are those of `follow`."""
+    if interval < 0:
+        raise ValueError("interval must not be negative")
+    has_loaded = False
     deadline: Optional[float] = None
     while True:
         next_look = time.monotonic() + interval
         try:
             with source.explained():
                 table, has_loaded = source.load(live), True
-                for batch in follower.new_batches(table):
+                for found in look(table):
                     deadline = None
-                    yield batch
+                    yield found
             if not wait:
                 return
             deadline = None

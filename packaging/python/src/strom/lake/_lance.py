@@ -5,37 +5,44 @@ from __future__ import annotations
 import fcntl
 import itertools
 import os
-from pathlib import Path
-from typing import Any, Optional
+from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Sequence
 
 from strom.lake._catalog import LakeError, needed
-from strom.lake._following import Batch
 from strom.lake._position import Position
+from strom.lake._row_ids import id_columns, row_ids
+from strom.lake._vectors import with_vectors
 
 # The first version of Lance's files that has maps.
 FILE_VERSION = "2.2"
+# A commit is repeated so often if a compaction of the data set comes in between.
+MOST_ATTEMPTS = 10
+
+# Reads some columns of all rows that the table has now.
+Stored = Callable[[Sequence[str]], Any]
 
 
 class LanceCopy:
-    """The data set in a folder. Until this process ends, no other follower writes to it."""
+    """The data set in a folder or a bucket. Of two followers, one stops before it writes a row twice."""
 
-    def __init__(self, path: str) -> None:
-        self._lance, self._arrow, self._path = needed("lance", "pylance"), needed("pyarrow"), path
+    def __init__(self, path: str, options: Mapping[str, str]) -> None:
+        self._lance, self._arrow, self._compute = needed("lance", "pylance"), needed("pyarrow"), needed("pyarrow.compute")
+        self._path, self._options = path, dict(options) or None
+        # The newest version that this follower has read its position from, or has written.
+        self._version = 0
         if "://" in path:
-            raise LakeError(f"{path} is a URL. The data set needs a folder, whose lock keeps other followers out.")
+            return
         os.makedirs(path, exist_ok=True)
-        # Lance would let two followers append the same rows.
         try:
             fcntl.flock(os.open(path, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise LakeError(f"Another follower writes to {path}.") from None
+            raise self._rival() from None
 
     def position(self) -> Optional[Position]:
         """That of the newest version with one: a compaction or an index makes versions without. None without a data set."""
         dataset = self._open()
         if dataset is None:
             return None
-        limit = dataset.version
+        self._version = limit = dataset.version
         for version in sorted((each["version"] for each in dataset.versions()), reverse=True):
             transaction = dataset.read_transaction(version) if version <= limit else None
             if transaction is None:
@@ -47,31 +54,109 @@ class LanceCopy:
                 return position
         raise LakeError(f"No version of the data set {self._path} has offsets. Name a new folder.")
 
-    def append(self, batch: Batch) -> None:
-        """Commits the rows with their position. New columns are null in older rows."""
-        dataset, rows = self._open(), batch.rows
-        options = {"transaction_properties": batch.position.to_properties(), "data_storage_version": FILE_VERSION}
-        if dataset is None:
-            self._lance.write_dataset(rows, self._path, **options)
-            return
-        known = {column.name: column.type for column in dataset.schema}
-        if any(known.get(column.name, column.type) != column.type for column in rows.schema):
-            self._lance.write_dataset(self._widened(dataset, rows), self._path, mode="overwrite", **options)
-            return
-        added = [column for column in rows.schema if column.name not in known]
-        if added:
-            dataset.add_columns(added)
-        self._lance.write_dataset(rows, dataset, mode="append", **options)
+    def ids(self) -> Any:
+        """The ids of its rows; None without a data set."""
+        dataset = self._open()
+        return None if dataset is None else row_ids(dataset.to_table(columns=id_columns(dataset.schema)))
 
-    def _widened(self, dataset: Any, rows: Any) -> Any:
-        """All rows, old and new, with wider types and the fields that a struct has gained. The user's own columns stay."""
-        own = [column for column in dataset.schema if column.name not in rows.schema.names]
-        schema = self._arrow.schema([*rows.schema, *own])
-        batches = itertools.chain(dataset.to_batches(), rows.to_batches())
-        shape = self._arrow.struct(schema)
-        widened = (self._arrow.RecordBatch.from_struct_array(each.to_struct_array().cast(shape)) for each in batches)
-        return self._arrow.RecordBatchReader.from_batches(schema, widened)
+    def commit(self, pieces: Iterable[Any], position: Position, vectors: Mapping[str, int], stored: Stored, removed: Any = None) -> None:
+        """Adds the rows of `pieces`, of which there is at least one, and deletes those with the ids in `removed`."""
+        tables = (with_vectors(piece, vectors) for piece in pieces)
+        first = next(tables)
+        batches = (batch for table in itertools.chain([first], tables) for batch in table.to_batches())
+        properties, dataset = position.to_properties(), self._own()
+        known = {} if dataset is None else {column.name: column.type for column in dataset.schema}
+        new = [column.name for column in first.schema if known.get(column.name) != column.type]
+
+        def values() -> Any:
+            return with_vectors(stored([*id_columns(first.schema), *(name for name in new if name not in id_columns(first.schema))]), vectors)
+
+        if dataset is None:
+            self._write(first.schema, batches, "create", properties)
+        elif known.keys() & new:
+            own = [column for column in dataset.schema if column.name not in first.schema.names]
+            schema = self._arrow.schema([*first.schema, *own])
+            old = self._filled(dataset, new, values(), vectors, removed)
+            self._write(schema, (self._shaped(each, schema) for each in itertools.chain(old, batches)), "overwrite", properties)
+        else:
+            if new:
+                self._add_columns(dataset, new, values())
+            rows = self._arrow.RecordBatchReader.from_batches(first.schema, batches)
+            self._update(self._lance.fragment.write_fragments(rows, self._own(), storage_options=self._options), removed, properties)
+
+    def _update(self, fragments: List[Any], removed: Any, properties: Dict[str, str]) -> None:
+        """Lance would let two followers append the same rows. So each also updates the last fragment, which only one can."""
+        for attempt in range(1, MOST_ATTEMPTS + 1):
+            dataset = self._own()
+            changed = {each.fragment_id: each.metadata for each in dataset.get_fragments()[-1:]}
+            for fragment in dataset.get_fragments() if removed is not None and len(removed) else []:
+                rows = fragment.to_table(columns=id_columns(dataset.schema), with_row_address=True)
+                addresses = rows["_rowaddr"].filter(self._compute.is_in(row_ids(rows), removed)).to_pylist()
+                if addresses:
+                    changed[fragment.fragment_id] = fragment.delete_rows([address & 0xFFFFFFFF for address in addresses])
+            update = self._lance.LanceOperation.Update(
+                removed_fragment_ids=[number for number, each in changed.items() if each is None],
+                updated_fragments=[each for each in changed.values() if each is not None], new_fragments=fragments)
+            try:
+                transaction = self._lance.Transaction(dataset.version, update, transaction_properties=properties)
+                self._version = self._lance.LanceDataset.commit(dataset, transaction, storage_options=self._options).version
+                return
+            except self._lance.commit.CommitConflictError:
+                if attempt == MOST_ATTEMPTS:
+                    raise
+
+    def _write(self, schema: Any, batches: Iterable[Any], mode: str, properties: Dict[str, str]) -> None:
+        self._version = self._lance.write_dataset(
+            self._arrow.RecordBatchReader.from_batches(schema, batches), self._path, mode=mode, transaction_properties=properties,
+            data_storage_version=FILE_VERSION, storage_options=self._options).version
+
+    def _add_columns(self, dataset: Any, names: Sequence[str], values: Any) -> None:
+        """Older rows get what the table has for them, such as a default."""
+        ids, columns = row_ids(values), values.select(names)
+
+        def look_up(batch: Any) -> Any:
+            return columns.take(self._compute.index_in(row_ids(batch), ids)).combine_chunks().to_batches()[0]
+
+        dataset.add_columns(self._lance.batch_udf(columns.schema)(look_up), read_columns=id_columns(dataset.schema), batch_size=1 << 20)
+
+    def _filled(self, dataset: Any, names: Sequence[str], values: Any, vectors: Mapping[str, int], removed: Any) -> Iterable[Any]:
+        """The old rows with the table's values in these columns. Rows that the table no longer has keep their own."""
+        ids = row_ids(values)
+        for batch in dataset.to_batches(batch_size=1 << 16):
+            rows = with_vectors(self._arrow.table(batch), vectors)
+            if removed is not None:
+                rows = rows.filter(self._compute.invert(self._compute.is_in(row_ids(rows), removed)))
+            places = self._compute.index_in(row_ids(rows), ids)
+            found = rows.filter(places.is_valid()).drop_columns([name for name in names if name in rows.schema.names])
+            for name in names:
+                found = found.append_column(values.field(name), values[name].take(places.drop_null()))
+            yield from (*rows.filter(places.is_null()).to_batches(), *found.to_batches())
+
+    def _shaped(self, batch: Any, schema: Any) -> Any:
+        """The rows with wider types, and with null for the columns and the fields of structs that they lack."""
+        present = batch.select([name for name in schema.names if name in batch.schema.names])
+        return self._arrow.RecordBatch.from_struct_array(present.to_struct_array().cast(self._arrow.struct(schema)))
+
+    def _own(self) -> Any:
+        """The newest version, unless another follower or a restore has changed the rows since this one's last."""
+        dataset = self._open()
+        for version in range(self._version + 1, dataset.version + 1) if dataset is not None else []:
+            transaction = dataset.read_transaction(version)
+            if transaction and Position.from_properties(transaction.transaction_properties or {}):
+                raise self._rival()
+            if transaction and isinstance(transaction.operation, self._lance.LanceOperation.Restore):
+                raise LakeError(f"The data set {self._path} was restored to an earlier version. Start again.")
+            self._version = version
+        return dataset
+
+    def _rival(self) -> LakeError:
+        return LakeError(f"Another follower writes to {self._path}.")
 
     def _open(self) -> Any:
         """None before the first commit. A kill may have left files of it."""
-        return self._lance.dataset(self._path) if any(Path(self._path).glob("_versions/*.manifest")) else None
+        try:
+            return self._lance.dataset(self._path, storage_options=self._options)
+        except ValueError as error:
+            if "was not found" not in str(error):
+                raise
+            return None
