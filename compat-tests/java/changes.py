@@ -98,8 +98,8 @@ class Changes:
     def captured(self) -> dict[int, list[Event]]:
         events: dict[int, list[Event]] = defaultdict(list)
         for record in self.committed_records():
-            key = json.loads(record.key())["id"]
-            value = json.loads(record.value()) if record.value() else {"op": "tombstone"}
+            key = json.loads(record.key())["payload"]["id"]
+            value = json.loads(record.value())["payload"] if record.value() else {"op": "tombstone"}
             if key >= FIRST_ID:
                 events[key].append(Event(value["op"], value.get("before"), value.get("after")))
         return events

@@ -1,26 +1,33 @@
 """Runs docs/tutorials/debezium-to-flink.md with PostgreSQL, Kafka Connect, Debezium and Flink, and then kills its servers under load.
 
-It needs Java 17 or newer, PostgreSQL's server, curl and jq.
+A second test alters a source table at random. Both need Java 17 or newer, PostgreSQL's server, curl and jq.
 """
 
+import json
+import re
 import shutil
+import sys
 import tempfile
 from pathlib import Path
 
 import build
 import pytest
-from lib.cluster import free_ports
+from confluent_kafka.schema_registry import SchemaRegistryClient
+from lake.table_cases.judges import NEVER, http, status, strom
+from lib.cluster import free_ports, until
+from lib.lake import catalog
 from lib.pages import Command, Page, Shell
 from lib.programs import install
-from lib.strom import ROOT
+from lib.strom import ROOT, Broker
 
 from . import jars
+from .altered import SCALE, Things
 from .changes import Changes
 from .postgres import Postgres
 
 STAND_INS: Path = Path(__file__).parent / "connect"
 VARYING: list[tuple[str, str]] = [(r"cluster=\S+", "cluster=ID")]
-REPEATED: str = r"^(curl|changes|strom (consume|topic list|schema list))"
+REPEATED: str = r"^(curl|changes|python3|strom (consume|topic list|schema list))"
 # The page defines these functions. A server that was killed is away until the rows of its time are written.
 OUTAGES: dict[str, tuple[str, str]] = {
     "a restart of the worker": ("stop $worker", "start_worker"),
@@ -31,19 +38,22 @@ OUTAGES: dict[str, tuple[str, str]] = {
 
 
 def furnish(shell: Shell) -> None:
-    """Gives the shell's folder what the page tells its reader to put there."""
+    """Gives the shell's folder what the page tells its reader to put there, except for Flink."""
     kafka = shell.folder / "kafka"
     (kafka / "bin").mkdir(parents=True)
     (kafka / "libs").symlink_to(jars.INSTALLED / "kafka/libs")
     shutil.copy(STAND_INS / "connect-distributed.sh", kafka / "bin")
     jars.compile_java([STAND_INS / "SecurityHandler.java"], kafka / "classes")
     (shell.folder / "plugins").symlink_to(jars.INSTALLED / "plugins")
+    for example in Path(ROOT, "examples/debezium").iterdir():
+        (shell.folder / example.name).write_text(shell.localized(example.read_text()))
+
+
+def add_flink(shell: Shell) -> None:
     flink = shell.folder / "flink/lib"
     build.build("flink", flink)
     for jar in build.flink(build.FLINK_VERSIONS[-1]):
         (flink / jar.name).symlink_to(jar)
-    for example in Path(ROOT, "examples/debezium").iterdir():
-        (shell.folder / example.name).write_text(shell.localized(example.read_text()))
 
 
 def survives(changes: Changes, shell: Shell, stop: str, start: str) -> None:
@@ -68,11 +78,66 @@ def test_the_tutorial_on_debezium_holds_and_each_change_arrives_once(seed: int, 
         shell = Shell(Path(folder).resolve(), {"9092": kafka, "9644": http, "8083": connect, "5432": str(postgres.port)})
         try:
             furnish(shell)
+            add_flink(shell)
+            shell.run(Command(f"export PATH={Path(sys.executable).parent}:$PATH PYTHONPATH={ROOT}/packaging/python/src"))
             page.run(shell)
             changes = Changes(postgres, f"127.0.0.1:{kafka}", seed)
             for outage, commands in OUTAGES.items():
                 with subtests.test(outage):
                     survives(changes, shell, *commands)
+        finally:
+            shell.print_logs()
+            shell.close()
+
+
+def follows(things: Things, broker: Broker, topic: str) -> None:
+    """After each change the table equals PostgreSQL's, or its alert names each column that differs. A snapshot then mends it."""
+    def rows() -> list[dict]:
+        strom(broker, "lake", "flush", topic)
+        found = catalog(broker).load_table(("strom", topic)).scan().to_arrow().to_pylist()
+        return found if any(row["id"] == things.newest for row in found) else []
+
+    alerts = differences = 0
+    things.add_row()
+    for _ in range(150):
+        print(things.change(), flush=True)
+        differing = things.differing(until(rows, "the event is a row", 120, pause=0.1))
+        alert = status(broker, topic)["error"] or ""
+        named = re.search("wrong values of (.*) until", alert)
+        assert set(differing) <= set(named[1].split(", ") if named else []), (differing, alert)
+        assert named or not alert, alert
+        if alert:
+            alerts, differences = alerts + 1, differences + bool(differing)
+            things.snapshot()
+            assert not things.differing(until(rows, "the snapshot is in the table", 120, pause=0.1))
+            strom(broker, "lake", "settle", topic)
+    print(f"{alerts} alerts, of which {differences} came with a difference")
+    assert 0 < differences <= alerts < 100
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("example", ["shop", "lake"])
+def test_a_table_equals_its_altered_source_or_names_the_difference(seed: int, example: str) -> None:
+    install("postgresql", "curl")
+    jars.install()
+    with tempfile.TemporaryDirectory(prefix="strom-debezium-") as folder, Postgres.started() as postgres, Broker(http(), seconds=60) as broker:
+        ports = {"9092": broker.port, "9644": broker.admin.rpartition(":")[2], "8083": next(free_ports(1)), "5432": postgres.port}
+        shell = Shell(Path(folder).resolve(), {usual: str(port) for usual, port in ports.items()})
+        try:
+            furnish(shell)
+            postgres.run((shell.folder / "shop.sql").read_text(), "postgres")
+            things = Things(postgres, seed, keeps_nulls=example == "shop")
+            postgres.run("GRANT SELECT ON things TO debezium; ALTER PUBLICATION shop ADD TABLE things")
+            SchemaRegistryClient({"url": f"http://{broker.admin}"}).set_compatibility(level="NONE")
+            # A topic that is not compacted takes the truncations, which have no key.
+            settings = {"cleanup.policy": "delete", "strom.lake.numeric.scale": str(SCALE), **dict([NEVER[1].split("=")])}
+            connector = json.loads((shell.folder / f"{example}.json").read_text()) | {"table.include.list": "public.things", "skipped.operations": "none"}
+            (shell.folder / "things.json").write_text(json.dumps(connector | {f"topic.creation.default.{name}": value for name, value in settings.items()}))
+            shell.run(Command("kafka/bin/connect-distributed.sh connect.properties >> connect.log 2>&1 &"))
+            shell.run(Command(f"until curl -sf -X PUT localhost:{ports['8083']}/connectors/things/config --json @things.json > /dev/null; do sleep 1; done"))
+            until(lambda: postgres.run("SELECT 1 FROM pg_replication_slots WHERE active"), "Debezium streams", 120, pause=0.5)
+            follows(things, broker, f"{example}.public.things")
         finally:
             shell.print_logs()
             shell.close()
