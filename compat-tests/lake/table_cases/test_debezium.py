@@ -19,6 +19,7 @@ from .shop import array, record
 Row = dict[str, Any]
 Change = tuple[Row | None, Row | None]
 TOAST = "__debezium_unavailable_value"
+NUMERIC = record("io.debezium.data.VariableScaleDecimal", scale="int", value="bytes")
 # The fields of each struct. Its second version has a wider `id`.
 STRUCTS = {"Key": {"id": "int"}, "Value": {"id": "int", "city": "string"}, "Envelope": {"before": "Value", "after": "Value", "op": "string"}}
 
@@ -214,23 +215,23 @@ def test_changes_that_bring_no_new_column_are_reported(shop) -> None:
     number, millis, micros = (["null", "int"], None), *((["null", {"type": "long", "connect.name": f"io.debezium.time.{unit}Timestamp"}], None) for unit in ("", "Micro"))
     histories = {
         "returns": [{"a": number, "b": number}, {"a": number}, {"a": number, "b": number}], "moves": [{"b": number, "a": number}, {"a": number, "b": number}],
+        "returns_late": [{"b": number}, {"c": number}, {"c": number, "b": number}], "hides": [{"a": number}, {"a": number, "b": ["null", NUMERIC]}],
         "rounds": [{"b": micros}, {"b": millis}], "harmless": [{"a": millis}, {"a": micros}, {"a": micros, "b": number}, {"b": number}],
     }
     for topic, layouts in histories.items():
         create(shop.broker, topic, *NEVER, "strom.lake.unwrap=debezium", partitions=1)
         for key, kinds in enumerate(layouts):
             schema = record("Envelope", after=record("Value", **kinds), op="string")
-            shop.commit(topic, (b"%d" % key, shop.framed(f"{topic}-value", schema, {"after": dict.fromkeys(kinds, 1), "op": "c"})))
+            shop.commit(topic, (b"%d" % key, shop.framed(f"{topic}-value", schema, {"after": dict.fromkeys(kinds), "op": "c"})))
         alert = status(shop.broker, topic)["error"]
-        assert alert is None if topic == "harmless" else "values of b until" in alert, (topic, alert)
+        assert alert is None if topic == "harmless" else " b until" in alert, (topic, alert)
 
 
 def test_plain_numeric_becomes_a_decimal_and_what_does_not_fit_an_error(shop) -> None:
-    numeric = record("io.debezium.data.VariableScaleDecimal", scale="int", value="bytes")
     create(shop.broker, "t", *NEVER, "strom.lake.numeric.scale=2", partitions=1)
     numbers = [(0, 9), (0, 100), (1, -15), (4, 12300), (3, 1), (0, 10**37)]
     values = ({"n": {"scale": scale, "value": digits.to_bytes(16, signed=True)}} for scale, digits in numbers)
-    shop.commit("t", *((None, shop.framed("t-value", record("Row", n=numeric), value)) for value in values))
+    shop.commit("t", *((None, shop.framed("t-value", record("Row", n=NUMERIC), value)) for value in values))
     rows = shop.sql.execute("SELECT n::text, __error[:8] FROM lake.strom.t ORDER BY n").fetchall()
     assert rows == [("-1.50", None), ("1.23", None), ("9.00", None), ("100.00", None), (None, "column n"), (None, "column n")]
     assert status(shop.broker, "t")["badRecords"] == 2

@@ -41,6 +41,8 @@ package struct AlteredColumns: Equatable, Sendable {
         // The schema does not tell whether a default came with the column or after it. A column that is not nullable had
         // one, even if it has none now.
         func hasUnknownDefault(_ field: SourceField) -> Bool {
+            // Debezium never tells the default of a struct, such as its plain `numeric`.
+            if field.step.action == .scaled || field.kind == .record { return true }
             if let own = row?.connectField(field.name) {
                 return own["default"] != nil || own["optional"]?.boolean == false
             }
