@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reads the files of a data directory, and prints them as JSON lines (docs/reference/log-dump.md).
+"""Reads the files of a data directory, and prints them as JSON lines (docs/internals/log-format.md).
 
 Written from the formats' descriptions alone (docs/internals/log-format.md, Kafka's documentation), with
 nothing but the standard library, so that it shares no line and no mistake with `strom log dump`:
