@@ -1,11 +1,13 @@
 """Dead letters go back to their topics."""
 
 import json
+import subprocess
 
 from confluent_kafka import AcknowledgeType, ShareConsumer
-from lib.api import Api
+from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import strom
+from lib.strom import binary
 
 from . import create, stored, write
 from .calls import fates, origin
@@ -92,3 +94,27 @@ def test_scattered_letters_are_sent_once_and_a_dry_run_names_its_doubts(api: Api
     assert sorted(int(each[2]) for each in stored(api, "many")) == list(range(1, 30))
     strom("config", "set", "--topic", "many", "confluent.value.schema.validation=true", "-b", api.broker.bootstrap)
     assert "validates schemas" in api.post("/topics/dlq.many/redrive/preview", again=True)["warnings"][0]
+
+
+def test_an_interrupted_run_repeats_no_letter_and_a_reused_offset_hides_none(broker_with) -> None:
+    def letters(count: int) -> None:
+        write(api, "dlq.t", [{"value": "x", "headers": origin("t")}] * count)
+
+    broker = broker_with([*SERVED, *SETTINGS])
+    api = Api(broker)
+    for topic in "t", "dlq.t":
+        create(api, topic)
+    letters(300)
+    with subprocess.Popen([binary(), "topic", "redrive", "dlq.t", "-b", broker.bootstrap], stdout=subprocess.DEVNULL) as run:
+        until(lambda: api.get("/topics/t/records", limit=1)["records"], "the first letter")
+        run.terminate()
+    strom(broker, "topic", "redrive", "dlq.t")
+    assert len(stored(api, "t")) == 300
+    broker.end()
+    with open(f"{broker.data}/dlq.t-0/{0:020}.log", "r+b") as segment:
+        segment.write(b"damaged" * 10)
+    strom("log", "truncate", "dlq.t:0", "--data-dir", broker.data)
+    broker.start()
+    letters(2)
+    strom(broker, "topic", "redrive", "dlq.t")
+    assert len(stored(api, "t")) == 302

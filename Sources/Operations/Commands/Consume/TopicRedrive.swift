@@ -67,6 +67,8 @@ struct TopicRedrive: ParsableCommand {
         redrive.group = group
         redrive.repeats = again
         let undecoded = RecordPart.allCases.filter { !decode && asked.readsMembers(of: $0) }
+        let signals: Signals = try Signals()
+        var signal: Int32?
         do {
             try redrive.run { record, place, partition in
                 for part in undecoded {
@@ -80,7 +82,9 @@ struct TopicRedrive: ParsableCommand {
                 if let failure = decoder.failure { throw failure }
                 return passes
             } pauses: {
-                false
+                signal = signals.next()
+                if signal != nil { Signals.endAtNext() }
+                return signal != nil
             }
         } catch {
             let message =
@@ -93,7 +97,8 @@ struct TopicRedrive: ParsableCommand {
                     : "Continue with --cursor \(redrive.cursor ?? ""), which may repeat one letter."
             )
         }
-        try report(redrive, error: nil)
+        try report(redrive, error: signal == nil ? nil : "interrupted")
+        if let signal { Process.end(128 + signal) }
         guard dryRun || redrive.outcomes.allSatisfy({ $0.reason == nil }) else {
             throw Failure("some letters were skipped")
         }

@@ -56,7 +56,7 @@ package final class Redrive {
             try cursor.map { try RedriveCursor($0, source.leaders) }
             ?? RedriveCursor(source.leaders)
         start = position.text
-        sent = try SentLetters(of: source.leaders.name, by: source.leaders.client)
+        sent = try SentLetters(of: source.leaders)
     }
 
     /// What the report cannot promise.
@@ -90,15 +90,15 @@ package final class Redrive {
     package func run(choosing isChosen: Choice, pauses: () -> Bool) throws {
         while let partition = position.partition {
             let (letters, next) = try read(Int32(partition), isChosen)
-            defer { sent.store() }
+            defer { if sends { sent.store() } }
             for letter in letters {
                 let offset = letter.record.place.offset
-                if !repeats, sent.contains(offset, in: Int32(partition)) {
+                if !repeats, sent.contains(letter.record.place, in: Int32(partition)) {
                     sentBefore += 1
                 } else {
                     let refusal: String? = try attempt(letter)
                     note(letter, refusal)
-                    if sends, refusal == nil { sent.insert(offset, in: Int32(partition)) }
+                    if sends, refusal == nil { sent.insert(letter.record.place, in: Int32(partition)) }
                 }
                 position.advance(partition, to: offset.advanced(by: 1))
                 if pauses() { return }
