@@ -35,8 +35,8 @@ struct IDFloor: Sendable {
         guard mustRise else { return recorded.id }
         let highest = known.values.reduce(recorded.id, max)
         let steps = max(Int64(losses) - Int64(recorded.losses), 1)
-        // Two restores share ids only if the first gave more than 16 for each second between them, modulo six days.
-        let extra: Int64 = max(timeMs, 0) / 64 % (1 << 23)
+        // Fibonacci hashing spreads even times that are close together over eight million ids.
+        let extra: Int64 = (timeMs &* 5_184_445) & (1 << 23 - 1)
         return highest + Int32(min(steps * Self.step + extra, Int64(Int32.max - highest) / 2))
     }
 }

@@ -38,7 +38,7 @@ import Testing
         register("int", under: "a", in: &topic, as: id)
     }
 
-    @Test(arguments: [(64_000, 1_001_002), (128_000, 1_002_002)] as [(Int64, Int)])
+    @Test(arguments: [(64_000, 2_479_170), (64_001, 7_663_615)] as [(Int64, Int)])
     func `restores of one backup at different times skip to different ids`(time: Int64, id: Int) {
         var topic = RegistryTopic()
         register("int", under: "a", in: &topic, as: 1)
