@@ -47,7 +47,11 @@ struct Balancer: Sendable {
         {
             return []
         }
-        if lastCheck == nil { history = MoveHistory(in: image, at: now, wallTime: wallTime) }
+        if lastCheck == nil {
+            // The whole cluster may have been off, so each broker gets some time to start.
+            let maxDownMs: Int64 = min(max(settings.replaceAfterMs, 0), 1 << 40) / 6 * 5
+            history = MoveHistory(in: image, maxDownMs: maxDownMs, at: now, wallTime: wallTime)
+        }
         lastCheck = (now, image.offset)
         let health = ClusterHealth(image, reports, controller.diskReports, settings, at: now)
         // Time in maintenance does not count.

@@ -35,8 +35,8 @@ struct MoveHistory {
 
     init() {}
 
-    /// Reads the notes of the last controller.
-    init(in image: MetadataImage, at now: Instant, wallTime: Timestamp) {
+    /// Reads the notes of the last controller; a broker counts as down for at most `maxDownMs`.
+    init(in image: MetadataImage, maxDownMs: Int64, at now: Instant, wallTime: Timestamp) {
         func entries(_ name: String) -> [(words: [Substring], time: Moment)] {
             (image.overrides(of: BalancerMoves.resource)[name] ?? "").split(separator: " ").compactMap { entry in
                 let words: [Substring] = entry.split(separator: ":", omittingEmptySubsequences: false)
@@ -46,7 +46,8 @@ struct MoveHistory {
             }
         }
         for (words, time) in entries(Self.downName) {
-            if let broker = words.first.flatMap({ Int32($0) }) { downSince[broker] = time }
+            guard let broker = words.first.flatMap({ Int32($0) }) else { continue }
+            downSince[broker] = Moment(instant: max(time.instant, now.advanced(byMilliseconds: -maxDownMs)), wallMs: time.wallMs)
         }
         for (words, time) in entries(Self.movesName) where words.count == 4 {
             guard let topic = Uuid(String(words[0])), let index = Int32(words[1]) else { continue }

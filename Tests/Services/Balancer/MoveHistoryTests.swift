@@ -39,9 +39,11 @@ struct MoveHistoryTests {
         _ = history.note(down: [3], at: BalancerWorld.at(10), wallTime: Timestamp(rawValue: 10))
         try cluster.decide { history.store(in: &$0) }
         let (now, wallTime) = (BalancerWorld.at(5000), Timestamp(rawValue: 70))
-        var next = MoveHistory(in: cluster.image, at: now, wallTime: wallTime)
+        var next = MoveHistory(in: cluster.image, maxDownMs: 99, at: now, wallTime: wallTime)
         #expect(restricted(by: next).formerReplicas == [1])
         #expect(restricted(by: next).formerLeaders == [1])
         #expect(next.note(down: [2, 3], at: now, wallTime: wallTime) == [2: 0, 3: 60])
+        next = MoveHistory(in: cluster.image, maxDownMs: 50, at: now, wallTime: wallTime)
+        #expect(next.note(down: [3], at: now, wallTime: wallTime) == [3: 50])
     }
 }
