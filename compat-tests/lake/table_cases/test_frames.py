@@ -136,3 +136,7 @@ def test_lance_finds_neighbours_and_gives_old_rows_a_default(shop, tmp_path):
     assert nearest() == [("tea",), ("coffee",)]
     write(("tea", [-1, 0]), ("cocoa", [1, 0]), lang=("string", "en"))
     assert nearest("lang") == [("cocoa", "de"), ("coffee", "en")]
+    strom(shop.broker, "config", "set", "--topic", "t", "strom.lake.vectors=embedding:3,unknown:1")
+    assert "names unknown" in write(("mate", [1, 1, 1]), lang=("string", "en"))
+    found = lance.dataset(tmp_path).to_table(["title"], nearest={"column": "embedding", "q": [1, 0, 0], "k": 9})
+    assert found["title"].to_pylist() == ["odd", "mate"]

@@ -46,6 +46,15 @@ def copy_to_lance(given: argparse.Namespace) -> Iterator[str]:
     appends = Follower(source, start.with_counts(()) if start and given.skip_missed else start, given.batch_rows)
     upserts: Optional[UpsertFollower] = None
 
+    def commit(*change: Any) -> None:
+        """The followers have gone past these rows, so only a new start may repeat it."""
+        try:
+            copy.commit(*change)
+        except LakeError:
+            raise
+        except Exception as error:
+            raise LakeError(f"Cannot write the data set {given.path}: {error}") from error
+
     def look(table: Any) -> Iterator[str]:
         nonlocal upserts
 
@@ -54,14 +63,18 @@ def copy_to_lance(given: argparse.Namespace) -> Iterator[str]:
             return source.rows(table, list(scan.plan_files()), scan.row_filter, columns)
 
         vectors = declared_vectors(table)
+        if missing := vectors.keys() - set(table.schema().column_names):
+            warnings.warn(f"strom.lake.vectors names {', '.join(sorted(missing))}, which the table lacks. Columns need a schema.", stacklevel=1)
         if table.properties.get("strom.mode") != "upsert":
+            if int(table.properties.get("strom.erased.rows", 0)):
+                warnings.warn("Rows were erased from the table. Delete those that the data set got before.", stacklevel=1)
             for rows, position in appends.new_batches(table):
-                copy.commit([rows], position, vectors, stored)
+                commit([rows], position, vectors, stored)
                 yield f"{rows.num_rows} more rows"
             return
         upserts = upserts or UpsertFollower(source, start, copy.ids())
         for pieces, added, removed, position in upserts.differences(table):
-            copy.commit(pieces, position, vectors, stored, removed)
+            commit(pieces, position, vectors, stored, removed)
             yield f"{added} new rows, {len(removed)} replaced or deleted"
 
     return watch(source, look, wait=not given.once, interval=given.interval)

@@ -23,6 +23,8 @@ def with_vectors(rows: Any, vectors: Mapping[str, int]) -> Any:
         column, kind = rows[name], getattr(rows[name].type, "value_type", arrow.null())
         if not arrow.types.is_floating(kind):
             raise LakeError(f"strom.lake.vectors names the column {name}, which is no list of floats.")
+        # A column that was a vector may get another length.
+        column = column.cast(arrow.large_list(kind))
         fits = compute.equal(compute.list_value_length(column), length)
         misfits = rows.filter(compute.invert(fits))
         if misfits.num_rows:
