@@ -94,7 +94,7 @@ extension Failure {
             "`strom topic describe` shows which replicas are in sync."
         case .topicAuthorizationFailed, .groupAuthorizationFailed, .clusterAuthorizationFailed,
             .transactionalIdAuthorizationFailed:
-            "The user may not do this. An administrator can allow it with `strom acl add`."
+            "The user may not do this. An administrator can allow it; `strom help acl add` says how."
         case .throttlingQuotaExceeded:
             "`strom quota list` shows the quotas. --timeout SECONDS waits longer."
         case .securityDisabled:
