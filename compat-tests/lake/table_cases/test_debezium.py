@@ -208,6 +208,9 @@ def test_a_topic_names_its_placeholder(broker) -> None:
         source = Source(broker, topic, "AVRO", "strom.lake.unwrap=debezium", f"strom.lake.unwrap.placeholder={setting}")
         source.commit(change("c", 1, "Bern"), change("u", 1, "unsent"), change("c", 2, TOAST))
         assert source.rows("city") == [("Bern",), (TOAST,)]
+    strom(broker, "config", "delete", "--topic", "hex", "strom.lake.unwrap.placeholder")
+    source.commit(change("c", 3, "Ulm"))
+    assert strom(broker, "lake", "verify", "hex")[0]["sampledRows"] > 0
 
 
 def test_changes_that_bring_no_new_column_are_reported(shop) -> None:

@@ -23,6 +23,7 @@ from .judges import CLUSTER, NEVER, create, status, strom
 from .keyed import TEXTS, all_read, folder_of, indexes_of, readings, write
 from .leftovers import await_none, holders
 from .shop import array, record
+from .test_debezium import NUMERIC
 
 # Both are the least values of their columns, and short enough for bounds.
 EMAIL, NUMBER = "Ann@secret", -0x5352455445524345
@@ -205,11 +206,27 @@ def test_no_file_keeps_erased_bytes_whatever_the_schema_and_the_settings(shop, s
             shop.commit(topic, (key, shop.framed(f"{topic}-value", schema, {"before": rows.get(key), "after": new, "op": "u" if key in rows else "c"})))
             rows[key] = new
         named = f"address{path} = '{EMAIL}'" if unwraps else f"after.address{path} = '{EMAIL}' or before.address{path} = '{EMAIL}'"
-        print(topic, shape, modes, where := chance.choice([named, f"value contains '{EMAIL}'"]))
+        print(topic, shape, modes, where := chance.choice([named, f"value contains '{EMAIL}'", *[f"address{path} not in ('bob', 'moved')"] * unwraps]))
         delete(broker, topic, where, "--grace", "0s")
         await_none(folder_of(broker, topic), EMAIL.encode())
         assert status(broker, topic)["rows"] == (3 if unwraps else 1)
         strom(broker, "lake", "verify", topic)
+
+
+def test_an_erasure_finds_unfit_values_and_escapes_and_admits_unknown_fields(shop) -> None:
+    broker = shop.broker
+    create(broker, "unfit", *NEVER, "strom.lake.unwrap=debezium", "strom.lake.numeric.scale=2", partitions=1)
+    schema = record("Envelope", after=record("Value", n=NUMERIC), op="string")
+    shop.commit("unfit", *((digit, shop.framed("unfit-value", schema, {"after": {"n": {"scale": 3, "value": digit}}, "op": "c"})) for digit in (b"\1", b"\2")))
+    assert delete(broker, "unfit", "n = 0.001") == [(1, 0)]
+    for topic in "escaped", "unknown":
+        create(broker, topic, *NEVER, partitions=1)
+    shop.commit("escaped", *((None, json.dumps({"name": name}).encode()) for name in ("zoë", "zoe")))
+    assert delete(broker, "escaped", "value contains 'zoë'") == [(1, 0)]
+    ids = [shop.registry.register_schema("unknown-value", Schema(f'syntax = "proto3"; message P {{ int32 id = 1; {more} }}', "PROTOBUF")) for more in ("", "string email = 2;")]
+    shop.commit("unknown", *((None, number.to_bytes(5, "big") + b"\0\x08\1\x12\3ann") for number in ids))
+    (told,) = strom(broker, "lake", "delete", "unknown", "--where", "email = 'ann'", code=1)
+    assert (told["rows"], told["undecodedRows"]) == (1, 1)
 
 
 def test_an_erasure_fails_if_records_are_not_rows_and_a_new_table_tells_of_it(broker) -> None:

@@ -164,7 +164,7 @@ struct PartDecoder: ~Copyable {
         case ("d", _): return (outcome, .delete)
         case ("r", true), ("c", true), ("u", true): return (outcome, .other)
         case ("t", _):
-            reason = "the source table was truncated, and this table keeps its rows"
+            reason = "the source table was truncated; only the lake table of a topic with one partition drops its rows"
             return (refuse(DataError(reason), &cells), .truncation)
         default: reason = "the event is no change of a row"
         }

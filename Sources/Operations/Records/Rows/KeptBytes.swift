@@ -1,48 +1,97 @@
+import Encoding
 import Fields
 import Filtering
 import RecordText
 import SchemaClient
 import SchemaFormats
 
-/// Searches what a decoded row has in `__value` beyond its columns.
+/// Searches what a row has in `__value` beyond its columns.
 ///
-/// That is the old row of a change event, and bytes that no field shows, such as Protobuf's unknown fields. Such a match
-/// is no reason to erase the row, which may be the one that has replaced a person's data. So only its bytes go.
+/// That is the old row of a change event, a value that did not fit its column, and bytes that no field shows.
 final class KeptBytes {
-    private typealias Search = (filter: Filter, lens: RecordLens)
+    /// Applies a filter to the row with other bytes and fields for its value.
+    typealias Test = (Filter, [UInt8], any PartFields) throws -> Bool
 
-    private var searches: [Search] = []
-
-    /// `ways` are those of the filter's paths through the columns of the value.
-    init(_ options: RecordLens.Options, _ filter: Filter, ways: [ColumnFields.Ways], unwraps: Bool) {
-        var options: RecordLens.Options = options
-        if unwraps {
-            var paths: [FieldPath] = filter.paths
-            for (index, own) in ways.enumerated() where !own.steps.isEmpty {
-                paths[index].steps = [.member(Array("before".utf8))] + own.steps
-            }
-            let earlier: Filter = Filter(filter, paths: paths)
-            options.filter = earlier
-            searches.append((earlier, RecordLens(options, ReservedMemory { _ in })))
-        }
-        guard ways.contains(where: \.isRoot) else { return }
-        options.filter = filter
-        options.schemas[.value] = nil
-        searches.append((filter, RecordLens(options, ReservedMemory { _ in })))
+    /// What meets the condition.
+    enum Finding {
+        /// The row's own value.
+        case row
+        /// Something else. The row may be the one that has replaced a person's data, so only its bytes go.
+        case bytes
+        /// Nothing that can be read, but it has Protobuf's fields that its schema does not name.
+        case unknownFields
     }
 
-    /// Whether the condition holds because of these bytes, and not for lack of something.
-    ///
-    /// `passes` applies a filter to the row with other bytes and fields for its value.
-    func match(
-        _ bytes: [UInt8], header: [UInt8]?,
-        _ passes: (Filter, [UInt8], any PartFields) throws -> Bool
-    ) throws -> Bool {
-        func holds(_ search: Search, _ bytes: [UInt8], _ header: [UInt8]?) throws -> Bool {
-            let fields: any PartFields = try search.lens.read(
-                .value, unsafe bytes.span.bytes, header: header)
-            return try passes(search.filter, bytes, fields)
+    private struct Search {
+        let filter: Filter
+        let lens: RecordLens
+
+        init(_ filter: Filter, _ options: RecordLens.Options) {
+            var options: RecordLens.Options = options
+            options.filter = filter
+            self.filter = filter
+            lens = RecordLens(options, ReservedMemory { _ in })
         }
-        return try searches.contains { try holds($0, bytes, header) && !holds($0, [], nil) }
+
+        init?(_ condition: String, _ options: RecordLens.Options) {
+            guard let filter = try? Filter(condition, time: { _ in nil }) else { return nil }
+            self.init(filter, options)
+        }
+    }
+
+    private var before: Search?
+    private var hasBefore: Search?
+    private var after: Search?
+    private var raw: Search?
+    private var hasUnknownFields: Search?
+
+    /// `value` has the ways of the filter's paths through the columns.
+    init(_ options: RecordLens.Options, _ filter: Filter, _ value: ColumnFields, unwraps: Bool) {
+        func search(in member: String) -> Search {
+            var paths: [FieldPath] = filter.paths
+            for (index, own) in value.ways.enumerated() where !own.steps.isEmpty {
+                paths[index].steps = [.member(Array(member.utf8))] + own.steps
+            }
+            return Search(Filter(filter, paths: paths), options)
+        }
+        if unwraps {
+            before = search(in: "before")
+            after = search(in: "after")
+            hasBefore = Search("before is not null", options)
+        }
+        if options.readsMembers(of: .value), value.columns.contains(where: \.isProtobuf) {
+            hasUnknownFields = Search(#"value contains '"@unknown":'"#, options)
+        }
+        guard value.ways.contains(where: \.isRoot) else { return }
+        var undecoded: RecordLens.Options = options
+        undecoded.schemas[.value] = nil
+        raw = Search(filter, undecoded)
+    }
+
+    /// Searches a row that does not meet the condition; `hasUnfit` says that a value is missing in its column.
+    func search(_ bytes: [UInt8], header: [UInt8]?, isDecoded: Bool, hasUnfit: Bool, _ test: Test) throws -> Finding? {
+        func holds(_ search: Search?, _ bytes: [UInt8]) throws -> Bool {
+            guard let search else { return false }
+            let fields: any PartFields = try search.lens.read(
+                .value, unsafe bytes.span.bytes, header: bytes.isEmpty ? nil : header)
+            return try test(search.filter, bytes, fields)
+        }
+        // A condition may also hold for lack of something.
+        func finds(_ search: Search?, in bytes: [UInt8]?) throws -> Bool {
+            try bytes.map { try holds(search, $0) && !holds(search, []) } ?? false
+        }
+        if isDecoded, hasUnfit, try finds(after, in: bytes) { return .row }
+        if try finds(raw, in: bytes) || raw != nil && finds(raw, in: Self.unescaped(bytes)) {
+            return isDecoded ? .bytes : .row
+        }
+        guard isDecoded else { return nil }
+        if try holds(before, bytes), try holds(hasBefore, bytes) { return .bytes }
+        return try holds(hasUnknownFields, bytes) ? .unknownFields : nil
+    }
+
+    /// The same JSON without the escapes that it does not need; nil if it has no escape, or is no JSON.
+    private static func unescaped(_ bytes: [UInt8]) -> [UInt8]? {
+        guard bytes.contains(UInt8(ascii: "\\")) else { return nil }
+        return JSON(reading: bytes.first == 0 ? Array(bytes.dropFirst(5)) : bytes).map { Array($0.text.utf8) }
     }
 }

@@ -61,7 +61,7 @@ package final class RowFilter {
         }
         roots = Set(filter.paths.map(\.root))
         readsMembers = (options.readsMembers(of: .key), options.readsMembers(of: .value))
-        keptBytes = KeptBytes(options, filter, ways: value.ways, unwraps: table.unwraps)
+        keptBytes = KeptBytes(options, filter, value, unwraps: table.unwraps)
         unwraps = table.unwraps
         mapping = table.mapping
         supplier = options.schemas[.value]
@@ -143,14 +143,19 @@ package final class RowFilter {
         )
         let passes: Bool = try passes(facts, keyBytes, valueBytes)
         keepsMatch = false
-        if !passes, !isBad, hasSchema, roots.contains(.value), let bytes = own(.value).bytes {
-            keepsMatch = try keptBytes.match(bytes, header: Self.header(of: .value, in: pairs)) {
-                filter, bytes, fields in
+        if !passes, roots.contains(.value), let bytes = own(.value).bytes ?? kept {
+            let finding: KeptBytes.Finding? = try keptBytes.search(
+                bytes, header: Self.header(of: .value, in: pairs), isDecoded: hasSchema && !isBad,
+                hasUnfit: own(.error).bytes?.starts(with: "column ".utf8) ?? false
+            ) { filter, bytes, fields in
                 try filter.passes(
                     RecordView(
                         facts, key: unsafe keyBytes.span.bytes, value: unsafe bytes.span.bytes,
                         RecordView.Parts(key: key, value: fields, headers: headers)))
             }
+            if finding == .row { return true }
+            keepsMatch = finding == .bytes
+            if finding == .unknownFields { wasUndecoded = true }
         }
         guard roots.contains(.timestamp), own(.timestamp) == .null else { return passes }
         facts.timestamp = .max

@@ -59,10 +59,18 @@ struct ValueSample {
         return first
     }
 
+    private var placeholders: [[UInt8]] {
+        snapshot.metadata.earlierPlaceholders.union([columns.placeholder]).flatMap { setting in
+            var earlier: TableColumns = columns
+            earlier.placeholder = setting
+            return earlier.placeholders
+        }
+    }
+
     private func compare(_ page: [UInt8], of partition: Int32) throws -> String? {
         var fresh = RowGroup(fields: columns.fields)
         try PackedRows(page: page).unpack(into: &fresh)
-        let wanted: [RowID: [RowValue]] = values(of: fresh, without: columns.unwraps ? columns.placeholders : [])
+        let wanted: [RowID: [RowValue]] = values(of: fresh, without: columns.unwraps ? placeholders : [])
         let offsets: [Int64] = wanted.keys.map(\.offset)
         var stored = RowGroup(fields: columns.fields)
         _ = try snapshot.read(

@@ -113,6 +113,9 @@ struct TableDraft {
         self.columns = columns
         self.columns.skipIDs(upTo: metadata.lastFieldId)
         if !led.isResting {
+            if columns.placeholder != led.settings.placeholder, metadata.currentSnapshot?.rowCount ?? 0 > 0 {
+                metadata.earlierPlaceholders.insert(columns.placeholder)
+            }
             self.columns.placeholder = led.settings.placeholder
             self.columns.numericScale = led.settings.numericScale
             let vectors: String = led.settings.vectors.joined(separator: ",")

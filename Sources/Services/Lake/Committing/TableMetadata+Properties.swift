@@ -44,6 +44,15 @@ extension TableMetadata {
         set { properties["strom.source.layouts"] = newValue.json.text }
     }
 
+    /// The values of `strom.lake.unwrap.placeholder` with which older rows were completed; nil is the default.
+    var earlierPlaceholders: Set<String?> {
+        get { Set(properties["strom.placeholders"].flatMap { JSON(reading: Array($0.utf8))?.items }?.map(\.string) ?? []) }
+        set {
+            let texts: [String?] = newValue.sorted { $0 ?? "" < $1 ?? "" }
+            properties["strom.placeholders"] = JSON.array(texts.map { $0.map(JSON.string) ?? .null }).text
+        }
+    }
+
     /// Notes Strom's partition spec in an outside table, and counts it if that replaces another writer's.
     mutating func noteSpec(after loaded: TableMetadata) {
         func text(_ spec: PartitionSpec) -> String {

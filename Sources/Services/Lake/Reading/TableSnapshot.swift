@@ -22,7 +22,7 @@ package final class TableSnapshot {
     package var reserve: (Int) throws -> Void = { _ in }
     private let pointer: LakeTable.Pointer
     private let folder: TableFolder
-    private var metadata: TableMetadata
+    private(set) var metadata: TableMetadata
     private let known: FileOffsets
     private var listed: (files: [DataFile], rows: TableRows)?
     /// Of an upsert table, the delete file of each data file by its URL.
