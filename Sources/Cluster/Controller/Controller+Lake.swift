@@ -135,7 +135,10 @@ extension Draft {
                         + "\(TopicSettings.lakeName) first.")
             }
             if let topic = image.topics[table.topicID], table.pointer.erasureCount > 0 {
-                add(.config(ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: "true")))
+                add(
+                    .config(
+                        ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: "true"))
+                )
             }
             table.state = .dropped
             add(.lakeTable(LakeTableRecord(table)))

@@ -38,7 +38,8 @@ extension KafkaClient {
     private static let newestByName: Int16 = 9
 
     /// All offsets that a group has committed, by topic and partition; `withUnset` includes those of -1.
-    package func committedOffsets(of group: String, isShare: Bool = false, withUnset: Bool = false) throws(ClientError)
+    package func committedOffsets(of group: String, isShare: Bool = false, withUnset: Bool = false)
+        throws(ClientError)
         -> [CommittedOffset]
     {
         var wanted = OffsetFetchRequest.Groups()

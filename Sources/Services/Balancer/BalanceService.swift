@@ -95,7 +95,10 @@ package final class BalanceService: Service {
             state.reports.forgetDeleted(in: image)
             return (state.reports, state.balancer)
         }
-        var balancer = known.flatMap { $0.epoch == epoch ? $0 : nil } ?? Balancer(epoch: epoch, returnsLeaders: broker.configuration.replication.returnsLeaders)
+        var balancer =
+            known.flatMap { $0.epoch == epoch ? $0 : nil }
+            ?? Balancer(
+                epoch: epoch, returnsLeaders: broker.configuration.replication.returnsLeaders)
         // What cannot be written now is tried again.
         let begun = try? balancer.step(
             broker.controller, reports, settings, at: broker.clock(), wallTime: broker.wallTime)

@@ -55,8 +55,11 @@ struct Balancer: Sendable {
         lastCheck = (now, image.offset)
         let health = ClusterHealth(image, reports, controller.diskReports, settings, at: now)
         // Time in maintenance does not count.
-        let downtimes = history.note(down: health.down.filter { image.mode(of: $0) == .active }, at: now, wallTime: wallTime)
-        let dead = downtimes.filter { settings.replaceAfterMs >= 0 && $0.value >= settings.replaceAfterMs }.keys.sorted()
+        let downtimes = history.note(
+            down: health.down.filter { image.mode(of: $0) == .active }, at: now, wallTime: wallTime)
+        let dead = downtimes.filter {
+            settings.replaceAfterMs >= 0 && $0.value >= settings.replaceAfterMs
+        }.keys.sorted()
         try storeHistory(by: controller, at: wallTime)
         let own = try controller.decide(now: wallTime) { draft in
             MoveQueue.tidy(&draft, rate: settings.bytesPerSecond) { partition in
@@ -78,20 +81,26 @@ struct Balancer: Sendable {
             return []
         }
         let hasNewDead = dead != queue.dead
-        if hasNewDead || !settings.moves || degradation != nil && !queue.isRepair { queue = MoveQueue(dead: dead) }
+        if hasNewDead || !settings.moves || degradation != nil && !queue.isRepair {
+            queue = MoveQueue(dead: dead)
+        }
         let isDue = plannedAt.map { now.milliseconds(since: $0) >= settings.intervalMs } ?? true
         let isIdle = queue.waiting.isEmpty && (running == 0 || !dead.isEmpty)
         if hasNewDead || isIdle && isDue {
             plannedAt = now
             history.forget(olderThanMs: settings.windowMs, at: now)
-            let (moves, short) = plan(image, health, reports, settings, mayBalance: degradation == nil && running == 0)
+            let (moves, short) = plan(
+                image, health, reports, settings, mayBalance: degradation == nil && running == 0)
             consider(moves, short: short, in: image, settings)
             // A plan assumes that the preferred replicas lead.
-            if settings.moves, returnsLeaders, !queue.isRepair, degradation == nil { try controller.returnLeaders(now: wallTime) }
+            if settings.moves, returnsLeaders, !queue.isRepair, degradation == nil {
+                try controller.returnLeaders(now: wallTime)
+            }
         }
         let pending = running + queue.waiting.count
         guard pending > 0 else { return [] }
-        let purpose = dead.first.map { ", to replace node \($0)" }.flatMap { queue.isRepair ? $0 : nil } ?? ""
+        let purpose =
+            dead.first.map { ", to replace node \($0)" }.flatMap { queue.isRepair ? $0 : nil } ?? ""
         setStatus(.moving, "\(Self.partitions(pending)) left\(purpose)", pending: pending)
         let (rest, begun) = try controller.decide(now: wallTime) { [queue] draft in
             var rest = queue
@@ -108,7 +117,9 @@ struct Balancer: Sendable {
         return begun
     }
 
-    private mutating func storeHistory(by controller: Controller, at wallTime: Timestamp) throws(ClusterError) {
+    private mutating func storeHistory(by controller: Controller, at wallTime: Timestamp)
+        throws(ClusterError)
+    {
         history = try controller.decide(now: wallTime) { [history] draft in
             var stored = history
             stored.store(in: &draft)
@@ -147,10 +158,14 @@ struct Balancer: Sendable {
         var short: [Int32] = []
         if !queue.dead.isEmpty {
             // A repair needs room only for what a partition has now.
-            for (index, key) in keys.enumerated() { partitions[index].bytes = max(reports.partitions[key]?.size ?? 0, 0) }
+            for (index, key) in keys.enumerated() {
+                partitions[index].bytes = max(reports.partitions[key]?.size ?? 0, 0)
+            }
             var repaired = ClusterLayout(brokers: health.brokers, partitions: partitions)
             short = repaired.replace(dead: queue.dead)
-            queue.isRepair = !mayBalance || !short.isEmpty || repaired.partitions.contains { $0.replicas != $0.before }
+            queue.isRepair =
+                !mayBalance || !short.isEmpty
+                || repaired.partitions.contains { $0.replicas != $0.before }
             if queue.isRepair { layout = repaired }
         }
         if !queue.isRepair { short = layout.balance(tolerance: settings.tolerance) }

@@ -81,7 +81,8 @@ struct ClusterHealth {
     /// Returns why nothing may move for the sake of balance, apart from the `dead` brokers; their replicas are still replaced.
     func degradation(in image: MetadataImage, without dead: [Int32]) -> String? {
         let own = BalancerMoves(in: image)
-        var reason: String? = down.first { !dead.contains($0) }.map { "node \($0) is down" } ?? nodeTrouble
+        var reason: String? =
+            down.first { !dead.contains($0) }.map { "node \($0) is down" } ?? nodeTrouble
         image.forEachPartition { _, key, partition in
             guard reason == nil, !partition.replicas.contains(where: dead.contains) else { return }
             if partition.isMoving, !own.isRunning(key, partition) {

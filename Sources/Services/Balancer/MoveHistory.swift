@@ -38,16 +38,21 @@ struct MoveHistory {
     /// Reads the notes of the last controller; a broker counts as down for at most `maxDownMs`.
     init(in image: MetadataImage, maxDownMs: Int64, at now: Instant, wallTime: Timestamp) {
         func entries(_ name: String) -> [(words: [Substring], time: Moment)] {
-            (image.overrides(of: BalancerMoves.resource)[name] ?? "").split(separator: " ").compactMap { entry in
-                let words: [Substring] = entry.split(separator: ":", omittingEmptySubsequences: false)
-                guard let time = Int64(words[0]), time >= 0 else { return nil }
-                let instant: Instant = now.advanced(byMilliseconds: -max(wallTime.rawValue - time, 0))
-                return (Array(words.dropFirst()), Moment(instant: instant, wallMs: time))
-            }
+            (image.overrides(of: BalancerMoves.resource)[name] ?? "").split(separator: " ")
+                .compactMap { entry in
+                    let words: [Substring] = entry.split(
+                        separator: ":", omittingEmptySubsequences: false)
+                    guard let time = Int64(words[0]), time >= 0 else { return nil }
+                    let instant: Instant = now.advanced(
+                        byMilliseconds: -max(wallTime.rawValue - time, 0))
+                    return (Array(words.dropFirst()), Moment(instant: instant, wallMs: time))
+                }
         }
         for (words, time) in entries(Self.downName) {
             guard let broker = words.first.flatMap({ Int32($0) }) else { continue }
-            downSince[broker] = Moment(instant: max(time.instant, now.advanced(byMilliseconds: -maxDownMs)), wallMs: time.wallMs)
+            downSince[broker] = Moment(
+                instant: max(time.instant, now.advanced(byMilliseconds: -maxDownMs)),
+                wallMs: time.wallMs)
         }
         for (words, time) in entries(Self.movesName) where words.count == 4 {
             guard let topic = Uuid(String(words[0])), let index = Int32(words[1]) else { continue }
@@ -76,13 +81,16 @@ struct MoveHistory {
     /// Notes which brokers are down, and returns for how long each has been.
     mutating func note(down: [Int32], at now: Instant, wallTime: Timestamp) -> [Int32: Int64] {
         var since: [Int32: Moment] = [:]
-        for broker in down { since[broker] = downSince[broker] ?? Moment(instant: now, wallMs: wallTime.rawValue) }
+        for broker in down {
+            since[broker] = downSince[broker] ?? Moment(instant: now, wallMs: wallTime.rawValue)
+        }
         downSince = since
         return since.mapValues { now.milliseconds(since: $0.instant) }
     }
 
     mutating func forget(olderThanMs age: Int64, at now: Instant) {
-        moves = moves.mapValues { $0.filter { now.milliseconds(since: $0.time.instant) < age } }.filter { !$0.value.isEmpty }
+        moves = moves.mapValues { $0.filter { now.milliseconds(since: $0.time.instant) < age } }
+            .filter { !$0.value.isEmpty }
         count = moves.values.reduce(0) { $0 + $1.count }
     }
 
@@ -99,12 +107,17 @@ struct MoveHistory {
         func note(_ entries: [String], as name: String) {
             draft.note(entries.isEmpty ? nil : entries.joined(separator: " "), ofBalancer: name)
         }
-        note(downSince.sorted { $0.key < $1.key }.map { "\($0.value.wallMs):\($0.key)" }, as: Self.downName)
+        note(
+            downSince.sorted { $0.key < $1.key }.map { "\($0.value.wallMs):\($0.key)" },
+            as: Self.downName)
         guard exchange(&hasNewMoves, with: false) || moves.isEmpty else { return }
         var room: Int = Self.maxStoredBytes
-        let entries: [String] = moves.values.joined().sorted { ($1.time.wallMs, $0.key) < ($0.time.wallMs, $1.key) }.map { move in
+        let entries: [String] = moves.values.joined().sorted {
+            ($1.time.wallMs, $0.key) < ($0.time.wallMs, $1.key)
+        }.map { move in
             let replicas: String = move.formerReplicas.map(String.init).joined(separator: ",")
-            return "\(move.time.wallMs):\(move.key.topic):\(move.key.partition):\(move.formerLeader):\(replicas)"
+            return
+                "\(move.time.wallMs):\(move.key.topic):\(move.key.partition):\(move.formerLeader):\(replicas)"
         }
         note(
             entries.prefix {

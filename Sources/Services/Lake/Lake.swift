@@ -178,8 +178,12 @@ final class Lake: Sendable {
     func checkClock(_ time: Timestamp, allowingMs skewMs: Int64) async throws {
         let request = AskLakeRequest(.listOffsets, timeoutMs: Self.quickTimeoutMs)
         let others: [Int32] = broker.image.liveBrokers.map(\.id).filter { $0 != broker.nodeID }
-        let clocks: [Int64] = try await ask(others.map { ($0, request) }).map(\.clockMs).filter { $0 > 0 }
-        guard 2 * clocks.count(where: { time.rawValue - $0 > skewMs }) > clocks.count else { return }
+        let clocks: [Int64] = try await ask(others.map { ($0, request) }).map(\.clockMs).filter {
+            $0 > 0
+        }
+        guard 2 * clocks.count(where: { time.rawValue - $0 > skewMs }) > clocks.count else {
+            return
+        }
         throw LakeError.permanent(
             "the clock of broker \(broker.nodeID) is far ahead of the others, and Hudi's instants "
                 + "could never go back; correct it")

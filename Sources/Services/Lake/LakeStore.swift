@@ -140,7 +140,8 @@ package struct LakeStore: Sendable {
             .folder(of: table.history, isOutside: table.outsideName != nil)
         if table.history == nil, let outside = try OutsideTable(table, in: catalog) {
             // Another writer's compaction of an upsert table changes no row, and the next round undoes it.
-            let own: TableMetadata? = outside.metadata.isUpsert ? outside.metadata.beforeCompaction : nil
+            let own: TableMetadata? =
+                outside.metadata.isUpsert ? outside.metadata.beforeCompaction : nil
             return (folder, own ?? outside.metadata)
         }
         let key = try metadataKey(of: table)

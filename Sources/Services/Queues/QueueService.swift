@@ -132,7 +132,8 @@ package final class QueueService: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask { [self] _ in maintain(on: broker, now: broker.clock()) },
-            PeriodicTask(everyMs: 500) { [self] _ in search.proceed { [self] in load($0, on: $1) } },
+            PeriodicTask(everyMs: 500) { [self] _ in search.proceed { [self] in load($0, on: $1) }
+            },
         ]
     }
 
@@ -145,8 +146,11 @@ package final class QueueService: Service {
         guard partition.leader == nodeID, image.topics[TopicName.shareGroupState] != nil,
             !TopicName.isInternal(replica.partition.topic)
         else { return }
-        search.add(PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue))
-        guard image.clusterVersion == 0, partition.leaderRecoveryState == PartitionImage.isRecovering else { return }
+        search.add(
+            PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue))
+        guard image.clusterVersion == 0,
+            partition.leaderRecoveryState == PartitionImage.isRecovering
+        else { return }
         // A leader of Apache Kafka stores no epochs with a group's state, so the two logs cannot be compared.
         context.log.warning(
             "after this unclean election, share groups can miss the records at reused offsets; reset them",
@@ -156,9 +160,11 @@ package final class QueueService: Service {
     /// Loads a share partition without a consumer, and returns false if its leader is not ready.
     private func load(_ key: SharePartitionKey, on broker: LocalBroker) -> Bool {
         let now: Instant = context.clock()
-        let settings = ShareGroupSettings(of: key.groupID, in: broker.image, broker.configuration.shares)
+        let settings = ShareGroupSettings(
+            of: key.groupID, in: broker.image, broker.configuration.shares)
         guard let replica = broker.core.replica(of: key.topicID, key.partition),
-            let partition = try? open(key, of: replica, DeliveryRules(settings), on: broker, now: now)
+            let partition = try? open(
+                key, of: replica, DeliveryRules(settings), on: broker, now: now)
         else { return false }
         partition.proceed(now: now)
         return true

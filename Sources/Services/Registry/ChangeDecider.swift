@@ -24,7 +24,8 @@ final class ChangeDecider: Sendable {
     private let copy: RegistryCopy
     private let alerts: RegistryAlerts
     /// Where its last records have ended.
-    private let written: Lock<(replica: ObjectIdentifier, epoch: LeaderEpoch, end: Offset)?> = Lock(nil)
+    private let written: Lock<(replica: ObjectIdentifier, epoch: LeaderEpoch, end: Offset)?> = Lock(
+        nil)
     private let oneAtATime = Semaphore(permits: 1)
     /// Above this memory use, the registry accepts only deletions and changes of settings.
     private let maxBytes: Int
@@ -139,8 +140,11 @@ final class ChangeDecider: Sendable {
                 throw RegistryFailure(error)
             }
             guard let appended else { return last == nil ? nil : .unknown }
-            let before = written.withLock { exchange(&$0, with: (ObjectIdentifier(replica), proposal.epoch, appended.end)) }
-            if last == nil, let before, before.replica == ObjectIdentifier(replica), before.epoch == proposal.epoch,
+            let before = written.withLock {
+                exchange(&$0, with: (ObjectIdentifier(replica), proposal.epoch, appended.end))
+            }
+            if last == nil, let before, before.replica == ObjectIdentifier(replica),
+                before.epoch == proposal.epoch,
                 copy.figures.lastSchemaOffset >= before.end.rawValue
             {
                 alerts.noteOtherWriter(at: runner.now)

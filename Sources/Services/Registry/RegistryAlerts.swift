@@ -41,13 +41,17 @@ final class RegistryAlerts: Sendable {
     func noteOtherWriter(at now: Instant) {
         otherWrite.withLock { $0 = now }
         raise(
-            "writer", "another program has written schemas to _schemas within the last hour, between changes of this registry",
-            because: .storeFailed("Two registries can give one id twice. Stop the other, or send all changes to it"))
+            "writer",
+            "another program has written schemas to _schemas within the last hour, between changes of this registry",
+            because: .storeFailed(
+                "Two registries can give one id twice. Stop the other, or send all changes to it"))
     }
 
     /// Warns once for each topic that validates payloads by a schema with a pattern that is not checked.
     func noteUnchecked(_ pattern: String, in topic: String) {
-        guard warnedTopics.withLock({ $0.count < Self.maxWarnedTopics && $0.insert(topic).inserted }) else { return }
+        guard
+            warnedTopics.withLock({ $0.count < Self.maxWarnedTopics && $0.insert(topic).inserted })
+        else { return }
         log.warning(
             "a topic validates by a pattern that Strom cannot check, so it refuses no value",
             ["topic": topic, "pattern": pattern])
@@ -60,7 +64,9 @@ final class RegistryAlerts: Sendable {
         } else {
             alerts.clear(.failingRegistry, subject: "topic")
         }
-        if let last = otherWrite.withLock({ $0 }), now.milliseconds(since: last) >= Self.otherWriterMs {
+        if let last = otherWrite.withLock({ $0 }),
+            now.milliseconds(since: last) >= Self.otherWriterMs
+        {
             alerts.clear(.failingRegistry, subject: "writer")
         }
         guard let last = failures.withLock({ $0.last }),

@@ -79,7 +79,9 @@ package final class RegistryService: Service {
             )
             registry(on: broker).answer(request, asked.rights) {
                 var answer = HttpAnswer($0, type: type)
-                answer.headers += request.ignoredParameters.map { ("Warning", "299 - \"Strom ignores \($0)\"") }
+                answer.headers += request.ignoredParameters.map {
+                    ("Warning", "299 - \"Strom ignores \($0)\"")
+                }
                 reply.send(answer)
             }
         }

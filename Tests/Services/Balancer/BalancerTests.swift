@@ -7,7 +7,9 @@ import Testing
 
 struct BalancerTests {
     /// Returns the moves that each of six steps has begun.
-    private func run(_ balancer: inout Balancer, in cluster: inout BalancerWorld) throws -> [[PlannedMove]] {
+    private func run(_ balancer: inout Balancer, in cluster: inout BalancerWorld) throws
+        -> [[PlannedMove]]
+    {
         try stride(from: Int64(0), to: 180_000, by: 30_000).map { time in
             cluster.report(atMs: time)
             return try balancer.step(
@@ -28,7 +30,8 @@ struct BalancerTests {
     }
 
     @Test func `a partition that only a dead broker has does not stop the others`() throws {
-        var cluster = try BalancerWorld(settings: ["strom.balance.replace.after.ms": "0"], more: [[4]])
+        var cluster = try BalancerWorld(
+            settings: ["strom.balance.replace.after.ms": "0"], more: [[4]])
         var balancer = Balancer(epoch: LeaderEpoch(rawValue: 1))
         #expect(try run(&balancer, in: &cluster).joined().map(\.from) == [[1], [1]])
     }
@@ -39,7 +42,8 @@ struct BalancerTests {
         var balancer = Balancer(epoch: LeaderEpoch(rawValue: 1), returnsLeaders: returns)
         cluster.report()
         _ = try balancer.step(
-            cluster.controller, cluster.reports, cluster.settings, at: BalancerWorld.at(0), wallTime: Timestamp(rawValue: 0))
+            cluster.controller, cluster.reports, cluster.settings, at: BalancerWorld.at(0),
+            wallTime: Timestamp(rawValue: 0))
         #expect(cluster.image.topics[partition: BalancerWorld.key(3)]?.leader == (returns ? 2 : 1))
     }
 }

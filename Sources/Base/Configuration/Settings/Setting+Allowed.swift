@@ -153,7 +153,9 @@ extension Setting {
         case .indexedFields: items.isEmpty || isDistinct && IndexedField.list(items) != nil
         case .columnLengths:
             isDistinct
-                && items.map { $0.split(separator: ":") }.allSatisfy { $0.count == 2 && UInt16($0[1]) ?? 0 > 0 }
+                && items.map { $0.split(separator: ":") }.allSatisfy {
+                    $0.count == 2 && UInt16($0[1]) ?? 0 > 0
+                }
         case .nonEmptyList: isDistinct && !items.isEmpty
         case .replicas: items == ["*"] || items.allSatisfy(isReplica)
         default: true

@@ -52,7 +52,9 @@ package final class TableConfiguration: Sendable, Equatable {
         mode = text("strom.lake.mode")
         histories = listItems(text("strom.lake.history")).compactMap { TableHistory(rawValue: $0) }
         unwraps = text("strom.lake.unwrap") == "debezium"
-        placeholder = Optional(text("strom.lake.unwrap.placeholder")).flatMap { $0.isEmpty ? nil : $0 }
+        placeholder = Optional(text("strom.lake.unwrap.placeholder")).flatMap {
+            $0.isEmpty ? nil : $0
+        }
         numericScale = Int(text("strom.lake.numeric.scale")).flatMap { $0 < 0 ? nil : $0 }
         vectors = listItems(text("strom.lake.vectors"))
         mapping = Int(text("strom.lake.mapping"))

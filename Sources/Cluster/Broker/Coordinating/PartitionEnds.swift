@@ -92,7 +92,9 @@ struct PartitionEnds: Sendable {
             guard !times.isEmpty else { return then(ends) }
             list(Set(times.keys), at: times, leader) { found in
                 var all: [TopicPartition: Int64] = ends
-                for each in times.keys { all[each] = found[each].flatMap { $0 < 0 ? ends[each] : $0 } }
+                for each in times.keys {
+                    all[each] = found[each].flatMap { $0 < 0 ? ends[each] : $0 }
+                }
                 then(all)
             }
         }
@@ -117,7 +119,8 @@ struct PartitionEnds: Sendable {
         core.askBroker(leader, request, over: .shareLag, timeoutMs: timeoutMs) { result in
             var ends: [TopicPartition: Int64] = [:]
             for topic in (try? result.get())?.topics ?? [] {
-                for row in topic.partitions where row.errorCode == 0 && (row.offset >= 0 || !times.isEmpty) {
+                for row in topic.partitions
+                where row.errorCode == 0 && (row.offset >= 0 || !times.isEmpty) {
                     let index = PartitionIndex(rawValue: row.partitionIndex)
                     ends[TopicPartition(topic: topic.name, partition: index)] = row.offset
                 }

@@ -68,11 +68,14 @@ final class ShareStartOffsets: Sendable {
     }
 
     private func addEnds(
-        of keys: [SharePartitionKey], at timesMs: [Uuid: Int64], to known: Offsets, until deadline: Instant,
+        of keys: [SharePartitionKey], at timesMs: [Uuid: Int64], to known: Offsets,
+        until deadline: Instant,
         then: @escaping @Sendable (Offsets) -> Void
     ) {
         let timeoutMs = core.configuration.shares.writeTimeoutMs
-        PartitionEnds(core, countsUnsynced: false, timeoutMs: timeoutMs, timesMs: timesMs).ask(for: keys) {
+        PartitionEnds(core, countsUnsynced: false, timeoutMs: timeoutMs, timesMs: timesMs).ask(
+            for: keys
+        ) {
             [weak self] ends in
             let found = known.merging(ends) { first, _ in first }
             let rest = keys.filter { ends[$0] == nil }

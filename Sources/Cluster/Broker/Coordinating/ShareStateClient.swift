@@ -99,7 +99,9 @@ package final class ShareStateClient: Sendable {
     }
 
     /// Makes several calls; `then` gets the answers in their order.
-    package func ask(all calls: [ShareStateCall], then: @escaping @Sendable ([ShareStateAnswer]) -> Void) {
+    package func ask(
+        all calls: [ShareStateCall], then: @escaping @Sendable ([ShareStateAnswer]) -> Void
+    ) {
         let gathering = ResponseCollector(count: calls.count, then: then)
         for (place, call) in calls.enumerated() { ask(call) { gathering.give($0, at: place) } }
     }

@@ -115,7 +115,8 @@ extension OffsetsPartition {
     package var unfinishedShareDeletions: [String: Set<Uuid>] {
         state.withLock { state in
             var found: [String: Set<Uuid>] = [:]
-            for (id, group) in state.groups.all where group.share?.unfinishedDeletions.isEmpty == false {
+            for (id, group) in state.groups.all
+            where group.share?.unfinishedDeletions.isEmpty == false {
                 found[id] = group.share?.unfinishedDeletions
             }
             return found

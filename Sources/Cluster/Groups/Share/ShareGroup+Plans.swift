@@ -45,7 +45,8 @@ extension ShareGroup {
     }
 
     /// Plans the missing state of subscribed or added partitions, including those for which an earlier plan has failed.
-    mutating func planMissingState(_ topics: TopicDirectory, at time: Timestamp) -> ShareStatePlan? {
+    mutating func planMissingState(_ topics: TopicDirectory, at time: Timestamp) -> ShareStatePlan?
+    {
         let added = partitions.added(in: topics)
         var missing = added
         for (id, indexes) in partitions.initializing.topics
@@ -65,7 +66,9 @@ extension ShareGroup {
     }
 
     /// The topics whose deletion has failed, and can be finished now.
-    var unfinishedDeletions: Set<Uuid> { hasPlan || !roster.members.isEmpty ? [] : partitions.deleting }
+    var unfinishedDeletions: Set<Uuid> {
+        hasPlan || !roster.members.isEmpty ? [] : partitions.deleting
+    }
 
     /// Begins a command; nil while another plan is under way.
     mutating func plan(_ command: ShareGroupCommand, _ topics: TopicDirectory) throws(GroupError)
@@ -109,6 +112,8 @@ extension ShareGroup {
             }
         }
         partitions.initializing = partitions.initializing.subtracting(partitions.initialized)
-        partitions.subscribedMs = partitions.subscribedMs.filter { !partitions.initializing[$0.key].isEmpty }
+        partitions.subscribedMs = partitions.subscribedMs.filter {
+            !partitions.initializing[$0.key].isEmpty
+        }
     }
 }

@@ -85,7 +85,8 @@ package struct SourceLayouts: Sendable {
             table.indices.contains)
         forget(spans.dropLast(Self.maxSpans))
         spans = spans.suffix(Self.maxSpans)
-        guard !found.isEmpty, let newest = spans.max(by: { $0.times.upperBound < $1.times.upperBound })
+        guard !found.isEmpty,
+            let newest = spans.max(by: { $0.times.upperBound < $1.times.upperBound })
         else { return }
         for name in found.sorted().map({ table[$0].name }) {
             names = names.filter { $0 != name } + [name]
@@ -93,7 +94,9 @@ package struct SourceLayouts: Sendable {
         count += 1
         // The same finding must not count twice.
         forget(spans[...])
-        spans = [Span(columns: newest.columns, times: newest.times.upperBound...newest.times.upperBound)]
+        spans = [
+            Span(columns: newest.columns, times: newest.times.upperBound...newest.times.upperBound)
+        ]
     }
 
     private mutating func forget(_ old: ArraySlice<Span>) {
@@ -107,7 +110,9 @@ package struct SourceLayouts: Sendable {
         }
         let known: ClosedRange<Int64> = spans[index].times
         spans[index].times =
-            min(known.lowerBound, span.times.lowerBound)...max(known.upperBound, span.times.upperBound)
+            min(
+                known.lowerBound, span.times.lowerBound)...max(
+                known.upperBound, span.times.upperBound)
         return index
     }
 

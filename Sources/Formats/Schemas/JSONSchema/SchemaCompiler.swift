@@ -31,7 +31,8 @@ final class SchemaCompiler {
         try compiler.add(document, from: SchemaSource(name: "", text: text))
         for source in references { try compiler.add(read(source), from: source) }
         let links = try compiler.link()
-        var table = NodeTable(nodes: compiler.nodes, links: links, outline: compiler.documents.outline)
+        var table = NodeTable(
+            nodes: compiler.nodes, links: links, outline: compiler.documents.outline)
         table.uncheckedPattern = compiler.patterns.unchecked
         return table
     }

@@ -54,7 +54,9 @@ struct Presentation {
 
     /// The answer to a registration.
     func registered(withUnchecked pattern: String?) -> [UInt8] {
-        let warning: String? = pattern.map { "Strom cannot check the pattern \($0), so it refuses no value" }
+        let warning: String? = pattern.map {
+            "Strom cannot check the pattern \($0), so it refuses no value"
+        }
         return version.schema.body(
             after: [("id", JSON(version.id)), ("version", JSON(version.number))],
             before: warning.map { [("warning", .string($0))] } ?? [])

@@ -61,7 +61,9 @@ package struct RegistryRequest: Sendable {
 extension RegistryRequest {
     /// Those of its parameters that Confluent's registry applies and this one does not.
     package var ignoredParameters: [String] {
-        let ignored: [String] = ["format=ignore_extensions", "findTags", "aliases=true", "ruleType"]
+        let ignored: [String] = [
+            "format=ignore_extensions", "findTags", "aliases=true", "ruleType",
+        ]
         return ignored.filter { name in
             query.contains { [$0.name, "\($0.name)=\($0.value.lowercased())"].contains(name) }
         }

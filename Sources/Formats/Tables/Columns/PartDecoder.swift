@@ -151,8 +151,9 @@ struct PartDecoder: ~Copyable {
     }
 
     /// Does the same for a change event of Debezium, and refuses one that is no change of a row.
-    func fill(event bytes: RawSpan, hasKey: Bool, _ cells: inout Cells) -> (Outcome, RowWriter.Event)
-    {
+    func fill(event bytes: RawSpan, hasKey: Bool, _ cells: inout Cells) -> (
+        Outcome, RowWriter.Event
+    ) {
         let outcome = fill(bytes, &cells)
         if case .bad = outcome { return (outcome, .other) }
         let change = plan?.change(in: cells)
@@ -164,7 +165,8 @@ struct PartDecoder: ~Copyable {
         case ("d", _): return (outcome, .delete)
         case ("r", true), ("c", true), ("u", true): return (outcome, .other)
         case ("t", _):
-            reason = "the source table was truncated; only the lake table of a topic with one partition drops its rows"
+            reason =
+                "the source table was truncated; only the lake table of a topic with one partition drops its rows"
             return (refuse(DataError(reason), &cells), .truncation)
         default: reason = "the event is no change of a row"
         }

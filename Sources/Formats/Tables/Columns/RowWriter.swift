@@ -238,7 +238,8 @@ package struct RowWriter: ~Copyable {
         }
         if let rival = part == .key ? key.rivalID : value.rivalID {
             reasons.append(
-                "version: the \(part.rawValue) also fits schema \(rival), which reads it differently")
+                "version: the \(part.rawValue) also fits schema \(rival), which reads it differently"
+            )
         }
     }
 

@@ -88,7 +88,9 @@ final class VersionChoice {
 
 extension AvroSchema {
     /// Whether a type gives the same values as one of an older schema, for all bytes that both can read.
-    fileprivate func reads(_ own: Int, like other: Int, of older: AvroSchema, _ seen: inout Set<[Int]>)
+    fileprivate func reads(
+        _ own: Int, like other: Int, of older: AvroSchema, _ seen: inout Set<[Int]>
+    )
         -> Bool
     {
         guard seen.insert([own, other]).inserted else { return true }

@@ -35,7 +35,9 @@ struct LakeDrop: ParsableCommand {
     @Flag(help: "Do not ask on a terminal after a warning.")
     var yes = false
 
-    @Flag(help: ArgumentHelp("The command was `strom lake delete` without --where.", visibility: .private))
+    @Flag(
+        help: ArgumentHelp(
+            "The command was `strom lake delete` without --where.", visibility: .private))
     var asDelete = false
 
     @OptionGroup var options: ClientOptions
@@ -64,7 +66,8 @@ struct LakeDrop: ParsableCommand {
     private func confirm(_ report: TableReport) throws {
         var doubts: [String] = []
         if asDelete {
-            doubts.append("without --where, `strom lake delete` drops the whole table \(report.name)")
+            doubts.append(
+                "without --where, `strom lake delete` drops the whole table \(report.name)")
         }
         if report.mayBeShared, report.outsideName == nil, report.state != "inherited" {
             doubts.append(
@@ -74,7 +77,8 @@ struct LakeDrop: ParsableCommand {
         for doubt in doubts { Notice.print("warning: \(doubt)") }
         if report.hasErasures, report.state == "off", report.outsideName == nil {
             Notice.print(
-                "warning: rows were erased from \(report.name); a new table gets those again that the topic still has")
+                "warning: rows were erased from \(report.name); a new table gets those again that the topic still has"
+            )
         }
         guard !doubts.isEmpty, !yes, !dryRun, StandardStream.input.isTerminal else { return }
         Notice.print("type yes to drop it")
@@ -85,7 +89,8 @@ struct LakeDrop: ParsableCommand {
         let start = "\(report.name): \(dryRun ? "would be " : "")"
         if let outside = report.outsideName {
             return "\(start)forgotten; it stays in the catalog as \(outside), with its files"
-                + (report.mode == "upsert" ? ", and any history stays in strom-histories/ of the store" : "")
+                + (report.mode == "upsert"
+                    ? ", and any history stays in strom-histories/ of the store" : "")
         }
         if let error = report.lastError, report.state != "inherited" {
             return "\(start)dropped, but its files may stay in \(report.location): \(error)"

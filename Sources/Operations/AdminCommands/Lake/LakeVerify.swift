@@ -58,7 +58,9 @@ struct LakeVerify: ParsableCommand {
                     "\(name): \(Count.of(Int(found.deletedRows), "row")) removed on purpose")
             }
             if found.changedRows > 0, found.problems.isEmpty {
-                notes.append("\(name): another writer has changed \(found.changedRows) of \(found.sampledRows) sampled rows")
+                notes.append(
+                    "\(name): another writer has changed \(found.changedRows) of \(found.sampledRows) sampled rows"
+                )
             }
             notes += found.splitKeyLines(of: name)
             results.append(json(of: name, found).with(found.splitKeyMembers))

@@ -25,7 +25,6 @@ struct TopicRedrive: ParsableCommand {
               strom topic redrive dlq.jobs --group workers --where "kind = 'mail'"
             """)
 
-
     @Argument(help: "The dead-letter topic.")
     var topic: String
 
@@ -109,9 +108,13 @@ struct TopicRedrive: ParsableCommand {
         for warning in redrive.warnings { Notice.print("warning: \(warning)") }
         let earlier: [String] =
             redrive.sentBefore == 0
-            ? [] : ["Left out: \(Count.of(redrive.sentBefore, "letter")) that an earlier run has sent; --again sends those too."]
+            ? []
+            : [
+                "Left out: \(Count.of(redrive.sentBefore, "letter")) that an earlier run has sent; --again sends those too."
+            ]
         guard !redrive.outcomes.isEmpty else {
-            return error == nil ? try Output.print(earlier.isEmpty ? ["No dead letter matches."] : earlier) : ()
+            return error == nil
+                ? try Output.print(earlier.isEmpty ? ["No dead letter matches."] : earlier) : ()
         }
         var table = Table("TOPIC", "RECORDS", "FIRST", "OUTCOME")
         for outcome in redrive.outcomes {

@@ -69,7 +69,9 @@ final class KeptBytes {
     }
 
     /// Searches a row that does not meet the condition; `hasUnfit` says that a value is missing in its column.
-    func search(_ bytes: [UInt8], header: [UInt8]?, isDecoded: Bool, hasUnfit: Bool, _ test: Test) throws -> Finding? {
+    func search(_ bytes: [UInt8], header: [UInt8]?, isDecoded: Bool, hasUnfit: Bool, _ test: Test)
+        throws -> Finding?
+    {
         func holds(_ search: Search?, _ bytes: [UInt8]) throws -> Bool {
             guard let search else { return false }
             let fields: any PartFields = try search.lens.read(
@@ -92,6 +94,8 @@ final class KeptBytes {
     /// The same JSON without the escapes that it does not need; nil if it has no escape, or is no JSON.
     private static func unescaped(_ bytes: [UInt8]) -> [UInt8]? {
         guard bytes.contains(UInt8(ascii: "\\")) else { return nil }
-        return JSON(reading: bytes.first == 0 ? Array(bytes.dropFirst(5)) : bytes).map { Array($0.text.utf8) }
+        return JSON(reading: bytes.first == 0 ? Array(bytes.dropFirst(5)) : bytes).map {
+            Array($0.text.utf8)
+        }
     }
 }

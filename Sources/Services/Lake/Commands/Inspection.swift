@@ -72,7 +72,9 @@ final class Inspection {
         for (count, problem) in counts where count > 0 {
             findings.problems.append("\(count) \(problem)")
         }
-        if findings.problems.isEmpty { try await lake.verifications.withPermit { try await compareValues() } }
+        if findings.problems.isEmpty {
+            try await lake.verifications.withPermit { try await compareValues() }
+        }
         var response = AskLakeResponse()
         response.findings = findings
         response.tables = [TableStatus(table, in: lake.broker.image)]
@@ -98,9 +100,12 @@ final class Inspection {
             throw LakeError.permanent("a leader's sample cannot be read: \(error)")
         }
         // Other writers may update the rows of an append table in an outside catalog.
-        guard let difference, table.outsideName == nil || table.pointer.shape.isUpsert else { return }
+        guard let difference, table.outsideName == nil || table.pointer.shape.isUpsert else {
+            return
+        }
         findings.problems.append(
-            "\(findings.changedRows) of \(findings.sampledRows) sampled rows have other values than their records, such as \(difference)")
+            "\(findings.changedRows) of \(findings.sampledRows) sampled rows have other values than their records, such as \(difference)"
+        )
     }
 
     /// Asks the partition's leader to list the first part of an offset range; nil if the table has no topic or the range is empty.
@@ -112,7 +117,8 @@ final class Inspection {
 
     /// The same with the whole answer, and for any columns; it retries transient errors.
     func ask(
-        _ operation: LakeOperation, _ offsets: Range<Int64>, of partition: Int32, in columns: TableColumns
+        _ operation: LakeOperation, _ offsets: Range<Int64>, of partition: Int32,
+        in columns: TableColumns
     ) async throws -> Lake.LeaderAnswer? {
         let start = LakeTable.Position(nextOffset: Offset(rawValue: offsets.lowerBound))
         let settings: TableConfiguration? = topic.flatMap(lake.broker.image.tableSettings)

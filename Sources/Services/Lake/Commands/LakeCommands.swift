@@ -94,7 +94,9 @@ struct LakeCommands: Sendable {
         while true {
             let topic = try flushedTopic(of: request)
             let response = try await askCommitter(of: topic, request, until: time.upperBound)
-            if response.fault == nil, response.lacksDefaults, request.awaitsDefaults, !request.isForwarded {
+            if response.fault == nil, response.lacksDefaults, request.awaitsDefaults,
+                !request.isForwarded
+            {
                 let next: Instant = runner.next(Self.rewriteMs).upperBound
                 guard next < time.upperBound else {
                     throw LakeError(

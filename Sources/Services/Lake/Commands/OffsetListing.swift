@@ -61,7 +61,8 @@ final class OffsetListing {
             return false
         }
         guard !isSample else {
-            guard sample.byteCount < Self.maxSampleBytes, place.offset < request.partitions[0].endOffset
+            guard sample.byteCount < Self.maxSampleBytes,
+                place.offset < request.partitions[0].endOffset
             else { return false }
             _ = writer?.append(record, at: place, to: &row)
             sample.take(from: &row)
@@ -86,7 +87,8 @@ final class OffsetListing {
     }
 
     private func makeWriter(_ columns: TableColumns, _ schemas: TableSchemas) throws(LakeError) {
-        let modes = try ColumnModes(key: isSample ? request.order.keyMode : "bytes", value: request.order.valueMode)
+        let modes = try ColumnModes(
+            key: isSample ? request.order.keyMode : "bytes", value: request.order.valueMode)
         if isSample { row = RowGroup(fields: columns.fields) }
         writer = RowWriter(columns, modes: modes, schemas.supplier)
     }

@@ -64,7 +64,8 @@ extension TableStatus {
         guard !others.isEmpty else { return }
         formats = ["iceberg"]
         remarks.append(
-            "an outside catalog takes only Iceberg, so \(others.joined(separator: ", ")) in strom.lake has no effect")
+            "an outside catalog takes only Iceberg, so \(others.joined(separator: ", ")) in strom.lake has no effect"
+        )
     }
 
     /// Whether its topic has `strom.lake`.
@@ -108,7 +109,8 @@ extension TableStatus {
                 try metadata.checkOnlyWriter()
             }
             let terms: [PartitionTerm] =
-                lake.broker.image.topics[table.topicID].flatMap(lake.broker.image.tableSettings)?.partitioning ?? []
+                lake.broker.image.topics[table.topicID].flatMap(lake.broker.image.tableSettings)?
+                .partitioning ?? []
             status.remarks += metadata.truncatedDecimals(among: terms).map {
                 "DuckDB 1.5 misses rows of a table that is partitioned by truncate of the decimal \($0)"
             }

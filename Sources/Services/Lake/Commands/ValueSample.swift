@@ -40,7 +40,8 @@ struct ValueSample {
         guard let topic = inspection.topic else { return nil }
         let pointer: LakeTable.Pointer = inspection.table.pointer
         let luck: UInt64 = inspection.lake.context.newID().low >> 2
-        let logs: [PartitionReport] = try await inspection.lake.listOffsets(of: topic, from: pointer)
+        let logs: [PartitionReport] = try await inspection.lake.listOffsets(
+            of: topic, from: pointer)
         var first: String?
         for turn in 0..<min(logs.count, Self.maxPartitions) {
             let log: PartitionReport = logs[(Int(luck) + turn) % logs.count]
@@ -70,19 +71,25 @@ struct ValueSample {
     private func compare(_ page: [UInt8], of partition: Int32) throws -> String? {
         var fresh = RowGroup(fields: columns.fields)
         try PackedRows(page: page).unpack(into: &fresh)
-        let wanted: [RowID: [RowValue]] = values(of: fresh, without: columns.unwraps ? placeholders : [])
+        let wanted: [RowID: [RowValue]] = values(
+            of: fresh, without: columns.unwraps ? placeholders : [])
         let offsets: [Int64] = wanted.keys.map(\.offset)
         var stored = RowGroup(fields: columns.fields)
         _ = try snapshot.read(
             (offsets.min() ?? 0)..<(offsets.max() ?? -1) + 1, of: partition,
             maxBytes: inspection.lake.rowBytes, into: &stored)
         var first: String?
-        for (id, row) in values(of: stored, without: []).sorted(by: { $0.key.offset < $1.key.offset }) {
+        for (id, row) in values(of: stored, without: []).sorted(by: {
+            $0.key.offset < $1.key.offset
+        }) {
             guard let other = wanted[id] else { continue }
             inspection.findings.sampledRows += 1
-            guard let (field, _) = zip(columns.fields, zip(row, other)).first(where: {
-                $0.id != RecordColumn.error.id && $0.id != RecordColumn.schemaID.id && $1.0.contradicts($1.1)
-            }) else { continue }
+            guard
+                let (field, _) = zip(columns.fields, zip(row, other)).first(where: {
+                    $0.id != RecordColumn.error.id && $0.id != RecordColumn.schemaID.id
+                        && $1.0.contradicts($1.1)
+                })
+            else { continue }
             inspection.findings.changedRows += 1
             first = first ?? "\(field.name) at \(partition):\(id.offset)"
         }
@@ -90,15 +97,20 @@ struct ValueSample {
     }
 
     /// Leaves out the rows with one of these placeholders, which the table has completed.
-    private func values(of rows: borrowing RowGroup, without placeholders: [[UInt8]]) -> [RowID: [RowValue]] {
+    private func values(of rows: borrowing RowGroup, without placeholders: [[UInt8]]) -> [RowID:
+        [RowValue]]
+    {
         let fields: [Field] = columns.fields
         let epochLeaf: Int = columns[.value].leafCount + RecordColumn.leaderEpoch.rawValue
         let starts = RowStarts(of: rows)
         var cursor = RowCursor(fields: fields)
         var found: [RowID: [RowValue]] = [:]
-        for (row, (epoch, offset)) in zip(rows.integers(of: epochLeaf), rows.integers(of: epochLeaf + 1)).enumerated() {
+        for (row, (epoch, offset)) in zip(
+            rows.integers(of: epochLeaf), rows.integers(of: epochLeaf + 1)
+        ).enumerated() {
             var values: [RowValue]? = cursor.next(in: rows)
-            for leaf in 0..<epochLeaf - 1 where rows.has(oneOf: placeholders, in: leaf, ofRow: row, starts) {
+            for leaf in 0..<epochLeaf - 1
+            where rows.has(oneOf: placeholders, in: leaf, ofRow: row, starts) {
                 values = nil
             }
             found[RowID(epoch: epoch, offset: offset)] = values
@@ -114,7 +126,8 @@ extension RowValue {
         case (.null, _), (_, .null): false
         case (.group(let own), .group(let others)):
             own.count != others.count || zip(own, others).contains { $0.contradicts($1) }
-        case (.floating(let own), .floating(let number)): own != number && !(own.isNaN && number.isNaN)
+        case (.floating(let own), .floating(let number)):
+            own != number && !(own.isNaN && number.isNaN)
         default: self != other
         }
     }

@@ -20,7 +20,8 @@ struct Divergence: Sendable {
         let unapplied: Int64 = columns.unwraps ? metadata[.badRecords] : 0
         let moving = Int64(partitionCount > 1 ? columns.movingKeySchemaCount : 0)
         let layouts: SourceLayouts = metadata.sourceLayouts
-        let altered: [String] = columns.altered.names.filter { !layouts.names.contains($0) } + layouts.names
+        let altered: [String] =
+            columns.altered.names.filter { !layouts.names.contains($0) } + layouts.names
         missedOffsets = metadata[metadata.isUpsert ? .lostOffsets : .compactedOffsets]
         maySplitKeys = moving > 0 || metadata[.addedPartitions] > 0
         let reasons: [(count: Int64, text: String)] = [

@@ -70,7 +70,9 @@ struct RoundResult: Sendable {
                 throw LakeError(error)
             }
             counts.badRecords &+= response.badRecords
-            if let json = JSON(reading: response.sourceLayouts) { layouts.append(SourceLayouts(json)) }
+            if let json = JSON(reading: response.sourceLayouts) {
+                layouts.append(SourceLayouts(json))
+            }
             truncatedEnd = max(truncatedEnd, response.truncatedEnd)
             neededSchemas += SchemaUse.all(in: response.neededSchemas)
         }

@@ -113,7 +113,9 @@ struct TableDraft {
         self.columns = columns
         self.columns.skipIDs(upTo: metadata.lastFieldId)
         if !led.isResting {
-            if columns.placeholder != led.settings.placeholder, metadata.currentSnapshot?.rowCount ?? 0 > 0 {
+            if columns.placeholder != led.settings.placeholder,
+                metadata.currentSnapshot?.rowCount ?? 0 > 0
+            {
                 metadata.earlierPlaceholders.insert(columns.placeholder)
             }
             self.columns.placeholder = led.settings.placeholder

@@ -40,27 +40,37 @@ extension TableMetadata {
 
     /// What the change events of a table that unwraps them have shown.
     var sourceLayouts: SourceLayouts {
-        get { SourceLayouts(properties["strom.source.layouts"].flatMap { JSON(reading: Array($0.utf8)) }) }
+        get {
+            SourceLayouts(
+                properties["strom.source.layouts"].flatMap { JSON(reading: Array($0.utf8)) })
+        }
         set { properties["strom.source.layouts"] = newValue.json.text }
     }
 
     /// The values of `strom.lake.unwrap.placeholder` with which older rows were completed; nil is the default.
     var earlierPlaceholders: Set<String?> {
-        get { Set(properties["strom.placeholders"].flatMap { JSON(reading: Array($0.utf8))?.items }?.map(\.string) ?? []) }
+        get {
+            Set(
+                properties["strom.placeholders"].flatMap { JSON(reading: Array($0.utf8))?.items }?
+                    .map(\.string) ?? [])
+        }
         set {
             let texts: [String?] = newValue.sorted { $0 ?? "" < $1 ?? "" }
-            properties["strom.placeholders"] = JSON.array(texts.map { $0.map(JSON.string) ?? .null }).text
+            properties["strom.placeholders"] =
+                JSON.array(texts.map { $0.map(JSON.string) ?? .null }).text
         }
     }
 
     /// Notes Strom's partition spec in an outside table, and counts it if that replaces another writer's.
     mutating func noteSpec(after loaded: TableMetadata) {
         func text(_ spec: PartitionSpec) -> String {
-            "[" + spec.parts.map { "\($0.transform.name)(\($0.source.id))" }.joined(separator: ",") + "]"
+            "[" + spec.parts.map { "\($0.transform.name)(\($0.source.id))" }.joined(separator: ",")
+                + "]"
         }
         let name: String = "strom.spec"
         let isForeign: Bool = loaded.properties[name].map { $0 != text(loaded.spec) } ?? false
-        self[.replacedSpecs] = loaded[.replacedSpecs] + (isForeign && spec.id != loaded.spec.id ? 1 : 0)
+        self[.replacedSpecs] =
+            loaded[.replacedSpecs] + (isForeign && spec.id != loaded.spec.id ? 1 : 0)
         properties[name] = text(spec)
     }
 

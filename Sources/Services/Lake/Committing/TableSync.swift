@@ -156,7 +156,9 @@ final class TableSync {
                 LakeTable.Position(nextOffset: Offset(rawValue: $0.startOffset))
             }
             draft.metadata.firstEnds = bounds.map(\.endOffset)
-            if draft.led.overrides[LakeTable.erasedName] != nil { draft.metadata[.earlierErasures] = 1 }
+            if draft.led.overrides[LakeTable.erasedName] != nil {
+                draft.metadata[.earlierErasures] = 1
+            }
             let change = TableChange(offsets: starts.map(\.nextOffset.rawValue))
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
@@ -188,7 +190,9 @@ final class TableSync {
 
     /// Stops a table in the data directory before it takes the room that the logs need.
     private func checkRoom(for draft: TableDraft) throws(LakeError) {
-        let byteCount: Int64 = draft.members.reduce(0) { $0 + (draft[$1].currentSnapshot?.byteCount ?? 0) }
+        let byteCount: Int64 = draft.members.reduce(0) {
+            $0 + (draft[$1].currentSnapshot?.byteCount ?? 0)
+        }
         guard lake.store.isServed, let space = try? lake.context.disk.space(),
             space.available < min(byteCount, space.total / 5)
         else { return }
@@ -244,7 +248,8 @@ final class TableSync {
         }
         for answer in answers where answer.fault != nil {
             let named: [Int32] = answer.response.partitions.map(\.index)
-            let isCulprit: Bool = named.count == 1 && culpritCount < Self.maxCulprits
+            let isCulprit: Bool =
+                named.count == 1 && culpritCount < Self.maxCulprits
                 && answer.partitions.contains { $0.index == named[0] }
             if isCulprit { culpritCount += 1 }
             let lost = Set(isCulprit ? named : answer.partitions.map(\.index))

@@ -60,7 +60,8 @@ final class HistoryFile {
     /// Adds the rows that describe what a record does to its key's old row; a tombstone without such a row changes nothing.
     ///
     /// Unless the record `hasKey`, they get the key of the old row.
-    func add(_ record: Row, isTombstone: Bool, replacing old: Row?, hasKey: Bool) throws(LakeError) {
+    func add(_ record: Row, isTombstone: Bool, replacing old: Row?, hasKey: Bool) throws(LakeError)
+    {
         guard old != nil || !isTombstone else { return }
         func copyPlace() {
             copy(place.dropLast(), of: record)

@@ -122,7 +122,9 @@ final class MergeJob {
         return false
     }
 
-    private func copy(_ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter) throws(LakeError) {
+    private func copy(_ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter)
+        throws(LakeError)
+    {
         guard !omittedFields.isEmpty else { return try input.copy(chosen, into: &file.rows) }
         let held = HeldRows(fields: fields(of: piece))
         try input.copy(chosen, into: &held.rows)
@@ -148,7 +150,9 @@ final class MergeJob {
         let choice: Choice = try omission.choose(input, member)
         let rows: Set<Int> = choice.rows.intersection(input.numbers)
         omittedFields = choice.fields
-        guard !rows.isEmpty || input.numbers.contains(where: { choice.fields[$0] != nil }) else { return }
+        guard !rows.isEmpty || input.numbers.contains(where: { choice.fields[$0] != nil }) else {
+            return
+        }
         for row in rows.sorted() { input.delete(row) }
         draft[member][omission.count] &+= Int64(rows.count)
         if let member {

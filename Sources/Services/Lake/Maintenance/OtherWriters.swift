@@ -65,7 +65,8 @@ final class OtherWriters: Sendable {
     ///
     /// A table to which this cluster has committed since this broker's start is its own: the first to commit keeps it.
     func mayShare(_ table: LakeTable, in lake: Lake) -> Bool {
-        Self.hasMarks(lake) && state.withLock { $0.firstVersions?[table.id] } == table.pointer.version
+        Self.hasMarks(lake)
+            && state.withLock { $0.firstVersions?[table.id] } == table.pointer.version
     }
 
     /// Whether another cluster may need the files of a table; it waits for the store.

@@ -97,7 +97,6 @@ final class UpsertFiles: RoundOutput {
 
     var fault: LakeError? { nil }
 
-
     /// Adds what only a table that unwraps has to tell.
     func report(to response: inout AskLakeResponse) {
         guard let unavailable else { return }
@@ -145,7 +144,9 @@ final class UpsertFiles: RoundOutput {
             return true
         }
         let isGood: Bool = batch.append(record, at: place, with: &writer, keys)
-        if unavailable != nil, record.value != nil, let time = place.microseconds, !writer.layout.isEmpty {
+        if unavailable != nil, record.value != nil, let time = place.microseconds,
+            !writer.layout.isEmpty
+        {
             layouts.note(writer.layout, atMicroseconds: time)
         }
         if let key = record.key { notes?.add(key, keys.form, at: place.offset) }
@@ -221,7 +222,8 @@ final class UpsertFiles: RoundOutput {
             let own: HistoryFile.Row = (batch.held, record)
             let row = unavailable?.completing(own, from: old) ?? own
             for history in histories {
-                try history.add(row, isTombstone: entry.isTombstone, replacing: old, hasKey: !batch.truncates)
+                try history.add(
+                    row, isTombstone: entry.isTombstone, replacing: old, hasKey: !batch.truncates)
             }
             old = entry.isTombstone ? nil : row
             next = entry.next

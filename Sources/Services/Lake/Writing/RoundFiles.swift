@@ -156,7 +156,6 @@ final class RoundFiles: RoundOutput {
 
     func settle() -> Bool { false }
 
-
     var removed: [DataFile] { [] }
 }
 

@@ -70,7 +70,9 @@ final class WriteJob {
             throw .permanent("broker \(lake.broker.nodeID) does not understand the table's columns")
         }
         if lake.broker.image.topics[request.topicId]?.partition(0)?.leader != lake.broker.nodeID {
-            try lake.store.checkShared(order.location, by: lake.broker.nodeID, clusterVersion: lake.broker.image.clusterVersion)
+            try lake.store.checkShared(
+                order.location, by: lake.broker.nodeID,
+                clusterVersion: lake.broker.image.clusterVersion)
             expiry = now.advanced(byMilliseconds: Int64(request.timeoutMs) + 1000)
         } else {
             expiry = nil

@@ -30,11 +30,13 @@ final class DeadLetterSearch: Sendable {
 
     /// Asks about the next partitions; `open` gets each share partition that has state, and returns false to be called again.
     func proceed(_ open: @escaping @Sendable (SharePartitionKey, LocalBroker) -> Bool) {
-        guard let broker = state.withLock({ $0.isAsking || $0.partitions.isEmpty ? nil : $0.broker }),
+        guard
+            let broker = state.withLock({ $0.isAsking || $0.partitions.isEmpty ? nil : $0.broker }),
             broker.core.isServing
         else { return }
         let image: MetadataImage = broker.image
-        let groups: [String] = image.topics[TopicName.shareGroupState] == nil ? [] : image.groupsWithDeadLetters
+        let groups: [String] =
+            image.topics[TopicName.shareGroupState] == nil ? [] : image.groupsWithDeadLetters
         let partitions: [PartitionKey] = state.withLock { state in
             guard !groups.isEmpty else {
                 state.partitions = []
@@ -46,17 +48,24 @@ final class DeadLetterSearch: Sendable {
             return next
         }
         guard !partitions.isEmpty else { return }
-        let keys: [SharePartitionKey] = partitions.filter { image.topics[partition: $0]?.leader == broker.nodeID }
-            .flatMap { partition in
-                groups.map { SharePartitionKey(groupID: $0, topicID: partition.topic, partition: partition.partition) }
+        let keys: [SharePartitionKey] = partitions.filter {
+            image.topics[partition: $0]?.leader == broker.nodeID
+        }
+        .flatMap { partition in
+            groups.map {
+                SharePartitionKey(
+                    groupID: $0, topicID: partition.topic, partition: partition.partition)
             }
+        }
         guard !keys.isEmpty else { return state.withLock { $0.isAsking = false } }
-        broker.shareStates.ask(all: keys.map { ShareStateCall(.summarize, $0) }) { [self, weak broker] answers in
+        broker.shareStates.ask(all: keys.map { ShareStateCall(.summarize, $0) }) {
+            [self, weak broker] answers in
             for (key, answer) in zip(keys, answers) {
                 guard let broker else { return }
                 let isDone: Bool =
                     answer.code == .none
-                    ? answer.state.startOffset < 0 || open(key, broker) : answer.code != .coordinatorNotAvailable
+                    ? answer.state.startOffset < 0 || open(key, broker)
+                    : answer.code != .coordinatorNotAvailable
                 if !isDone { add(PartitionKey(topic: key.topicID, partition: key.partition)) }
             }
             state.withLock { $0.isAsking = false }
@@ -66,7 +75,9 @@ final class DeadLetterSearch: Sendable {
 
 extension MetadataImage {
     fileprivate var groupsWithDeadLetters: [String] {
-        configs.keys.filter { $0.kind == .group && overrides(of: $0)[GroupSettings.deadLetterTopic] != nil }
-            .map(\.name).sorted()
+        configs.keys.filter {
+            $0.kind == .group && overrides(of: $0)[GroupSettings.deadLetterTopic] != nil
+        }
+        .map(\.name).sorted()
     }
 }

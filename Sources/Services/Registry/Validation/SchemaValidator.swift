@@ -143,7 +143,9 @@ package final class SchemaValidator: Sendable {
         defer {
             attempt.progress = scan.progress
             if scan.hasLearned { keep(schemas, of: check.topicID, at: revision) }
-            if let pattern = scan.uncheckedPattern { alerts.noteUnchecked(pattern, in: check.topicName) }
+            if let pattern = scan.uncheckedPattern {
+                alerts.noteUnchecked(pattern, in: check.topicName)
+            }
         }
         return try scan.verdict(on: check, &schemas)
     }

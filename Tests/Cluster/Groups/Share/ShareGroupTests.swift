@@ -59,7 +59,9 @@ import Testing
             matching: { _ in nil })
     }
 
-    @Test func `the next coordinator knows the time of a subscription whose plan has failed`() throws {
+    @Test func `the next coordinator knows the time of a subscription whose plan has failed`()
+        throws
+    {
         var group = ShareGroup(id: "g")
         #expect(try join(&group).plan?.subscribedMs == [:])
         group.hasPlan = false
@@ -92,7 +94,8 @@ import Testing
         group.hasPlan = false
         #expect(!group.lacksState(topics))
         for _ in 0..<2 {
-            let plan = group.planMissingState(Self.directory(partitionCount: 3), at: Timestamp(rawValue: 5))
+            let plan = group.planMissingState(
+                Self.directory(partitionCount: 3), at: Timestamp(rawValue: 5))
             #expect(plan?.partitions == PartitionSet([(Self.topic, [2])]))
             #expect(plan?.added == plan?.partitions)
             group.complete(try #require(plan), for: PartitionSet())

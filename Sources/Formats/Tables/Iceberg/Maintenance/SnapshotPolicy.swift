@@ -92,8 +92,11 @@ extension TableMetadata {
     /// When a tag or a branch expires; nil for never.
     func end(of reference: SnapshotReference) -> Timestamp? {
         let name: String = "max-ref-age-ms"
-        guard let age = reference.settings[name] ?? properties["history.expire." + name].flatMap({ Int64($0) }),
-            1..<1 << 60 ~= age, let snapshot = snapshots.last(where: { $0.id == reference.snapshotId })
+        guard
+            let age = reference.settings[name]
+                ?? properties["history.expire." + name].flatMap({ Int64($0) }),
+            1..<1 << 60 ~= age,
+            let snapshot = snapshots.last(where: { $0.id == reference.snapshotId })
         else { return nil }
         return Timestamp(rawValue: snapshot.time.rawValue + age)
     }

@@ -124,10 +124,13 @@ extension TableMetadata {
     /// The names of the decimal columns that these terms would truncate.
     package func truncatedDecimals(among terms: [PartitionTerm]) -> [String] {
         var lastId: Int = 0
-        return PartitionSpec.parts(for: terms, of: fields, known: [], lastId: &lastId).parts.compactMap {
-            guard case .truncate = $0.transform, case .decimal = $0.source.type else { return nil }
-            return $0.source.name
-        }
+        return PartitionSpec.parts(for: terms, of: fields, known: [], lastId: &lastId).parts
+            .compactMap {
+                guard case .truncate = $0.transform, case .decimal = $0.source.type else {
+                    return nil
+                }
+                return $0.source.name
+            }
     }
 }
 

@@ -85,7 +85,8 @@ struct CommandWords {
                 !$0.hasPrefix("-") && !$1.hasPrefix("-") && !Set($1).isDisjoint(with: " =<>")
             })
         {
-            return ["lake", "drop", "--as-delete"] + arguments[1..<place] + arguments[(place + 1)...]
+            return ["lake", "drop", "--as-delete"] + arguments[1..<place]
+                + arguments[(place + 1)...]
         }
         let isReassignTool = arguments[0] == "reassign-partitions"
         if isReassignTool || arguments.starts(with: ["topic", "reassign"]),

@@ -62,7 +62,9 @@ package final class Redrive {
     /// What the report cannot promise.
     package var warnings: [String] {
         [sent.warning].compactMap(\.self)
-            + previews.compactMap { topic, target in target.doubt.map { "\(topic) may still refuse letters: \($0)" } }.sorted()
+            + previews.compactMap { topic, target in
+                target.doubt.map { "\(topic) may still refuse letters: \($0)" }
+            }.sorted()
     }
 
     /// Continues the run; nil at its end.
@@ -98,7 +100,9 @@ package final class Redrive {
                 } else {
                     let refusal: String? = try attempt(letter)
                     note(letter, refusal)
-                    if sends, refusal == nil { sent.insert(letter.record.place, in: Int32(partition)) }
+                    if sends, refusal == nil {
+                        sent.insert(letter.record.place, in: Int32(partition))
+                    }
                 }
                 position.advance(partition, to: offset.advanced(by: 1))
                 if pauses() { return }
@@ -208,9 +212,12 @@ package final class Redrive {
             headers: copy.ownHeaders)
         let batch = builder.finish()
         guard sends else {
-            let preview: RedriveTarget = try previews[topic] ?? RedriveTarget(topic, by: target.client)
+            let preview: RedriveTarget =
+                try previews[topic] ?? RedriveTarget(topic, by: target.client)
             previews[topic] = preview
-            return preview.refusal(ofBatch: batch.count, hasKey: copy.record.key != nil).map { "refused with \($0)" }
+            return preview.refusal(ofBatch: batch.count, hasKey: copy.record.key != nil).map {
+                "refused with \($0)"
+            }
         }
         try target.ask(partition) {
             _ = try target.client.produce(

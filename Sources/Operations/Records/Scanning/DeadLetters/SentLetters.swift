@@ -28,7 +28,8 @@ struct SentLetters {
         topic = leaders.name
         topicID = leaders.id
         do {
-            for stored in try client.committedOffsets(of: group, withUnset: true) where stored.topic == topic {
+            for stored in try client.committedOffsets(of: group, withUnset: true)
+            where stored.topic == topic {
                 ranges[stored.partition] = ranges(in: stored.metadata)
             }
             // Each commit puts off the expiry of its partition.
@@ -46,10 +47,15 @@ struct SentLetters {
     mutating func insert(_ place: RecordPlace, in partition: Int32) {
         let (first, end): (Int128, Int128) = (place.number, place.number + 1)
         let own: [Range<Int128>] = ranges[partition] ?? []
-        let touching: [Range<Int128>] = own.filter { $0.lowerBound <= end && first <= $0.upperBound }
+        let touching: [Range<Int128>] = own.filter {
+            $0.lowerBound <= end && first <= $0.upperBound
+        }
         let joined: Range<Int128> =
-            min(first, touching.first?.lowerBound ?? first)..<max(end, touching.last?.upperBound ?? end)
-        ranges[partition] = own.filter { $0.upperBound < first } + [joined] + own.filter { $0.lowerBound > end }
+            min(
+                first, touching.first?.lowerBound ?? first)..<max(
+                end, touching.last?.upperBound ?? end)
+        ranges[partition] =
+            own.filter { $0.upperBound < first } + [joined] + own.filter { $0.lowerBound > end }
         changed.insert(partition)
     }
 
@@ -59,22 +65,30 @@ struct SentLetters {
         for partition in exchange(&changed, with: []) {
             while text(of: ranges[partition] ?? []).utf8.count > Self.maxBytes {
                 ranges[partition]?.removeFirst()
-                warning = warning ?? "the sent letters are so scattered that the oldest are not remembered"
+                warning =
+                    warning
+                    ?? "the sent letters are so scattered that the oldest are not remembered"
             }
             let metadata: String = text(of: ranges[partition] ?? [])
-            offsets.append(CommittedOffset(topic: topic, partition: partition, offset: Offset(rawValue: -1), metadata: metadata))
+            offsets.append(
+                CommittedOffset(
+                    topic: topic, partition: partition, offset: Offset(rawValue: -1),
+                    metadata: metadata))
         }
         do {
             if !offsets.isEmpty { try client.commit(offsets, for: group) }
         } catch {
-            warning = warning ?? "what was sent cannot be remembered in the group \(group): \(error.message)"
+            warning =
+                warning
+                ?? "what was sent cannot be remembered in the group \(group): \(error.message)"
         }
     }
 
     /// The topic's id, and the distances from each end of a range to the next, in base 36.
     private func text(of ranges: [Range<Int128>]) -> String {
         let ends: [Int128] = ranges.flatMap { [$0.lowerBound, $0.upperBound] }
-        return (["\(topicID)"] + zip([0] + ends, ends).map { String($1 - $0, radix: 36) }).joined(separator: " ")
+        return (["\(topicID)"] + zip([0] + ends, ends).map { String($1 - $0, radix: 36) }).joined(
+            separator: " ")
     }
 
     private func ranges(in text: String) -> [Range<Int128>] {
@@ -91,5 +105,7 @@ struct SentLetters {
 
 extension RecordPlace {
     /// No other record of its partition has ever had this one.
-    fileprivate var number: Int128 { Int128(max(leaderEpoch.rawValue, 0)) << 64 + Int128(offset.rawValue) }
+    fileprivate var number: Int128 {
+        Int128(max(leaderEpoch.rawValue, 0)) << 64 + Int128(offset.rawValue)
+    }
 }

@@ -10,7 +10,8 @@ struct CommandWordsTests {
     @Test(arguments: [
         ("topics", "topic"), ("topic ls", "topic list"), ("topics rm x", "topic delete x"),
         ("version", "--version"), ("help topics", "help topic"),
-        ("lake delete t", "lake drop --as-delete t"), ("lake delete t --where=a", "lake delete t --where=a"),
+        ("lake delete t", "lake drop --as-delete t"),
+        ("lake delete t --where=a", "lake delete t --where=a"),
         ("lake delete t id=7", "lake delete t id=7"),
         ("lake delete t -X a=b", "lake drop --as-delete t -X a=b"),
         ("lake rm t", "lake delete t"), ("help lake delete", "help lake delete"),
