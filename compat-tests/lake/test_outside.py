@@ -478,6 +478,21 @@ def test_a_broker_without_the_setting_makes_no_table_outside_the_catalog(gate):
         assert "broker 2 has strom.lake.catalog" in strom(first, "lake", "flush", "mixed", code=None).stderr
 
 
+def test_a_broker_writes_no_rows_to_a_folder_that_the_committer_does_not_see(enter, monkeypatch):
+    class AtHome(Node):
+        def command(self):
+            return ["env", "-C", self.home, *super().command()]
+
+    gate = enter(Gate(enter(Mock("file:///proc/self/cwd/store"))))
+    settings = [*gate.catalog.settings, f"strom.lake.catalog={gate.url}", f"strom.lake.catalog.token={gate.token}"]
+    first = enter(AtHome(settings))
+    monkeypatch.chdir(first.home)
+    second = enter(AtHome(settings, ["--join", first.bootstrap]))
+    strom(second, "topic", "create", "t", "--replica-assignment", "1,2", "--config", "strom.lake=iceberg")
+    strom(second, "produce", "t", "--partition", "1", text="a")
+    assert "broker 2 does not see the table" in " ".join(strom(first, "lake", "flush", "t", code=1).stderr.split())
+
+
 def test_requests_are_signed_with_the_keys_of_the_store():
     keys = Credentials(KEY, SECRET, "session/token=")
     with Moto() as s3, Mock(f"s3://{BUCKET}/tables") as glue, SigningGate(glue, keys, "glue", "eu-central-1") as gate:

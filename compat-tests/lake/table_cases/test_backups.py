@@ -5,6 +5,7 @@ import subprocess
 import tempfile
 
 from lib.cluster import until
+from lib.commands import run
 from lib.strom import Broker, binary
 from strom import lake
 
@@ -32,7 +33,7 @@ def test_a_copy_leaves_the_table_to_the_original(seed):
             with copy:
                 until(lambda: "does not know" in (status(copy, "orders")["error"] or ""), "the copy's error", 60, pause=0.2)
                 strom(copy, "config", "delete", "--topic", "orders", "strom.lake")
-                strom(copy, "lake", "drop", "orders")
+                assert "loses the table too" in " ".join(run(copy, "lake", "drop", "orders", code=0).stderr.split())
                 assert copy.says("dropped a table")
             agree(original, "orders", orders.expected())
         with backup:

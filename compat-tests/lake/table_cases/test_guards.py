@@ -3,13 +3,17 @@
 import json
 import os
 import pathlib
+import secrets
+import shutil
 import subprocess
 import tempfile
 
+import pytest
 from deltalake import DeltaTable
-from lib.cluster import until
+from lib.cluster import Node, until
 from lib.commands import run
 from lib.lake import attached, catalog
+from lib.programs import passes
 from lib.strom import Broker, binary
 from strom import lake
 
@@ -186,3 +190,41 @@ def test_the_last_key_schema_that_a_table_can_list_raises_the_alert(shop):
     assert status(shop.broker, "t")["error"] is None
     shop.commit("t", *((key, b"a") for key in keys))
     assert "so many schemas" in status(shop.broker, "t")["error"]
+
+
+def test_hudi_gets_no_instant_from_a_clock_that_is_far_ahead(enter, tmp_path):
+    passes("cc", "-shared", "-fPIC", "-DSECONDS=7200", "-o", library := tmp_path / "ahead.so", "compat-tests/keyed/ahead.c")
+    settings = [f"strom.lake.store=file://{tmp_path}/store"]
+    first = enter(Node(settings))
+    second = enter(Node(settings, ["--join", first.bootstrap]))
+    strom(first, "topic", "create", "t", "--replica-assignment", "2", "--config", "strom.lake=hudi")
+    produce(first, "t")
+    strom(first, "lake", "flush", "t")
+    command = second.command
+    second.command = lambda: ["env", f"LD_PRELOAD={library}", *command()]
+    second.restart()
+    produce(first, "t")
+    assert "far ahead of the others" in " ".join(run(first, "lake", "flush", "t", code=1).stderr.split())
+    second.command = command
+    second.restart()
+    until(lambda: strom(first, "lake", "flush", "t")[0]["nextOffsets"] == [2], "the table goes on", 60)
+
+
+@pytest.mark.root
+def test_a_table_stops_before_it_takes_the_room_of_the_logs(request):
+    broker = Broker()
+    ballast = pathlib.Path(broker.data, "ballast")
+    ballast.parent.mkdir()
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64m", "strom-test", broker.data], capture_output=True).returncode:
+        pytest.skip("needs root, to mount a small disk")
+    request.addfinalizer(lambda: shutil.rmtree(broker.home, ignore_errors=True))
+    request.addfinalizer(lambda: subprocess.run(["umount", "--lazy", broker.data]))
+    with broker:
+        create(broker, "t", *NEVER, partitions=1)
+        produce(broker, "t", "\n".join(secrets.token_urlsafe(100_000) for _ in range(120)))
+        strom(broker, "lake", "flush", "t")
+        ballast.write_bytes(bytes(shutil.disk_usage(broker.data).free - (9 << 20)))
+        produce(broker, "t")
+        assert "which the logs need" in " ".join(run(broker, "lake", "flush", "t", code=1).stderr.split())
+        ballast.unlink()
+        until(lambda: strom(broker, "lake", "flush", "t"), "the table goes on", 60)
