@@ -17,4 +17,9 @@ extension ClusterWorld {
         note("the clock of node \(node.index + 1) is wrong by \(error) ms")
         stage.state.withLock { $0.errors[node.index] = error }
     }
+
+    /// Sets all wall clocks right, as an operator does after an alert.
+    func correctClocks() {
+        stage.state.withLock { $0.errors = $0.errors.map { _ in 0 } }
+    }
 }

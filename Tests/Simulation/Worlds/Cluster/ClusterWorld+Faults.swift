@@ -70,6 +70,8 @@ extension ClusterWorld {
         diskless?.endFaults(in: self)
         store?.faults = SimulatedStore.Faults()
         lake?.faults = SimulatedStore.Faults()
+        // Hudi takes no commit from a clock that is far ahead of the others.
+        if lake != nil, lakeFormats.contains("hudi") { correctClocks() }
         for node in nodes {
             node.slowdown = 1
             node.reachesStore = true
