@@ -30,7 +30,7 @@ def test_a_table_shows_its_rows_and_its_lag_until_it_is_flushed(broker):
         "table": "orders", "topic": "orders", "state": "active", "location": "", "formats": ["iceberg"], "nextOffsets": [3],
         "version": 0, "committer": 1, "commitTimeMs": 0, "rows": 3, "files": 1, "snapshots": status["snapshots"],
         "bytes": next(folder.glob("*.parquet")).stat().st_size, "badRecords": 1, "lostOffsets": 0, "lag": 2, "outsideName": None, "error": None,
-        "mode": "append", "splitFields": [], "filesWithoutDefaults": 0,
+        "mode": "append", "splitFields": [], "remarks": [], "filesWithoutDefaults": 0,
     }, status
     heading, row, place = lines(strom("lake", "status", "orders", broker=broker))
     assert heading.split()[:7] == ["TABLE", "STATE", "FORMATS", "ROWS", "FILES", "LAG", "BAD"]

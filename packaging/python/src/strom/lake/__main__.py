@@ -41,7 +41,7 @@ def properties_in(path: Optional[str]) -> Dict[str, str]:
 
 def copy_to_lance(given: argparse.Namespace) -> Iterator[str]:
     """Yields a line for each commit."""
-    source, copy = Source(given.url, given.topic, properties_in(given.properties)), LanceCopy(given.path, properties_in(given.storage))
+    copy, source = LanceCopy(given.path, properties_in(given.storage)), Source(given.url, given.topic, properties_in(given.properties))
     start = copy.position()
     appends = Follower(source, start.with_counts(()) if start and given.skip_missed else start, given.batch_rows)
     upserts: Optional[UpsertFollower] = None
