@@ -146,12 +146,13 @@ def test_a_lost_file_stops_only_its_partition(broker):
     write(broker, "a:1 b:1", partition=0)
     (lost,) = pathlib.Path(folder_of(broker, "t")).rglob("*.parquet")
     write(broker, "c:1", partition=1)
+    # The index now has the file's keys, so only the search for a replaced row needs it.
+    write(broker, "e:1", partition=0)
     lost.unlink()
-    broker.restart()
     for partition, pairs in enumerate(["a:2", "d:1"]):
         write(broker, pairs, partition, flushes=False)
     assert lost.name in "".join(run(broker, "lake", "flush", "t", code=1).stderr.split())
-    assert status(broker, "t")["nextOffsets"] == [2, 2]
+    assert status(broker, "t")["nextOffsets"] == [3, 2]
 
 
 def test_only_duckdb_gets_false_times(broker):
