@@ -68,10 +68,11 @@ def test_a_reader_needs_no_keys_of_its_own_and_gets_only_those_of_one_table(mini
     own = [each["Key"] for each in reader.list_objects_v2(Bucket=BUCKET, Prefix=folder)["Contents"]]
     others = set(every) - set(own)
     assert any("/wal/" in key for key in others) and any("orders-2" in key for key in others)
-    assert reader.get_object(Bucket=BUCKET, Key=own[0])["Body"].read()
+    rows = next(key for key in own if key.endswith(".parquet"))
+    assert reader.get_object(Bucket=BUCKET, Key=rows)["Body"].read().startswith(b"PAR1")
     for attempt in [*(lambda key=key: reader.get_object(Bucket=BUCKET, Key=key) for key in others),
                     lambda: reader.list_objects_v2(Bucket=BUCKET), lambda: reader.list_objects_v2(Bucket=BUCKET, Prefix=folder[:-1]),
-                    lambda: reader.put_object(Bucket=BUCKET, Key=own[0], Body=b""), lambda: reader.delete_object(Bucket=BUCKET, Key=own[0])]:
+                    lambda: reader.put_object(Bucket=BUCKET, Key=rows, Body=b""), lambda: reader.delete_object(Bucket=BUCKET, Key=rows)]:
         with pytest.raises(ClientError, match="AccessDenied"):
             attempt()
 
