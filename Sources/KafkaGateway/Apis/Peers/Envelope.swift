@@ -75,6 +75,8 @@ package enum Envelope: Api {
         guard !codes.contains(.notController), !isOverruled else {
             return header.reply(refusal(.notController))
         }
+        // No broker forwards a fetch.
+        guard reply.slices.isEmpty else { return header.reply(refusal(.invalidRequest)) }
         var response = EnvelopeResponse()
         response.responseData = reply.contents
         return header.reply(response)

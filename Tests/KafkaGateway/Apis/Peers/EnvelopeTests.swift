@@ -22,6 +22,19 @@ import Testing
         return unsafe writer.buffer.bytes.withUnsafeBytes { unsafe Array($0) }
     }
 
+    @Test func `a fetch of records is refused`() throws {
+        let world = try ApiWorld()
+        _ = try world.create("t")
+        _ = try world.produce(world.batch(["a"]), to: "t")
+        var fetch = FetchRequest()
+        fetch.topics = [.init()]
+        fetch.topics[0].topic = "t"
+        fetch.topics[0].partitions = [.init()]
+        #expect(
+            try ask(world, bytes(fetch, version: 12)).errorCode == ErrorCode.invalidRequest.rawValue
+        )
+    }
+
     private func ask(
         _ world: ApiWorld, _ request: [UInt8], host: [UInt8] = [127, 0, 0, 1],
         principal: [UInt8]? = nil
