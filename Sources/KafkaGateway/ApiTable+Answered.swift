@@ -120,6 +120,7 @@ extension ApiTable {
         Row(DescribeHistory.self, needs: [.describe(.cluster)]),
         Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
         Row(AlterWal.self, needs: [.clusterAction]),
+        Row(Relay.self, needs: [.clusterAction]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.

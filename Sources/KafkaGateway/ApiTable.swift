@@ -121,12 +121,13 @@ extension ApiTable {
                 bare: frame.bytes,
                 in: RequestContext(loop: loop, header: .bare, connection: connection))
         }
-        guard let (header, position) = header(of: frame.bytes), let row = row(header.apiKey),
-            loop.isLoggedIn(connection, for: header.apiKey)
-        else {
+        guard let (header, position) = header(of: frame.bytes) else { return .close }
+        let context = RequestContext(loop: loop, header: header, connection: connection)
+        if connection.route == nil { connection.route = ClientRoute(of: header.clientID ?? "") }
+        if let outcome = connection.line?.begin(frame.bytes, in: context) { return outcome }
+        guard let row = row(header.apiKey), loop.isLoggedIn(connection, for: header.apiKey) else {
             return .close
         }
-        let context = RequestContext(loop: loop, header: header, connection: connection)
         guard row.versions.contains(header.apiVersion) else {
             return header.apiKey == .apiVersions ? .reply(refusal(in: context)) : .close
         }
@@ -134,8 +135,9 @@ extension ApiTable {
             loop.hasMetadata || row.rights.isEmpty
                 || loop.canAuthorizeEarly(connection, for: row.key)
         else { return .close }
+        // A relayed frame counts against its client's quotas, and not against those of the relay.
         let outcome =
-            loop.image.quotas.isEmpty
+            loop.image.quotas.isEmpty || row.key == .relay
             ? row.begin(&frame, position, context) : row.beginMeasured(&frame, position, context)
         if loop.memory.endWork() { return .later }
         if case .forward = outcome, !connection.isForwarded { return context.forward(frame.bytes) }

@@ -53,6 +53,7 @@ package struct Broker {
         watch.wait(for: "the identity provider to send its keys")
         let tokens = try startup.tokenVerifiers(log)
         let adminAddresses = try AdminListener.bind(startup, log)
+        let relayListeners: [BoundListener] = try startup.bindRelayPorts(beside: listeners)
         watch.wait(for: "the disks to read and recover the logs")
         var peers = try startup.peerSecurity(log)
         peers.logins = try startup.peerLogins(log)
@@ -69,7 +70,7 @@ package struct Broker {
         let diagnostics = Diagnostics(lines: startup.logs.recent)
         let quotas = QuotaLedger(startup.configuration)
         let gateway = try Self.gateway(
-            broker, startup, listeners, tokens, quotas, changes.hooks, diagnostics,
+            broker, startup, listeners + relayListeners, tokens, quotas, changes.hooks, diagnostics,
             lostVoters: LostVoters.load(from: directories.first.path))
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }

@@ -11,6 +11,7 @@ import Mirroring
 package import ObjectStorage
 import OtlpService
 import Queues
+import Relaying
 import SchemaService
 import Tiering
 
@@ -28,6 +29,7 @@ package enum Services {
         [
             TieringService.factory(store, segmentsInPage: segmentsInPage),
             DisklessService.factory(store, limits: walLimits),
+            RelayService.factory(store, limits: walLimits),
             MirrorService.factory,
             BalanceService.factory,
             QueueService.factory,

@@ -68,6 +68,10 @@ package struct NodeAlert: Sendable, Equatable {
         case forgottenTransaction
         /// A diskless partition refuses records, because an open transaction keeps too many in the cache.
         case fullCache
+        /// This broker has `strom.relay.ports`, and cannot relay for all other brokers.
+        case unfitRelay
+        /// The records of a client of diskless topics cross zones.
+        case crossingZones
     }
 
     package let kind: Kind
@@ -96,7 +100,7 @@ extension NodeAlert.Kind {
     package var isSuggestion: Bool {
         [
             .openControllers, .maskedTables, .looseTrust, .unlistedSuites, .ineffectiveAcl,
-            .replacedDirectory, .cordonedDirectory, .unsortedLists,
+            .replacedDirectory, .cordonedDirectory, .unsortedLists, .crossingZones,
         ].contains(self)
     }
 }

@@ -194,16 +194,29 @@ package final class BrokerCore: Sendable {
         minimumVersion: Int16 = 0,
         _ done: @escaping @Sendable (Result<Request.Response, PeerFailure>) -> Void
     ) {
+        send(request, to: id, over: purpose, timeoutMs: timeoutMs, minimumVersion: minimumVersion) {
+            done($0.map(\.response))
+        }
+    }
+
+    /// The same for a response that has records.
+    package func send<Request: RequestMessage>(
+        _ request: Request, to id: Int32, over purpose: ConnectionKey.Purpose, timeoutMs: Int64,
+        minimumVersion: Int16 = 0,
+        _ done: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
+    ) {
         guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else {
             return done(.failure(.unresolved))
         }
         member.peers.send(
             request, over: ConnectionKey(to: .node(id), for: purpose),
             to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
-            timeoutMs: timeoutMs, minimumVersion: minimumVersion
-        ) { result in
-            done(result.map(\.response))
-        }
+            timeoutMs: timeoutMs, minimumVersion: minimumVersion, done)
+    }
+
+    /// Closes a connection to another broker.
+    package func disconnect(from id: Int32, over purpose: ConnectionKey.Purpose) {
+        member.peers.close(ConnectionKey(to: .node(id), for: purpose))
     }
 
     /// Runs `body`, which must not wait, on the thread of the peers: after this time, or 20 ms if that is less.

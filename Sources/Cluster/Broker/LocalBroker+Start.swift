@@ -132,7 +132,8 @@ extension LocalBroker {
         var own = Registration(
             id: nodeID, incarnation: incarnation,
             endpoints: core.isClustered ? environment.nodeEndpoints : environment.endpoints,
-            rack: configuration.rack, directories: environment.registeredDirectories)
+            rack: configuration.rack, directories: environment.registeredDirectories,
+            relayPorts: configuration.diskless.relayPorts)
         own.storedEpochs = core.member.directoryEpochs.found
         own.losses = core.storage.losses.report
         let registration = try controller.register(own, now: now)

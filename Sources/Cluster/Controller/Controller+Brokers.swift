@@ -139,7 +139,7 @@ extension Draft {
             rack: broker.rack, directories: broker.directories, features: features,
             isFenced: isRepeated ? before?.isFenced ?? true : true,
             isInControlledShutdown: isRepeated && before?.isInControlledShutdown == true,
-            cordonedDirectories: cordoned)
+            cordonedDirectories: cordoned, relayPorts: broker.relayPorts)
         if next != before { add(.registerBroker(RegisterBrokerRecord(next))) }
         return next.epoch
     }

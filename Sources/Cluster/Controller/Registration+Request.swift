@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 package import KafkaMessages
 
 extension Registration {
@@ -8,7 +9,8 @@ extension Registration {
             id: request.brokerId, incarnation: request.incarnationId,
             endpoints: request.listeners.map { $0.endpoint },
             rack: request.rack, directories: request.logDirs,
-            features: request.features.compactMap { $0.feature })
+            features: request.features.compactMap { $0.feature },
+            relayPorts: RelayPorts(request.relayPorts) ?? RelayPorts())
         hasAbandonedHistory = request.hasAbandonedHistory
         losses = LossReport(request)
         previousEpoch = request.previousBrokerEpoch

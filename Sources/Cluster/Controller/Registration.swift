@@ -1,5 +1,6 @@
 package import Bytes
 package import ClusterMetadata
+package import Configuration
 
 /// What a broker tells of itself when it starts.
 package struct Registration: Sendable {
@@ -8,6 +9,7 @@ package struct Registration: Sendable {
     package let incarnation: Uuid
     package let endpoints: [Endpoint]
     package let rack: String?
+    package let relayPorts: RelayPorts
     package let directories: [Uuid]
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]
@@ -21,12 +23,14 @@ package struct Registration: Sendable {
 
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], rack: String?, directories: [Uuid],
-        features: [SupportedFeature] = SupportedFeature.ofThisBuild
+        features: [SupportedFeature] = SupportedFeature.ofThisBuild,
+        relayPorts: RelayPorts = RelayPorts()
     ) {
         self.id = id
         self.incarnation = incarnation
         self.endpoints = endpoints
         self.rack = rack
+        self.relayPorts = relayPorts
         self.directories = directories
         self.features = features
     }

@@ -71,6 +71,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case schemaQuestions
         /// Requests about tables. Those with different numbers do not wait for each other.
         case lake(Int)
+        /// The requests of one connection of a relayed client, which has this number.
+        case relay(Int)
 
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
@@ -79,7 +81,7 @@ package struct ConnectionKey: Hashable, Sendable {
             case .controller, .forwarding, .markers, .verification, .decisions, .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
-                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake:
+                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay:
                 false
             }
         }

@@ -6,6 +6,7 @@ import Syscalls
 /// A message to the thread of ``Peers``.
 enum PeerCommand: Sendable {
     case request(PeerRequest, ConnectionKey, [PeerAddress])
+    case close(ConnectionKey)
     case wake(Instant)
     /// The addresses of a name; none if it could not be resolved.
     case resolved(PeerAddress, [SocketAddress])

@@ -53,6 +53,7 @@ final class PeerLoop {
     private func read(_ event: PeerCommand) {
         switch event {
         case .request(let request, let key, let addresses): send(request, key, addresses)
+        case .close(let key): connections[key]?.close(.disconnected)
         case .wake(let time): wake(at: time)
         case .resolved(let address, let found): names.finish(address, found)
         case .ticket(let id, let begun): tickets.finish(id, begun, now: loop.now)

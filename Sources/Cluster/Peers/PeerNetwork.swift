@@ -10,6 +10,9 @@ package protocol PeerNetwork: Sendable {
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     )
 
+    /// Closes a connection, if there is one; its requests fail.
+    func close(_ key: ConnectionKey)
+
     /// Sets the timer to this time, unless an earlier call is due; nil changes nothing.
     ///
     /// The timer's callback must schedule the next call itself. So no deadline is lost when several threads set one.

@@ -61,6 +61,9 @@ package final class Peers: Sendable {
         }
     }
 
+    /// Closes a connection, if there is one; its requests fail. Any thread may call this.
+    package func close(_ key: ConnectionKey) { inbox.postIfRunning(.close(key)) }
+
     /// Sets the timer to this time, unless an earlier call is due; nil changes nothing.
     ///
     /// Any thread may call this.

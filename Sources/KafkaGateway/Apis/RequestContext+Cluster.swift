@@ -68,7 +68,7 @@ extension RequestContext {
 
 /// A broker as a client is told of it.
 struct NodeAddress {
-    let id: Int32
+    var id: Int32
     let host: String
     let port: Int32
     let rack: String?

@@ -1,13 +1,22 @@
 import ClusterController
 package import ClusterMetadata
+import Configuration
 import KafkaProtocol
+import Relaying
 import Security
 
 /// Looks up and charges the client's quotas (KIP-13, KIP-124, KIP-599).
 extension RequestContext {
     /// The user and client id to which the request is charged.
+    ///
+    /// A zone or lanes in the id do not make another client, unless a quota names the whole id.
     var client: QuotaClient {
-        QuotaClient(user: connection.principal.name, id: header.clientID ?? "")
+        let whole = QuotaClient(user: connection.principal.name, id: header.clientID ?? "")
+        guard image.allowsStandIns, case let route = ClientRoute(of: whole.id),
+            route.zone != nil && image.hasRelays || route.lanes > 1,
+            !image.quotas.names(idOf: whole)
+        else { return whole }
+        return QuotaClient(user: whole.user, id: route.name)
     }
 
     /// The quota of a key that counts for the client, if there is any.

@@ -1,4 +1,6 @@
 import Authorization
+import Configuration
+import Relaying
 package import Security
 package import Syscalls
 
@@ -29,6 +31,17 @@ package final class ConnectionInfo {
     package var usesToken = false
     /// Whether the client is connected to another broker, which has forwarded its request (KIP-590).
     package var isForwarded = false
+    /// What the client has asked for in the id of its first request.
+    var route: ClientRoute?
+    /// At a relay: passes the requests on to another broker.
+    let line: RelayLine?
+    /// At a target: the client whose requests a relay sends over this connection.
+    var relayed: RelayedClient?
+    /// For such a client: its relay, and how its latest request has come.
+    package internal(set) var relay: Int32?
+    var relayedWay: ZoneTraffic.Way?
+    /// Limits the records of a reply, for a relay that must keep them in memory.
+    var maxRecordBytes: Int = .max
     /// Charges the time spent sending responses to the client's `request_percentage` quota, if it has one.
     package var meter: TimeMeter?
     /// The clients that push their metrics over this connection.
@@ -56,8 +69,10 @@ package final class ConnectionInfo {
 
     package init(
         listener: String, localAddress: SocketAddress, peerAddress: SocketAddress,
-        publishedPort: UInt16? = nil, isForControllers: Bool = false, login: SaslLogin? = nil
+        publishedPort: UInt16? = nil, isForControllers: Bool = false, login: SaslLogin? = nil,
+        relayingTo target: Int32? = nil
     ) {
+        line = target.map(RelayLine.init)
         self.listener = listener
         self.localAddress = localAddress
         self.peerAddress = peerAddress

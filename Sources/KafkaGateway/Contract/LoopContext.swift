@@ -7,6 +7,7 @@ package import EventLoop
 import LogEngine
 package import OAuth
 import Queues
+import Relaying
 import SchemaService
 package import Security
 package import Syscalls
@@ -33,6 +34,8 @@ package final class LoopContext {
     /// The latest image that was posted to this loop.
     package internal(set) var image: MetadataImage
     private(set) var recentlyFenced = RecentlyFenced()
+    /// This broker's rack while the cluster has topics that can be relayed; the records of those are then counted.
+    private(set) var zone: String?
     /// Whether the broker has begun to take part in the cluster.
     private var hasJoined: Bool
     /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
@@ -71,6 +74,7 @@ package final class LoopContext {
         broker.service(RegistryService.self)?.validator(on: broker.core)
     /// Nil on a node that is only a controller.
     private(set) lazy var queues: QueueService? = broker.service(QueueService.self)
+    private(set) lazy var relays: RelayService? = broker.service(RelayService.self)
     /// Makes the ids of new members of groups.
     var random: any RandomNumberGenerator
     /// How many appends there were, ever.
@@ -104,6 +108,7 @@ package final class LoopContext {
         self.mailbox = mailbox
         self.image = image
         configuration = broker.core.settings.configuration(in: image)
+        zone = image.usesWals ? configuration.rack : nil
         hasJoined = broker.isServing
         hasMetadata = broker.isCaughtUp(in: image)
         earlyAccess = broker.configuration.authorization.map { EarlyAccess($0, own: nodePrincipal) }
@@ -145,6 +150,8 @@ package final class LoopContext {
 
     /// Ends what depends on a connection that has ended.
     package func noteEnd(of connection: ConnectionInfo) {
+        connection.line?.end(in: self)
+        if let client = connection.relayed { noteEnd(of: client.info) }
         if let (id, epoch) = connection.heartbeats {
             broker.fencing.connectionEnded(ofBroker: id, epoch: epoch)
         }
@@ -155,6 +162,7 @@ package final class LoopContext {
 
     /// Notes that a connection is not read for so much longer; its client cannot acknowledge records meanwhile.
     package func notePause(of connection: ConnectionInfo, milliseconds: Int64) {
+        let connection: ConnectionInfo = connection.relayed?.info ?? connection
         guard connection.hasShareSessions else { return }
         queues?.extendLocks(on: ObjectIdentifier(connection), byMilliseconds: milliseconds)
     }
@@ -208,6 +216,7 @@ package final class LoopContext {
         let areOthers = settings(in: later) != settings(in: image)
         if hasMetadata { recentlyFenced.note(from: image, to: later, at: now) }
         image = later
+        zone = later.usesWals ? configuration.rack : nil
         if !hasMetadata { hasMetadata = broker.isCaughtUp(in: later) }
         if areOthers { configuration = broker.core.settings.configuration(in: later) }
         return areOthers

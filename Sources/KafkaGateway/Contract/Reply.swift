@@ -12,7 +12,7 @@ package final class Reply {
     /// Header and body, for a reply without parts of files.
     package var contents: [UInt8] {
         precondition(slices.isEmpty, "a part of the reply is in a file")
-        return bytes.withoutSize
+        return bytes.array(in: 4..<bytes.count)
     }
     /// For how long the connection is not read afterwards (KIP-219), in milliseconds.
     package let throttleMs: Int32
@@ -27,6 +27,13 @@ package final class Reply {
 
     /// A reply without a byte, for a connection that only ends.
     static var nothing: Reply { Reply(ByteWriter(capacity: 0), slices: [], throttleMs: 0) }
+
+    /// Ends the connection without a byte.
+    static var hangUp: Reply {
+        let reply: Reply = .nothing
+        reply.isLast = true
+        return reply
+    }
 
     /// A frame with a size that makes the client end the connection.
     static var endOfConnection: Reply {
@@ -43,12 +50,16 @@ package final class Reply {
         self.init(writer, slices: [], throttleMs: 0)
     }
 
-    init(_ writer: consuming ByteWriter, slices: [FileSlice], throttleMs: Int32) {
+    /// `errors` are for bytes that another broker has encoded.
+    init(
+        _ writer: consuming ByteWriter, slices: [FileSlice], throttleMs: Int32,
+        errors: [(code: Int16, count: Int)]? = nil
+    ) {
         splices = writer.splices
         precondition(
             splices.map(\.byteCount) == slices.map(\.count), "a part of a file for every splice")
         byteCount = writer.totalCount
-        errors = writer.errors
+        self.errors = errors ?? writer.errors
         bytes = writer.intoBuffer()
         self.slices = slices
         self.throttleMs = throttleMs
@@ -56,9 +67,9 @@ package final class Reply {
 }
 
 extension ByteBuffer {
-    /// What follows the size of a frame.
-    fileprivate var withoutSize: [UInt8] {
-        let part = bytes.extracting(droppingFirst: 4)
+    /// Copies some of the bytes.
+    func array(in range: Range<Int>) -> [UInt8] {
+        let part = bytes.extracting(range)
         return unsafe part.withUnsafeBytes { unsafe Array($0) }
     }
 }

@@ -70,7 +70,7 @@ extension ApiKey {
     /// Whether its requests may begin while an `earlier` one of the connection waits for its commit.
     package func isPipelined(after earlier: ApiKey) -> Bool {
         switch self {
-        case .produce, .offsetCommit, .addPartitionsToTxn: earlier == self
+        case .produce, .offsetCommit, .addPartitionsToTxn, .relay: earlier == self
         case .writeShareGroupState, .readShareGroupState: true
         default: false
         }

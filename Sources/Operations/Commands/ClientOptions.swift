@@ -91,13 +91,15 @@ package final class ClientOptions: ParsableArguments {
     /// A client for the chosen brokers, which is not connected yet.
     ///
     /// Its requests time out after `maxTimeoutMs`, even if `--timeout` allows more.
-    package func client(maxTimeoutMs: Int64 = .max, with other: ClientProperties? = nil) throws
+    package func client(
+        maxTimeoutMs: Int64 = .max, with other: ClientProperties? = nil, movesRecords: Bool = false
+    ) throws
         -> KafkaClient
     {
         let properties = try other ?? properties()
         let client = KafkaClient(
             bootstrap: try BootstrapAddress.parse(brokers(properties)),
-            identity: try identity(properties),
+            identity: try identity(properties, movesRecords: movesRecords),
             security: try properties.read { try $0.security() },
             timeoutMs: Int32(min(timeout.milliseconds, maxTimeoutMs)))
         client.whileWaiting = { Notice.print($0) }
@@ -135,7 +137,7 @@ package final class ClientOptions: ParsableArguments {
     /// It waits out a quota's delay of up to 30 seconds whatever `--timeout` says, because giving up would leave the
     /// input half written.
     func producingClient() throws -> KafkaClient {
-        let client = try client()
+        let client = try client(movesRecords: true)
         client.maxQuotaWaitMs = max(client.maxQuotaWaitMs, 30_000)
         return client
     }
@@ -147,8 +149,10 @@ package final class ClientOptions: ParsableArguments {
     }
 
     /// The client id, the software name and the login that the command sends to brokers.
-    package func identity(_ properties: ClientProperties) throws -> ClientIdentity {
-        try properties.clientIdentity(defaultID: "strom-cli")
+    package func identity(_ properties: ClientProperties, movesRecords: Bool = false) throws
+        -> ClientIdentity
+    {
+        try properties.clientIdentity(defaultID: "strom-cli", movesRecords: movesRecords)
     }
 
     /// The properties of Kafka's clients that were given, also by a profile.

@@ -6,10 +6,15 @@ package import Syscalls
 
 extension ClientProperties {
     /// The client id, the software name and the login that a command sends to brokers.
-    package func clientIdentity(defaultID: String) throws -> ClientIdentity {
+    ///
+    /// A zone in the id has brokers name stand-ins as leaders. So only a command that `movesRecords` sends it.
+    package func clientIdentity(defaultID: String, movesRecords: Bool = false) throws
+        -> ClientIdentity
+    {
+        let id: String = self["client.id"] ?? defaultID
         let (login, tokens) = try read { try $0.identity() }
         return ClientIdentity(
-            id: self["client.id"] ?? defaultID, software: Version.software,
+            id: movesRecords ? id : ClientRoute(of: id).name, software: Version.software,
             version: Version.number, login: login, token: tokens?.forClient)
     }
 

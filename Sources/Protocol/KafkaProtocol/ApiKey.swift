@@ -45,7 +45,7 @@ extension ApiKey: CustomStringConvertible {
     }
 
     /// The size of a table by ``index``.
-    @inlinable package static var indexCount: Int { 173 }
+    @inlinable package static var indexCount: Int { 174 }
     @inlinable static var kafkaIndexes: Int { 100 }
     @inlinable static var firstOwn: Int16 { 10_000 }
 
@@ -55,7 +55,7 @@ extension ApiKey: CustomStringConvertible {
         (.askRegistry, "AskRegistry"), (.alterLakeTable, "AlterLakeTable"),
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
         (.describeHistory, "DescribeHistory"), (.describeTable, "DescribeTable"),
-        (.prepareTxn, "PrepareTxn"), (.alterWal, "AlterWal"),
+        (.prepareTxn, "PrepareTxn"), (.alterWal, "AlterWal"), (.relay, "Relay"),
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
     ]
@@ -265,6 +265,7 @@ extension ApiKey {
     package static let describeTable = ApiKey(rawValue: 10_070)
     package static let prepareTxn = ApiKey(rawValue: 10_071)
     package static let alterWal: ApiKey = ApiKey(rawValue: 10_072)
+    package static let relay: ApiKey = ApiKey(rawValue: 10_073)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

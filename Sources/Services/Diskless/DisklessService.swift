@@ -5,7 +5,7 @@ package import ClusterReplication
 package import Configuration
 import KafkaProtocol
 import LogEngine
-import LogTier
+package import LogTier
 package import ObjectStorage
 import Scheduling
 import ServiceToolkit
@@ -29,6 +29,9 @@ package final class DisklessService: Service {
         let leader: DisklessLeader
         let sealer: WalSealer
     }
+
+    /// Where the newest batches lie in the WAL, for the relays of other zones.
+    package let places: WalPlaces = WalPlaces()
 
     private let store: (any ObjectStore)?
     private let limits: WalLimits
@@ -125,6 +128,7 @@ package final class DisklessService: Service {
     /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
     private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
         guard broker.image.usesWals else { return }
+        places.expire(at: round.now)
         // A cordoned directory gets no new cache, so it counts only if there is no other.
         let measured = broker.partitionSpaces.filter { $0.total > 0 }
         let open = measured.filter { !$0.isCordoned }
@@ -151,7 +155,7 @@ package final class DisklessService: Service {
         guard image.usesWals, isServing, let name = image.tierName else { return }
         let parts: Parts = parts.withLock { parts in
             if let parts { return parts }
-            let shared = WalContext(store, of: name, limits, room, on: broker, context)
+            let shared = WalContext(store, of: name, limits, room, places, on: broker, context)
             let made = Parts(
                 context: shared, leader: DisklessLeader(shared, inbox, ends),
                 sealer: WalSealer(shared))

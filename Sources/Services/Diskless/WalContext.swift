@@ -23,6 +23,7 @@ final class WalContext: Sendable {
     let cluster: String
     let limits: WalLimits
     let room: CacheRoom
+    let places: WalPlaces
     let metrics: WalMetrics = WalMetrics()
     let memory: ServiceAccount
     let log: Log
@@ -35,7 +36,7 @@ final class WalContext: Sendable {
 
     init(
         _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, _ room: CacheRoom,
-        on broker: BrokerCore, _ context: ServiceContext
+        _ places: WalPlaces, on broker: BrokerCore, _ context: ServiceContext
     ) {
         let problem: String? = context.configuration.diskless.storeProblem
         if let store, problem == nil {
@@ -46,6 +47,7 @@ final class WalContext: Sendable {
         self.cluster = cluster
         self.limits = limits
         self.room = room
+        self.places = places
         folder = WalFolder(of: cluster)
         memory = context.memory.openAccount("diskless")
         log = context.log
@@ -109,14 +111,6 @@ final class WalContext: Sendable {
         )
     }
 
-    /// Throws unless the store is the one in which the controller has left the cluster's mark.
-    func checkHome(in store: any ObjectStore) throws(ObjectStoreError) {
-        guard try !store.has(folder.home) else { return }
-        throw .refused(
-            "it lacks \(folder.home), so strom.tier names another store, or that object was deleted"
-        )
-    }
-
     /// Finds out whether this node has the cluster's store, and can write, read and list an object of this size there.
     ///
     /// Each probe has a key of its own, because a bucket may forbid overwrites.
@@ -124,7 +118,7 @@ final class WalContext: Sendable {
         probeCount.add(1)
         let key: String = "\(folder.probes)\(runner.broker.incarnation)-\(probeCount.value)"
         return try await call { [self] store in
-            try checkHome(in: store)
+            try folder.checkHome(in: store)
             let bytes: [UInt8] = Array(repeating: 0x53, count: byteCount)
             try store.putAndCheck(key, bytes)
             // The sweep deletes what stays.

@@ -25,15 +25,16 @@ final class WalObject: @unchecked Sendable {
     /// It returns nil if there is nothing new. The last batch may exceed `maxBytes`.
     init?(
         _ number: Int64, of wal: Uuid, confirmedEnd: Int64, from queue: inout [LedPartition],
-        maxBytes: Int, at now: Instant
+        maxBytes: Int, at now: Instant, noting places: (WalPlaces, WalFolder)? = nil
     ) {
         var index = WalIndex(confirmedEnd: confirmedEnd)
         var parts: [[UInt8]] = []
+        var slices: [FileSlice] = []
         var positions: [(replica: Replica, position: WalPosition)] = []
         var rest: ArraySlice<LedPartition> = queue[...]
         while index.batchByteCount < maxBytes, let partition = rest.popFirst() {
             guard
-                let (batches, position, beginsSegment) = partition.nextEntry(
+                let (batches, position, slice) = partition.nextEntry(
                     maxBytes: maxBytes - index.batchByteCount)
             else {
                 partition.queuedBytes = nil
@@ -44,9 +45,10 @@ final class WalObject: @unchecked Sendable {
                 partition.key.partition,
                 in: partition.epoch, logStart: position.start)
             parts.append(batches)
+            if let slice { slices.append(slice) }
             positions.append((partition.replica, position))
             partition.notePacked(
-                position, byteCount: batches.count, beginsSegment: beginsSegment, in: number,
+                position, byteCount: batches.count, beginsSegment: slice?.offset == 0, in: number,
                 at: now)
             partition.queuedBytes? -= batches.count
             // It may have more, but must not keep the others waiting.
@@ -57,6 +59,9 @@ final class WalObject: @unchecked Sendable {
         var bytes: [UInt8] = index.bytes(as: number, of: wal)
         bytes.reserveCapacity(bytes.count + index.batchByteCount)
         for part in parts { bytes += part }
+        if let (places, folder) = places {
+            places.add(bytes, as: folder.key(number, of: wal), endingWith: slices, at: now)
+        }
         self.number = number
         self.bytes = bytes
         self.positions = positions
@@ -67,13 +72,13 @@ final class WalObject: @unchecked Sendable {
 extension LedPartition {
     /// Reads and checks the next batches of one segment; nil if the WAL has everything, or the cache has failed.
     fileprivate func nextEntry(maxBytes: Int) -> (
-        batches: [UInt8], position: WalPosition, beginsSegment: Bool
+        batches: [UInt8], position: WalPosition, slice: FileSlice?
     )? {
         guard stage == .leading, let (view, start) = replica.walSource else { return nil }
         var position = WalPosition(start: start, end: packed.end)
         guard packed.end < view.endOffset else {
             // An entry without batches makes a deletion of records durable.
-            return position == packed ? nil : ([], position, false)
+            return position == packed ? nil : ([], position, nil)
         }
         do {
             let slice: FileSlice? = try view.read(
@@ -90,7 +95,7 @@ extension LedPartition {
                 place += header.byteCount
                 position.end = header.nextOffset
             }
-            return (batches, position, slice.offset == 0)
+            return (batches, position, slice)
         } catch {
             replica.fail(error as? LogError ?? .disk(error as? Errno ?? .inputOutput))
             return nil

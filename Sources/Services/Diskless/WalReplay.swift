@@ -115,7 +115,7 @@ struct WalReplay {
                     }
                 } catch {
                     guard error.isLoss else { throw error }
-                    try context.checkHome(in: store)
+                    try context.folder.checkHome(in: store)
                     context.log.error(
                         "the tier has lost the producers of a partition, so a retried batch may be stored twice",
                         ["partition": "\(replica.partition)"])
@@ -321,7 +321,7 @@ struct WalReplay {
     private func endSpans() async throws {
         // A wrong store lacks everything, which is no loss.
         if active.contains(where: { $0.doubt != nil }) {
-            try await context.call(context.checkHome).get()
+            try await context.call(context.folder.checkHome).get()
         }
         var complete: [Member] = []
         for member in active {

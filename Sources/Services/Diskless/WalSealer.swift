@@ -107,7 +107,7 @@ final class WalSealer: @unchecked Sendable {
     private func seal(_ wal: WalImage) async throws {
         try await context.call { [context] store in
             // Another store would list nothing, and the seal would drop all records.
-            try context.checkHome(in: store)
+            try context.folder.checkHome(in: store)
             try store.putMark(context.folder.fence(of: wal.id))
         }.get()
         let end: Int64 = try await context.call { [context] in

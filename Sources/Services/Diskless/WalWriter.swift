@@ -98,7 +98,8 @@ final class WalWriter: @unchecked Sendable {
             let object = WalObject(
                 confirmedEnd + Int64(unconfirmed.count), of: id, confirmedEnd: confirmedEnd,
                 from: &queue,
-                maxBytes: settings.maxBufferBytes, at: now)
+                maxBytes: settings.maxBufferBytes, at: now, noting: (context.places, context.folder)
+            )
         {
             nextDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs)
             earlyDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs / 2)

@@ -18,8 +18,11 @@ package struct ShareTarget: Hashable, Sendable {
 package struct ShareConsumerID: Hashable, Sendable {
     package let groupID: String
     package let memberID: String
+    /// Tells apart the sessions of a member that knows this broker by several ids, as through a relay.
+    private let route: Int
 
-    package init(groupID: String, memberID: String) {
+    package init(groupID: String, memberID: String, route: Int = -1) {
+        self.route = route
         self.groupID = groupID
         self.memberID = memberID
     }

@@ -50,7 +50,7 @@ final class FinalOrphans {
 
     /// Returns nil for an object that needs its day and two passes.
     func ageMs(of object: StoredObject) -> Int64? {
-        if folder.object(at: object.key) != nil || object.key.hasPrefix(folder.probes) {
+        if folder.object(at: object.key) != nil || folder.isTemporary(object.key) {
             return walAgeMs
         }
         return segmentAgeMs < OrphanSweep.graceMs && hasExpired(object) ? segmentAgeMs : nil

@@ -138,7 +138,7 @@ final class OrphanSweeper: Sendable {
         var used: Set<String> = []
         var partitions: [TierFolder: [String]] = [:]
         let needed: [Uuid: Int64] = image.firstNeededObjects
-        for key in keys where !key.hasPrefix(WalFolder(of: cluster).probes) {
+        for key in keys where !WalFolder(of: cluster).isTemporary(key) {
             if let (wal, number) = WalFolder(of: cluster).object(at: key) {
                 if number >= needed[wal] ?? .max { used.insert(key) }
                 continue

@@ -251,7 +251,7 @@ extension AccessSample {
         AccessSample(ReportLoad.self), AccessSample(DescribeBalance.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
         AccessSample(DescribeTable.self) { $0.topic = "t" }, AccessSample(AlterWal.self),
-        AccessSample(LookUpKeys.self) { $0.topic = "t" },
+        AccessSample(Relay.self), AccessSample(LookUpKeys.self) { $0.topic = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]
             request.deletions[0].name = "u"

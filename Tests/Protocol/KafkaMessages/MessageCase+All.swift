@@ -211,6 +211,8 @@ extension MessageCase {
         MessageCase(PrepareTxnResponse.self, "10071_PrepareTxn.txt", "response"),
         MessageCase(AlterWalRequest.self, "10072_AlterWal.txt", "request"),
         MessageCase(AlterWalResponse.self, "10072_AlterWal.txt", "response"),
+        MessageCase(RelayRequest.self, "10073_Relay.txt", "request"),
+        MessageCase(RelayResponse.self, "10073_Relay.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

@@ -60,7 +60,10 @@ import Testing
         let kept = [
             folder.home, folder.fence(of: gone), folder.key(1, of: sealed), folder.key(2, of: open),
         ]
-        let old = [folder.key(0, of: sealed), folder.key(1, of: open), folder.key(5, of: gone)]
+        let old = [
+            folder.key(0, of: sealed), folder.key(1, of: open), folder.key(5, of: gone),
+            folder.parcels + "process/7",
+        ]
         for key in kept + old { tiered.store.objects[key] = [1] }
         tiered.tick(4, everyMs: OrphanSweep.intervalMs)
         #expect((kept + old).filter { tiered.store.objects[$0] != nil } == kept)

@@ -36,5 +36,7 @@ private struct NoNetwork: PeerNetwork {
 
     func wake(at time: Instant?) {}
 
+    func close(_ key: ConnectionKey) {}
+
     func stop() {}
 }

@@ -58,6 +58,10 @@ extension BrokerSettings {
             "Size at which a broker uploads the new records of diskless topics at once. It keeps up to eight such objects in memory."
         ),
         Setting(
+            RelayPorts.setting, .string, "",
+            "Ports at which this broker relays the clients of its broker.rack to the leaders of diskless partitions in other zones, such as 9100-9131. The first port plus a broker's id leads to that broker. A range belongs to the first listener that is not inter.broker.listener.name, unless it has a name, as in PLAINTEXT:9100-9131,SSL:9200-9231."
+        ),
+        Setting(
             "strom.diskless.delete.delay.ms", .long, "3600000", in: .atLeast(60_000),
             "Time after its upload for which the object store keeps an object of a write-ahead log whose records are in the tier. The controller's value counts."
         ),

@@ -36,6 +36,7 @@ extension BrokerConfiguration {
         readListeners(values, &errors)
         errors.note { () throws(SettingError) in try quorum.readAddresses(values) }
         errors.note { () throws(SettingError) in try readFirstUsers(values) }
+        errors.note { () throws(SettingError) in try readRelayPorts(values) }
         errors.note { () throws(SettingError) in
             authorization = try AuthorizationConfiguration(values)
         }

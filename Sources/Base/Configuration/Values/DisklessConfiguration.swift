@@ -10,6 +10,7 @@ package struct DisklessConfiguration: Sendable, Equatable {
     package var maxBufferBytes: Int
     package var isMetadataInTier: Bool
     package var formerAddress: String
+    package var relayPorts: RelayPorts = RelayPorts()
     /// Why this node's object store cannot replace disks; the start finds that out.
     package var storeProblem: String?
 

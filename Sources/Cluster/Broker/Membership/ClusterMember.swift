@@ -3,6 +3,7 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import Raft
@@ -458,6 +459,7 @@ extension BrokerRegistrationRequest {
         clusterId = clusterID
         incarnationId = registration.incarnation
         rack = registration.rack
+        relayPorts = "\(registration.relayPorts)"
         logDirs = registration.directories
         storedEpochs = registration.storedEpochs.map { stored in
             var entry = StoredEpochs()

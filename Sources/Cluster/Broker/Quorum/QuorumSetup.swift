@@ -20,7 +20,8 @@ extension ClusterMember {
             Registration(
                 id: configuration.nodeID, incarnation: incarnation,
                 endpoints: environment.nodeEndpoints, rack: configuration.rack,
-                directories: environment.registeredDirectories),
+                directories: environment.registeredDirectories,
+                relayPorts: configuration.diskless.relayPorts),
             directoryEpochs: DirectoryEpochs(environment.partitionDirectories),
             controller: configuration.roles.isController
                 ? ControllerImage(

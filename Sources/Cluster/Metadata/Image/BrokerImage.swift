@@ -1,4 +1,5 @@
 package import Bytes
+package import Configuration
 
 /// A broker as the cluster knows it.
 package struct BrokerImage: Sendable, Equatable {
@@ -9,6 +10,8 @@ package struct BrokerImage: Sendable, Equatable {
     package let epoch: Int64
     package let endpoints: [Endpoint]
     package let rack: String?
+    /// Where it relays the clients of its rack to other brokers.
+    package let relayPorts: RelayPorts
     /// The identifiers of its data directories that work.
     package internal(set) var directories: [Uuid]
     /// Those of its data directories that get no new replicas (KIP-1066).
@@ -22,13 +25,15 @@ package struct BrokerImage: Sendable, Equatable {
     package init(
         id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?,
         directories: [Uuid], features: [SupportedFeature], isFenced: Bool,
-        isInControlledShutdown: Bool, cordonedDirectories: [Uuid] = []
+        isInControlledShutdown: Bool, cordonedDirectories: [Uuid] = [],
+        relayPorts: RelayPorts = RelayPorts()
     ) {
         self.id = id
         self.incarnation = incarnation
         self.epoch = epoch
         self.endpoints = endpoints
         self.rack = rack
+        self.relayPorts = relayPorts
         self.directories = directories
         self.cordonedDirectories = cordonedDirectories
         self.features = features

@@ -92,6 +92,11 @@ package struct ClientQuotas: Sendable {
         return nil
     }
 
+    /// Whether a quota names this client id, alone or together with a user.
+    package func names(idOf client: QuotaClient) -> Bool {
+        [QuotaRank.userAndID, .otherUsersAndID, .id].contains { rows[$0.entity(of: client)] != nil }
+    }
+
     /// How many connections an address may make in a second.
     package func connectionRate(of address: IPAddress) -> Double? {
         let key = QuotaKey.connectionCreationRate

@@ -1,4 +1,5 @@
 package import Bytes
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
@@ -70,6 +71,7 @@ extension RegisterBrokerRecord {
         endPoints = broker.endpoints.map(EndPoints.init)
         features = broker.features.map(Features.init)
         rack = broker.rack
+        relayPorts = "\(broker.relayPorts)"
         fenced = broker.isFenced
         inControlledShutdown = broker.isInControlledShutdown
         logDirs = broker.directories

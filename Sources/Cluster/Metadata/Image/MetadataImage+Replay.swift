@@ -1,4 +1,5 @@
 package import Bytes
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
@@ -102,7 +103,8 @@ extension MetadataImage {
             rack: record.rack, directories: record.logDirs,
             features: record.features.compactMap { $0.feature },
             isFenced: record.fenced, isInControlledShutdown: record.inControlledShutdown,
-            cordonedDirectories: record.cordonedLogDirs ?? [])
+            cordonedDirectories: record.cordonedLogDirs ?? [],
+            relayPorts: RelayPorts(record.relayPorts) ?? RelayPorts())
         return .broker(record.brokerId)
     }
 

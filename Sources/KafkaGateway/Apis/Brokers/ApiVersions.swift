@@ -3,6 +3,7 @@ import ClusterMetadata
 import ClusterRaft
 package import KafkaMessages
 package import KafkaProtocol
+import Relaying
 
 /// ApiVersions (key 18): which APIs and versions this broker answers.
 ///
@@ -26,6 +27,8 @@ package enum ApiVersions: Api {
         }
         context.connection.clientSoftwareName = kept(request.clientSoftwareName)
         context.connection.clientSoftwareVersion = kept(request.clientSoftwareVersion)
+        // The target serves nearly all requests, so it also says which versions there are.
+        if let line = context.connection.line { return line.pass(frame.bytes, in: context) }
         var response = response(to: context)
         if context.connection.isFromStrom {
             response.nodeId = context.broker.nodeID
@@ -45,8 +48,9 @@ package enum ApiVersions: Api {
         guard let cluster = request.clusterId, !context.connection.isForControllers else {
             return nil
         }
-        return cluster == context.broker.clusterID && request.nodeId == context.broker.nodeID
-            ? nil : .rebootstrapRequired
+        let own: Int32 = context.connection.line?.target ?? context.broker.nodeID
+        let isMeant: Bool = request.nodeId == own || StandIn(id: request.nodeId)?.target == own
+        return cluster == context.broker.clusterID && isMeant ? nil : .rebootstrapRequired
     }
 
     /// Truncates a client's software name or version, which stays in memory as long as the connection.

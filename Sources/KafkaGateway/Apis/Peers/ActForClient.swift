@@ -20,7 +20,7 @@ package enum ActForClient: Api {
         let isBetweenNodes =
             connection.isForControllers
             || connection.listener == context.broker.configuration.brokerListenerName
-        guard isBetweenNodes, !connection.isForwarded,
+        guard isBetweenNodes, !connection.isForwarded, connection.relay == nil,
             let address = IPAddress(bytes: request.clientHostAddress)
         else { return .reply(context.reply(ActForClientResponse(.invalidRequest))) }
         connection.act(

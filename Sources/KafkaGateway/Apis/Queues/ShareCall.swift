@@ -32,7 +32,12 @@ struct ShareCall {
         self.queues = queues
         self.context = context
         access = Access(context)
-        consumer = ShareConsumerID(groupID: group, memberID: member)
+        // Lanes have one address, so only their connections tell them apart.
+        let connection: ConnectionInfo = context.connection
+        let route: Int =
+            connection.route?.lanes ?? 1 > 1
+            ? Int(bitPattern: ObjectIdentifier(connection)) : Int(connection.relay ?? -1)
+        consumer = ShareConsumerID(groupID: group, memberID: member, route: route)
         rules = DeliveryRules(settings)
         offsetReset = settings.offsetReset
     }
@@ -59,9 +64,9 @@ struct ShareCall {
         of target: ShareTarget, after failure: ShareFailure?, _ endpoints: inout [Endpoint]
     ) -> (id: Int32, epoch: Int32) {
         guard let failure,
-            let leader = context.leader(after: failure.code, .id(target.topicID), target.partition)
+            let leader = context.leader(
+                after: failure.code, .id(target.topicID), target.partition, addingTo: &endpoints)
         else { return failure == nil ? (0, 0) : (-1, -1) }
-        context.addAddress(of: leader.id, in: &endpoints)
         return (leader.id, leader.epoch.rawValue)
     }
 }

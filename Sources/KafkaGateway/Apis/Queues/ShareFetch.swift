@@ -125,7 +125,7 @@ extension ShareFetch {
             self.quota = quota
             let maxBytes = min(
                 Int(request.maxBytes), loop.configuration.requests.fetchMaxBytes,
-                Fetch.Pending.maxBytes,
+                Fetch.Pending.maxBytes, call.context.connection.maxRecordBytes,
                 quota.map { max(loop.quotas.burst(of: $0), 1) } ?? .max)
             let demand = Demand(
                 owner: session.owner, maxRecords: Int64(request.maxRecords),

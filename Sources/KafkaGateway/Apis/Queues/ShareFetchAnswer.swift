@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
@@ -68,7 +69,13 @@ struct ShareFetchAnswer {
             entry.partition.currentLeader.leaderId = entry.leader.id
             entry.partition.currentLeader.leaderEpoch = entry.leader.epoch
             entry.partition.records = entry.slice.map { .spliced(byteCount: $0.count) } ?? .empty
-            if let slice = entry.slice { slices.append(slice) }
+            if let slice = entry.slice {
+                slices.append(slice)
+                let loop: LoopContext = call.context.loop
+                loop.count(
+                    slice.count, of: call.context.connection,
+                    in: loop.image.topics[entry.target.topicID], areRead: true)
+            }
             let last = response.responses.count - 1
             response.responses[last].partitions.append(entry.partition)
         }

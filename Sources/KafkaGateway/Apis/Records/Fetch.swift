@@ -136,7 +136,8 @@ extension Fetch {
             quota = replicaID < 0 ? context.quota(.consumerByteRate) : nil
             let maxBytes = min(
                 max(Int(request.maxBytes), 0), context.loop.configuration.requests.fetchMaxBytes,
-                Self.maxBytes, quota.map(context.loop.quotas.burst) ?? .max)
+                Self.maxBytes, quota.map(context.loop.quotas.burst) ?? .max,
+                context.connection.maxRecordBytes)
             minBytes = min(Int(request.minBytes), maxBytes)
             limits = FetchReading.Limits(
                 maxBytes: maxBytes,

@@ -50,14 +50,17 @@ struct FetchAnswer {
         if let slice = part.result.slice, slice.count > 0 {
             entry.records = .spliced(byteCount: slice.count)
             slices.append(slice)
+            context.loop.count(
+                slice.count, of: context.connection, in: try? context.loop.find(target.topic).get(),
+                areRead: true)
         }
         if context.version >= 16,
             let leader = context.leader(
-                after: part.error, target.topic, target.partition)
+                after: part.error, target.topic, target.partition,
+                addingTo: &response.nodeEndpoints)
         {
             entry.currentLeader.leaderId = leader.id
             entry.currentLeader.leaderEpoch = leader.epoch.rawValue
-            context.addAddress(of: leader.id, in: &response.nodeEndpoints)
         }
         response.responses[response.responses.count - 1].partitions.append(entry)
     }

@@ -1,5 +1,9 @@
+import ClusterBroker
 import ClusterMetadata
+import ClusterReplication
 import KafkaMessages
+import KafkaProtocol
+import Relaying
 
 /// A leader's address in a response to Fetch or Produce (KIP-951).
 protocol NodeEndpoint {
@@ -15,16 +19,43 @@ extension FetchResponse.NodeEndpoints: NodeEndpoint {}
 extension ProduceResponse.NodeEndpoints: NodeEndpoint {}
 
 extension RequestContext {
-    /// Adds the address of a leader, once, where this client can reach it.
-    func addAddress<Endpoint: NodeEndpoint>(of leader: Int32, in endpoints: inout [Endpoint]) {
-        guard !endpoints.contains(where: { $0.nodeId == leader }),
-            let broker = image.brokers[leader], let address = address(of: broker)
-        else { return }
-        var endpoint = Endpoint()
-        endpoint.nodeId = address.id
-        endpoint.host = address.host
-        endpoint.port = address.port
-        endpoint.rack = address.rack
-        endpoints.append(endpoint)
+    /// Names the current leader if `error` means that the client's metadata is outdated, and adds its address, once.
+    ///
+    /// For a diskless partition that may be a stand-in.
+    func leader<Endpoint: NodeEndpoint>(
+        after error: ErrorCode, _ topic: RequestedTopic, _ partition: Int32,
+        addingTo endpoints: inout [Endpoint]
+    ) -> (id: Int32, epoch: LeaderEpoch)? {
+        guard error == .notLeaderOrFollower || error == .fencedLeaderEpoch,
+            case .success(let topic) = loop.find(topic),
+            let leader = leader(after: error, topic, partition)
+        else { return nil }
+        guard var address = image.brokers[leader.id].flatMap(address(of:)) else { return leader }
+        if topic.isRelayable {
+            let standIns: StandIns? = StandIns(for: [address], in: self)
+            address = standIns?.address(of: leader.id, for: partition, of: topic.id) ?? address
+        }
+        if !endpoints.contains(where: { $0.nodeId == address.id }) {
+            var endpoint = Endpoint()
+            endpoint.nodeId = address.id
+            endpoint.host = address.host
+            endpoint.port = address.port
+            endpoint.rack = address.rack
+            endpoints.append(endpoint)
+        }
+        return (address.id, leader.epoch)
+    }
+
+    private func leader(after error: ErrorCode, _ topic: TopicImage, _ partition: Int32)
+        -> (id: Int32, epoch: LeaderEpoch)?
+    {
+        guard let image = topic.partition(partition) else { return nil }
+        // A replica learns of a new leader before the loops get the image.
+        let successor = broker.replica(of: topic.id, partition)?.successor
+        if let successor, successor.epoch > image.leaderEpoch { return successor }
+        // During a replay, a hint at this very broker would make clients retry without a pause.
+        guard image.leadsAtOnce || image.leader != broker.nodeID || error == .fencedLeaderEpoch
+        else { return nil }
+        return (image.leader, image.leaderEpoch)
     }
 }

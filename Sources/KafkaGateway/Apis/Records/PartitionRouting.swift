@@ -66,21 +66,3 @@ extension LoopContext {
 struct UnknownTopic: Error {
     let code: ErrorCode
 }
-
-extension RequestContext {
-    /// The current leader, for a response whose `error` means that the client's metadata is outdated (KIP-951).
-    func leader(
-        after error: ErrorCode, _ topic: RequestedTopic, _ partition: Int32
-    ) -> (id: Int32, epoch: LeaderEpoch)? {
-        guard error == .notLeaderOrFollower || error == .fencedLeaderEpoch,
-            case .success(let topic) = loop.find(topic), let image = topic.partition(partition)
-        else { return nil }
-        // A replica learns of a new leader before the loops get the image.
-        let successor = broker.replica(of: topic.id, partition)?.successor
-        if let successor, successor.epoch > image.leaderEpoch { return successor }
-        // During a replay, a hint at this very broker would make clients retry without a pause.
-        guard image.leadsAtOnce || image.leader != broker.nodeID || error == .fencedLeaderEpoch
-        else { return nil }
-        return (image.leader, image.leaderEpoch)
-    }
-}

@@ -341,6 +341,9 @@ extension Produce.Pending {
                         .judge(in: context.loop)
                 }
                 context.loop.noteAppend(of: asked.records.byteCount, to: replica)
+                context.loop.count(
+                    asked.records.byteCount, of: context.connection, in: try? found.get(),
+                    areRead: false)
                 if context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount) {
                     let sequenced: SequencedBatch? = .init(asked, of: named, found, in: frame.bytes)
                     context.noteLimits(
@@ -390,11 +393,12 @@ extension Produce.Pending {
     fileprivate mutating func nameLeader(
         of topic: RequestedTopic, after error: ErrorCode, in entry: inout Entry
     ) {
-        guard context.version >= 10, let leader = context.leader(after: error, topic, entry.index)
+        guard context.version >= 10,
+            let leader = context.leader(
+                after: error, topic, entry.index, addingTo: &response.nodeEndpoints)
         else { return }
         entry.currentLeader.leaderId = leader.id
         entry.currentLeader.leaderEpoch = leader.epoch.rawValue
-        context.addAddress(of: leader.id, in: &response.nodeEndpoints)
     }
 
     /// Names records that are to blame, as many as the answer still has room for.

@@ -37,7 +37,7 @@ struct ProducerLimits {
     }
 
     /// Whether an idempotent producer can send nothing more until a request is answered.
-    fileprivate func isLastRequest(behind waitCount: Int) -> Bool {
+    func isLastRequest(behind waitCount: Int) -> Bool {
         library == .librdkafka && waitCount == 4
     }
 

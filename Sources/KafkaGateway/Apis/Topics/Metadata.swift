@@ -5,6 +5,7 @@ import ClusterMetadata
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import Relaying
 import Security
 
 /// Metadata (key 3): the brokers, and where the partitions of topics are.
@@ -35,7 +36,13 @@ package enum Metadata: Api {
         response.clusterId = context.image.clusterID
         response.controllerId = context.controllerID
         response.topics = topics(request, in: context)
-        response.brokers = addresses(for: request, response.topics, in: context).map { address in
+        var addresses: [NodeAddress] = addresses(for: request, response.topics, in: context)
+        if let standIns = StandIns(for: addresses, in: context) {
+            context.checkZone()
+            replaceLeaders(in: &response.topics, by: standIns, context.image)
+            addresses += standIns.addresses
+        }
+        response.brokers = addresses.map { address in
             var broker = MetadataResponse.Brokers()
             broker.nodeId = address.id
             broker.host = address.host
@@ -54,6 +61,20 @@ package enum Metadata: Api {
         }
         if request.includeLossCounts { addLossCounts(to: &response.topics, from: context.image) }
         return context.reply(response)
+    }
+
+    private static func replaceLeaders(
+        in entries: inout [Entry], by standIns: StandIns, _ image: MetadataImage
+    ) {
+        for index in entries.indices {
+            let id: Uuid = entries[index].topicId
+            guard image.topics[id]?.isRelayable == true else { continue }
+            for (number, partition) in entries[index].partitions.enumerated() {
+                entries[index].partitions[number].leaderId =
+                    standIns.address(of: partition.leaderId, for: partition.partitionIndex, of: id)?
+                    .id ?? partition.leaderId
+            }
+        }
     }
 
     private static func addLossCounts(to entries: inout [Entry], from image: MetadataImage) {

@@ -11,6 +11,8 @@ package struct BoundListener: Sendable {
     package let sockets: [ListeningSocket]
     /// The certificates of a listener with TLS.
     package let tls: ListenerTLS?
+    /// The broker to which its connections are relayed; nil if this broker serves them.
+    package var relayTarget: Int32?
 
     /// Binds the endpoint's addresses.
     ///

@@ -183,7 +183,9 @@ extension ClientConnection {
             loop.meter.answered(wait.api, reply, on: metered)
             lastActive = loop.events.now
             if reply.throttleMs > 0 { mute(milliseconds: Int64(reply.throttleMs)) }
-            if reply.isLast, [.produce, .offsetFetch].contains(wait.api) { end = end ?? .request }
+            if reply.isLast, ![.saslHandshake, .saslAuthenticate].contains(wait.api) {
+                end = end ?? .request
+            }
             replies.fill(ticket, with: reply)
         } else {
             waitOn(index, token: token, isTimeUp: isTimeUp)

@@ -106,7 +106,7 @@ final class ClientConnection: Channel {
                 for: client.peer.ip, at: client.listener, port: local.port),
             isForControllers: loop.context.configuration.controllerListenerNames
                 .contains(client.listener),
-            login: logsIn ? SaslLogin() : nil)
+            login: logsIn ? SaslLogin() : nil, relayingTo: client.relayTarget)
         if let inside = client.inside { info.act(for: inside.principal, at: client.peer.ip) }
         metered = MeteredConnection(from: client.peer.ip)
         self.client = client

@@ -12,18 +12,22 @@ final class ClientSocket: Sendable {
     let listener: String
     /// The certificates for the connection; nil without TLS.
     let tls: TLSContext?
+    /// The broker to which it is relayed, if it has come to a relay port.
+    let relayTarget: Int32?
     /// For a connection from inside the process: whom it acts for, and the address that it seems to have reached.
     let inside: (principal: Principal, address: SocketAddress)?
 
     init(
         _ descriptor: consuming FileDescriptor, peer: SocketAddress, listener: String,
-        tls: TLSContext? = nil, inside: (principal: Principal, address: SocketAddress)? = nil
+        tls: TLSContext? = nil, relayTarget: Int32? = nil,
+        inside: (principal: Principal, address: SocketAddress)? = nil
     ) {
         self.inside = inside
         socket = Socket(descriptor)
         self.peer = peer
         self.listener = listener
         self.tls = tls
+        self.relayTarget = relayTarget
     }
 
     /// Whether the client is on the machine that the broker runs on.

@@ -26,7 +26,7 @@ extension GatewayLoop {
         if !hasDescriptors { pauseListeners(milliseconds: Self.descriptorPauseMs) }
         let client = ClientSocket(
             descriptor, peer: peer, listener: listener.name,
-            tls: listener.tls?.renewed(now: events.now))
+            tls: listener.tls?.renewed(now: events.now), relayTarget: listener.relayTarget)
         let quota = quotaRefusal(of: peer.ip)
         let admission =
             quota.map { .refused($0.refusal) }

@@ -5,15 +5,33 @@ package import ObjectStorage
 package struct WalFolder: Sendable {
     /// The beginning of all its keys.
     package let path: String
+    /// The beginning of the keys of the objects that carry records between zones.
+    package let parcels: String
 
     /// `cluster` is the cluster's name in the object store.
-    package init(of cluster: String) { path = "\(cluster)/wal/" }
+    package init(of cluster: String) {
+        path = "\(cluster)/wal/"
+        parcels = "\(cluster)/parcels/"
+    }
 
     /// The object by which nodes recognize their cluster's store.
     package var home: String { path + "home" }
 
+    /// Throws unless the store is the one in which the controller has left the cluster's mark.
+    package func checkHome(in store: any ObjectStore) throws(ObjectStoreError) {
+        guard try !store.has(home) else { return }
+        throw .refused(
+            "it lacks \(home), so strom.tier names another store, or that object was deleted"
+        )
+    }
+
     /// The beginning of the keys of the objects with which nodes test the store.
     package var probes: String { path + "probe-" }
+
+    /// Whether an object is needed only for a moment, so that one which stays was left by a crash.
+    package func isTemporary(_ key: String) -> Bool {
+        key.hasPrefix(probes) || key.hasPrefix(parcels)
+    }
 
     /// The object that tells the writer of a WAL that it was closed.
     package func fence(of wal: Uuid) -> String { "\(path)\(wal)/fence" }

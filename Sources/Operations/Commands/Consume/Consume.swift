@@ -185,7 +185,7 @@ struct Consume: ParsableCommand {
     }
 
     func run() throws {
-        let client = try options.client()
+        let client = try options.client(movesRecords: true)
         let properties = try options.properties()
         for (place, option) in [(from, "--from"), (to, "--to")] {
             if case .time(let time)? = place { Notice.print(time, for: option) }

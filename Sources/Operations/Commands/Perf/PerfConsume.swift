@@ -26,7 +26,7 @@ struct PerfConsume: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let client = try options.client()
+        let client = try options.client(movesRecords: true)
         let source = PartitionSource(topic: topic, pattern: nil, only: [])
         let partitions = try source.partitions(by: client)
         let first = try client.offsets(.beginning, of: partitions)

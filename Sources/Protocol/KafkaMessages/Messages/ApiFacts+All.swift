@@ -107,5 +107,6 @@ extension ApiFacts {
         ApiFacts(key: 10070, name: "DescribeTable", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10071, name: "PrepareTxn", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10072, name: "AlterWal", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.controller]),
+        ApiFacts(key: 10073, name: "Relay", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
     ]
 }

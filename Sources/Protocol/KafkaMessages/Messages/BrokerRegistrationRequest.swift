@@ -25,6 +25,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
     package var hasAbandonedHistory: Bool = false
     package var isRestored: Bool = false
     package var doubtfulLogs: [DoubtfulLogs] = []
+    package var relayPorts: String = ""
 
     package init() {}
 
@@ -51,6 +52,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
             case 10021: hasAbandonedHistory = reader.bool()
             case 10022: isRestored = reader.bool()
             case 10023: doubtfulLogs = reader.structs(true, version)
+            case 10030: relayPorts = reader.string(true)
             default: break
             }
         }
@@ -91,6 +93,11 @@ package struct BrokerRegistrationRequest: RequestMessage {
         if !doubtfulLogs.isEmpty {
             writer.begin(10023, &tags)
             writer.structs(doubtfulLogs, true, version)
+            writer.end(&tags)
+        }
+        if !relayPorts.isEmpty {
+            writer.begin(10030, &tags)
+            writer.string(relayPorts, true)
             writer.end(&tags)
         }
     }

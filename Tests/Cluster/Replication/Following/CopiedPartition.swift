@@ -300,5 +300,7 @@ final class FetchNetwork: PeerNetwork {
         state.withLock { $0.wakeTime = [$0.wakeTime, time].compactMap(\.self).min() }
     }
 
+    func close(_ key: ConnectionKey) {}
+
     func stop() {}
 }

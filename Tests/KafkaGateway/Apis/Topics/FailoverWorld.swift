@@ -93,5 +93,7 @@ private final class ProbeNetwork: PeerNetwork {
 
     func wake(at time: Instant?) {}
 
+    func close(_ key: ConnectionKey) {}
+
     func stop() {}
 }

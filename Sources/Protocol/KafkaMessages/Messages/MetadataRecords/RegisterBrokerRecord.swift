@@ -26,6 +26,7 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var servedEpoch: Int64 = -1
     package var servedDirs: [Uuid] = []
     package var storedOffset: Int64 = -1
+    package var relayPorts: String = ""
 
     package init() {}
 
@@ -51,6 +52,7 @@ package struct RegisterBrokerRecord: TypedMessage {
             case 10020: servedEpoch = reader.int64()
             case 10021: servedDirs = reader.uuids(true)
             case 10022: storedOffset = reader.int64()
+            case 10030: relayPorts = reader.string(true)
             default: break
             }
         }
@@ -94,6 +96,11 @@ package struct RegisterBrokerRecord: TypedMessage {
         if storedOffset != -1 {
             writer.begin(10022, &tags)
             writer.int64(storedOffset)
+            writer.end(&tags)
+        }
+        if !relayPorts.isEmpty {
+            writer.begin(10030, &tags)
+            writer.string(relayPorts, true)
             writer.end(&tags)
         }
     }

@@ -1,0 +1,108 @@
+import Bytes
+import KafkaMessages
+import ObjectStorage
+import Relaying
+import Syscalls
+import Telemetry
+
+/// Gathers the pieces of a frame from another broker: its plain bytes, and the ranges that it names in the store.
+///
+/// It is a part of a ``Waiting``, and belongs to that loop.
+struct FrameReading {
+    typealias Outcome = Result<[ArraySlice<UInt8>], ObjectStoreError>
+
+    private enum Piece {
+        case plain(ArraySlice<UInt8>)
+        case stored(extent: Int, Range<Int>)
+    }
+
+    /// The size of the frame.
+    let byteCount: Int
+    private(set) var deadline: Instant = .distantFuture
+    private let pieces: [Piece]
+    private let extents: [StoreExtent]
+    private let cache: ExtentCache
+    /// One for each extent; empty before the downloads have begun.
+    private var downloads: [Answer<ExtentCache.Outcome>] = []
+
+    /// A frame refers to at most so many objects of a write-ahead log, and to one parcel.
+    static let maxWalObjects: Int = 16
+    /// How soon a request tries again for which there was no memory.
+    static let retryMs: Int64 = 5
+
+    /// Returns nil if a piece lies outside its extent; `plain` finds the bytes of the others.
+    init?(_ frame: RelayedFrame, _ cache: ExtentCache, plain: (Records) -> ArraySlice<UInt8>) {
+        guard frame.extents.count <= Self.maxWalObjects + 1, frame.extents.allSatisfy(cache.isValid)
+        else { return nil }
+        var pieces: [Piece] = []
+        var byteCount: Int = 0
+        for piece in frame.pieces {
+            let (extent, start, length) = (Int(piece.extent), Int(piece.start), Int(piece.length))
+            guard extent >= 0 else {
+                pieces.append(.plain(plain(piece.plain)))
+                byteCount += piece.plain.byteCount
+                continue
+            }
+            guard extent < frame.extents.count, start >= 0, length >= 0,
+                start + length <= frame.extents[extent].length
+            else { return nil }
+            pieces.append(.stored(extent: extent, start..<start + length))
+            byteCount += length
+        }
+        self.pieces = pieces
+        self.byteCount = byteCount
+        extents = frame.extents
+        self.cache = cache
+    }
+
+    var watched: [ObjectIdentifier] { downloads.map(ObjectIdentifier.init) }
+    /// A frame that waits for memory has taken none for its extents yet.
+    var keptByteCount: Int { downloads.isEmpty ? 0 : byteCount }
+
+    /// Returns nil while it waits for memory or for the store.
+    mutating func proceed(in loop: LoopContext) -> Outcome? {
+        if downloads.count < extents.count {
+            guard !loop.memory.ledger.isFull else {
+                deadline = loop.now.advanced(byMilliseconds: Self.retryMs)
+                return nil
+            }
+            let size: Int = extents.reduce(0) { $0 + Int($1.length) }
+            deadline = loop.now.advanced(byMilliseconds: RelayStore.timeoutMs(for: size))
+            downloads = extents.map { _ in Answer(to: loop) }
+            for (extent, answer) in zip(extents, downloads) { cache.read(extent, answer.give) }
+        }
+        var objects: [[UInt8]] = []
+        for download in downloads {
+            switch download.current {
+            case .success(let bytes): objects.append(bytes)
+            case .failure(let error): return .failure(error)
+            case nil:
+                return loop.now < deadline ? nil : .failure(.unavailable(RelayStore.slowness))
+            }
+        }
+        return .success(
+            pieces.map { piece in
+                switch piece {
+                case .plain(let bytes): bytes
+                case .stored(let extent, let range): objects[extent][range]
+                }
+            })
+    }
+}
+
+extension RelayedFrame {
+    mutating func append(plain records: Records) {
+        var piece: FramePiece = FramePiece()
+        piece.plain = records
+        pieces.append(piece)
+    }
+
+    mutating func append(_ range: Range<Int>, of extent: StoreExtent) {
+        if !extents.contains(extent) { extents.append(extent) }
+        var piece: FramePiece = FramePiece()
+        piece.extent = Int16(extents.firstIndex(of: extent) ?? -1)
+        piece.start = Int32(range.lowerBound)
+        piece.length = Int32(range.count)
+        pieces.append(piece)
+    }
+}

@@ -1,0 +1,194 @@
+import Bytes
+import ClusterPeers
+import KafkaMessages
+import KafkaProtocol
+import ObjectStorage
+import Relaying
+import Syscalls
+import Telemetry
+
+/// A client's request at its relay: it waits for its parcel, for the target, and for the records of the reply.
+final class RelayedRequest: Waiting {
+    private enum Stage {
+        /// The store is to have the frame by this time.
+        case packing([UInt8], Answer<ParcelWriter.Place?>, until: Instant)
+        case ready(RelayedFrame)
+        case sent
+        case reading(RelayResponse, FrameReading)
+    }
+
+    let number: Int64
+    let connection: ConnectionInfo
+    let service: RelayService
+    let parts: RelayService.Parts
+    let response: Answer<Result<PeerReply<RelayResponse>, PeerFailure>>
+    private let line: RelayLine
+    private let api: ApiKey
+    private let imageWatch: ObjectIdentifier
+    private var stage: Stage = .sent
+    /// The size of the frame, until the store or the target has it.
+    private var frameByteCount: Int
+
+    init(
+        _ frame: RawSpan, number: Int64, on line: RelayLine, _ service: RelayService,
+        _ parts: RelayService.Parts, _ context: RequestContext
+    ) {
+        self.number = number
+        self.line = line
+        self.service = service
+        self.parts = parts
+        connection = context.connection
+        api = context.header.apiKey
+        imageWatch = ObjectIdentifier(context.loop.imageWatch)
+        response = Answer(to: context.loop)
+        frameByteCount = frame.byteCount
+        if isFetch { service.fetchCount.add(1) }
+        let bytes: [UInt8] = unsafe frame.withUnsafeBytes { unsafe Array($0) }
+        guard api == .produce, !parts.store.isFailing else {
+            prepare(bytes, at: nil)
+            return
+        }
+        let place: Answer<ParcelWriter.Place?> = Answer(to: context.loop)
+        let waitMs: Int64 = parts.parcels.add(
+            .frame(bytes), for: line.target,
+            isAwaited: connection.producerLimits.isLastRequest(behind: connection.waitCount),
+            place.give)
+        stage = .packing(bytes, place, until: context.loop.now.advanced(byMilliseconds: waitMs))
+    }
+
+    deinit { if isFetch { service.fetchCount.add(-1) } }
+
+    private var isFetch: Bool { api == .fetch || api == .shareFetch }
+
+    private func prepare(_ bytes: [UInt8], at place: ParcelWriter.Place?) {
+        var frame: RelayedFrame = RelayedFrame()
+        if let place {
+            frame.append(place.start..<place.start + bytes.count, of: place.extent)
+            frameByteCount = 0
+        } else {
+            frame.append(plain: .bytes(bytes))
+            if api == .produce { service.plainBytes.add(bytes.count) }
+        }
+        stage = .ready(frame)
+    }
+
+    /// Returns what the line sends, once; nil while the parcel is under way.
+    func takeFrame() -> RelayedFrame? {
+        guard case .ready(let frame) = stage else { return nil }
+        stage = .sent
+        return frame
+    }
+
+    // MARK: Waiting
+
+    var deadline: Instant {
+        switch stage {
+        case .packing(_, _, let end): end
+        case .ready, .sent: .distantFuture
+        case .reading(_, let reading): reading.deadline
+        }
+    }
+
+    var watched: [ObjectIdentifier] {
+        switch stage {
+        case .packing(_, let place, _):
+            [ObjectIdentifier(place), ObjectIdentifier(line), imageWatch]
+        case .ready, .sent: [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
+        case .reading(_, let reading): reading.watched
+        }
+    }
+
+    var keptByteCount: Int {
+        if case .reading(_, let reading) = stage { reading.keptByteCount } else { frameByteCount }
+    }
+
+    /// A producer with acks=0 may close its connection as soon as it has sent its records.
+    var isAwaitedAtStop: Bool { api == .produce }
+    /// The target holds a request back if its predecessor needs that.
+    var allowsPipelining: Bool { true }
+
+    func finish(in loop: LoopContext) -> Reply? {
+        guard number < line.brokenAt else { return .hangUp }
+        if let reply = proceed(in: loop) { return reply }
+        return loop.endsWaits ? fail(in: loop) : nil
+    }
+
+    func abandon() { line.abandon() }
+
+    private func proceed(in loop: LoopContext) -> Reply? {
+        switch stage {
+        case .packing(let bytes, let answer, let end):
+            let place: ParcelWriter.Place?? = answer.current
+            guard line.isTargetLive(in: loop) else { return fail(in: loop) }
+            if place == nil {
+                guard loop.now >= end else { return nil }
+                parts.store.noteFailure(RelayStore.slowness, at: loop.now)
+            }
+            prepare(bytes, at: place ?? nil)
+            line.sendReady(in: loop)
+            return nil
+        case .ready, .sent:
+            switch response.current {
+            case nil: return line.isTargetLive(in: loop) ? nil : fail(in: loop)
+            case .success(let reply): return take(reply, in: loop)
+            case .failure(let failure): return fail(because: "\(failure)", in: loop)
+            }
+        case .reading(let response, var reading):
+            let outcome: FrameReading.Outcome? = reading.proceed(in: loop)
+            stage = .reading(response, reading)
+            switch outcome {
+            case nil: return nil
+            case .success(let pieces): return reply(response, pieces, reading.byteCount)
+            case .failure(let error):
+                parts.store.noteFailure(error.reason, at: loop.now)
+                return fail(in: loop)
+            }
+        }
+    }
+
+    private func take(_ reply: PeerReply<RelayResponse>, in loop: LoopContext) -> Reply? {
+        let response: RelayResponse = reply.response
+        switch ErrorCode(rawValue: response.errorCode) {
+        case .none: break
+        case .kafkaStorageError:
+            parts.store.noteFailure(
+                "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")",
+                at: loop.now)
+            return fail(in: loop)
+        case let code: return fail(because: response.errorMessage ?? "\(code)", in: loop)
+        }
+        guard let reading = FrameReading(response.frame, parts.extents, plain: reply.bytes) else {
+            return fail(because: "its response is malformed", in: loop)
+        }
+        if response.isLast { line.breakOff(at: number + 1, in: loop) }
+        line.noteAnswer(to: number)
+        stage = .reading(response, reading)
+        return proceed(in: loop)
+    }
+
+    private func reply(_ response: RelayResponse, _ pieces: [ArraySlice<UInt8>], _ byteCount: Int)
+        -> Reply
+    {
+        var writer: ByteWriter = ByteWriter(capacity: byteCount)
+        for piece in pieces { unsafe writer.write(piece.span.bytes) }
+        let reply: Reply = Reply(
+            writer, slices: [], throttleMs: response.throttleTimeMs,
+            errors: response.errors.map { ($0.code, Int($0.count)) })
+        reply.isLast = response.isLast
+        return reply
+    }
+
+    /// Ends the client's connection, as the crash of a leader would; the client then sends again.
+    private func fail(in loop: LoopContext) -> Reply {
+        line.breakOff(at: number, in: loop)
+        return .hangUp
+    }
+
+    private func fail(because reason: String, in loop: LoopContext) -> Reply {
+        loop.warnings.warn(
+            about: "relay to \(line.target)", now: loop.now,
+            "a client cannot be relayed to a broker; its connection is closed",
+            ["broker": "\(line.target)", "reason": reason, "peer": "\(connection.peerAddress)"])
+        return fail(in: loop)
+    }
+}

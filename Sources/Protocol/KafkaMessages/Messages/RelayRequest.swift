@@ -1,0 +1,84 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10073_Relay.txt.
+package import Bytes
+
+/// The request of Relay.
+package struct RelayRequest: RequestMessage {
+    package typealias Response = RelayResponse
+    package static var apiKey: Int16 { 10073 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var sequence: Int64 = 0
+    package var client: Client? = nil
+    package var maxRecordBytes: Int32 = 0
+    package var wantsPlainBytes: Bool = false
+    package var frame: RelayedFrame = RelayedFrame()
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        sequence = reader.int64()
+        client = reader.optionalStruct(version)
+        maxRecordBytes = reader.int32()
+        wantsPlainBytes = reader.bool()
+        frame = RelayedFrame(fieldsFrom: &reader, version: version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.int64(sequence)
+        writer.optionalStruct(client, version)
+        writer.int32(maxRecordBytes)
+        writer.bool(wantsPlainBytes)
+        frame.encode(to: &writer, version: version)
+        writer.noTags(true)
+    }
+
+    /// What `client` holds.
+    package struct Client: Fields {
+        package var relayId: Int32 = 0
+        package var principalType: String = ""
+        package var principalName: String = ""
+        package var groups: [String] = []
+        package var usesToken: Bool = false
+        package var hostAddress: [UInt8] = []
+        package var port: UInt16 = 0
+        package var listener: String = ""
+        package var securityProtocol: Int16 = 0
+        package var softwareName: String = ""
+        package var softwareVersion: String = ""
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            relayId = reader.int32()
+            principalType = reader.string(true)
+            principalName = reader.string(true)
+            groups = reader.strings(true)
+            usesToken = reader.bool()
+            hostAddress = reader.bytes(true)
+            port = reader.uint16()
+            listener = reader.string(true)
+            securityProtocol = reader.int16()
+            softwareName = reader.string(true)
+            softwareVersion = reader.string(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(relayId)
+            writer.string(principalType, true)
+            writer.string(principalName, true)
+            writer.strings(groups, true)
+            writer.bool(usesToken)
+            writer.bytes(hostAddress, true)
+            writer.uint16(port)
+            writer.string(listener, true)
+            writer.int16(securityProtocol)
+            writer.string(softwareName, true)
+            writer.string(softwareVersion, true)
+            writer.noTags(true)
+        }
+    }
+}

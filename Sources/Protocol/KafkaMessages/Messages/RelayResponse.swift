@@ -1,0 +1,59 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10073_Relay.txt.
+package import Bytes
+
+/// The response of Relay.
+package struct RelayResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10073 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var throttleTimeMs: Int32 = 0
+    package var errorCode: Int16 = 0
+    package var errorMessage: String? = nil
+    package var isLast: Bool = false
+    package var errors: [Errors] = []
+    package var frame: RelayedFrame = RelayedFrame()
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        throttleTimeMs = reader.int32()
+        errorCode = reader.int16()
+        errorMessage = reader.optionalString(true, nullable: true)
+        isLast = reader.bool()
+        errors = reader.structs(true, version)
+        frame = RelayedFrame(fieldsFrom: &reader, version: version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.int32(throttleTimeMs)
+        writer.errorCode(errorCode)
+        writer.optionalString(errorMessage, true, nullable: true)
+        writer.bool(isLast)
+        writer.structs(errors, true, version)
+        frame.encode(to: &writer, version: version)
+        writer.noTags(true)
+    }
+
+    /// What one of `errors` holds.
+    package struct Errors: Fields {
+        package var code: Int16 = 0
+        package var count: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            code = reader.int16()
+            count = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int16(code)
+            writer.int32(count)
+            writer.noTags(true)
+        }
+    }
+}

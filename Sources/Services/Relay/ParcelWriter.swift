@@ -1,0 +1,200 @@
+import Bytes
+import ClusterBroker
+import Configuration
+package import KafkaMessages
+package import LogEngine
+import ObjectStorage
+import Scheduling
+import Syscalls
+import Telemetry
+
+/// Collects bytes for brokers in other zones, and uploads them together as one object: a parcel.
+///
+/// A parcel leaves by the interval and the size of the write-ahead log. It has one extent for each receiver, which so
+/// downloads all that is meant for it with one request. Any thread may add to it.
+package final class ParcelWriter: Sendable {
+    /// What a parcel can carry.
+    package enum Content: Sendable {
+        /// A client's Produce.
+        case frame([UInt8])
+        /// The records of a reply, one after the other.
+        case slices([FileSlice])
+
+        fileprivate var byteCount: Int {
+            switch self {
+            case .frame(let bytes): bytes.count
+            case .slices(let slices): slices.reduce(0) { $0 + $1.count }
+            }
+        }
+    }
+
+    /// Where the store has a content.
+    package struct Place: Sendable {
+        package let extent: StoreExtent
+        /// Counted from the beginning of the extent.
+        package let start: Int
+    }
+
+    private struct Item {
+        let content: Content
+        let receiver: Int32
+        let done: @Sendable (Place?) -> Void
+    }
+
+    private struct State {
+        var items: [Item] = []
+        var byteCount: Int = 0
+        /// The size at which the parcel leaves at once.
+        var fullBytes: Int = .max
+        /// Whether a producer can send nothing more before it leaves.
+        var isAwaited: Bool = false
+        var lastDeparture: Instant?
+        var hasTimer: Bool = false
+        var nextNumber: Int = 0
+        /// The parcels that are not deleted yet, oldest first.
+        var stored: [(key: String, time: Instant)] = []
+        var isDeleting: Bool = false
+    }
+
+    let count: Tally = Tally()
+    let byteCount: Tally = Tally()
+    private let store: RelayStore
+    private let settings: DisklessConfiguration
+    private weak let broker: BrokerCore?
+    private let state: Lock<State> = Lock(State())
+
+    /// A consumer that lags gets a little less than 1 MiB of a partition at a time, and should not wait for the interval.
+    private static let fullReplyBytes: Int = 512 << 10
+
+    init(_ store: RelayStore, on broker: BrokerCore) {
+        self.store = store
+        self.broker = broker
+        settings = broker.configuration.diskless
+    }
+
+    /// Adds a content to the next parcel, and returns how many milliseconds the caller should wait for it.
+    ///
+    /// `done` is called on any thread, and gets nil if the content is not in the store.
+    package func add(
+        _ content: Content, for receiver: Int32, isAwaited: Bool = false,
+        _ done: @escaping @Sendable (Place?) -> Void
+    ) -> Int64 {
+        let size: Int = content.byteCount
+        let fullBytes: Int = if case .slices = content { Self.fullReplyBytes } else { .max }
+        state.withLock { state in
+            state.items.append(Item(content: content, receiver: receiver, done: done))
+            state.byteCount += size
+            state.fullBytes = min(state.fullBytes, fullBytes, settings.maxBufferBytes)
+            state.isAwaited = state.isAwaited || isAwaited
+        }
+        proceed()
+        return settings.commitIntervalMs + RelayStore.timeoutMs(for: size + settings.maxBufferBytes)
+    }
+
+    /// Uploads the parcel if it is due; the first one after a pause leaves at once.
+    private func proceed(byTimer: Bool = false) {
+        let now: Instant = store.clock()
+        var waitMs: Int64?
+        let parcel: (key: String, items: [Item])? = state.withLock { state in
+            if byTimer { state.hasTimer = false }
+            guard !state.items.isEmpty else { return nil }
+            let intervalMs: Int64 = settings.commitIntervalMs / (state.isAwaited ? 2 : 1)
+            let leftMs: Int64 =
+                state.lastDeparture.map { intervalMs - now.milliseconds(since: $0) } ?? 0
+            guard leftMs <= 0 || state.byteCount >= state.fullBytes else {
+                if !exchange(&state.hasTimer, with: true) { waitMs = leftMs }
+                return nil
+            }
+            let key: String = "\(store.parcels)\(state.nextNumber)"
+            state.nextNumber += 1
+            state.stored.append((key, now))
+            state.lastDeparture = now
+            state.byteCount = 0
+            state.fullBytes = .max
+            state.isAwaited = false
+            return (key, exchange(&state.items, with: []))
+        }
+        if let waitMs {
+            broker?.later(withinMs: waitMs) { [weak self] in self?.proceed(byTimer: true) }
+        }
+        guard let (key, items) = parcel else { return }
+        store.uploads.add { [self] in
+            let places: [Place?] = store.isFailing ? [] : upload(items, as: key)
+            for (index, item) in items.enumerated() {
+                item.done(places.isEmpty ? nil : places[index])
+            }
+        }
+    }
+
+    /// Returns the place of each item, or none after a failure; an item whose file cannot be read has no place.
+    private func upload(_ items: [Item], as key: String) -> [Place?] {
+        let size: Int = items.reduce(0) { $0 + $1.content.byteCount }
+        store.memory.enter(size)
+        defer { store.memory.enter(-size) }
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(size)
+        var places: [Place?] = items.map { _ in nil }
+        for receiver in Set(items.map(\.receiver)).sorted() {
+            let first: Int = bytes.count
+            var starts: [Int: Int] = [:]
+            for (index, item) in items.enumerated() where item.receiver == receiver {
+                let start: Int = bytes.count
+                append(item.content, to: &bytes)
+                if bytes.count - start == item.content.byteCount { starts[index] = start - first }
+            }
+            let extent: StoreExtent = StoreExtent(
+                key, first..<bytes.count,
+                checksum: CRC32C.checksum(unsafe bytes.span.bytes.extracting(droppingFirst: first)))
+            for (index, start) in starts { places[index] = Place(extent: extent, start: start) }
+        }
+        if case .failure(let error) = store.call({ try $0.put(key, bytes) }) {
+            store.noteFailure(error.reason, at: store.clock())
+            return []
+        }
+        count.add(1)
+        byteCount.add(bytes.count)
+        return places
+    }
+
+    private func append(_ content: Content, to bytes: inout [UInt8]) {
+        switch content {
+        case .frame(let frame): bytes += frame
+        case .slices(let slices):
+            for slice in slices {
+                bytes +=
+                    (try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)) ?? []
+            }
+        }
+    }
+
+    /// Deletes the parcels that have left so long ago; the next call tries again after a failure.
+    func delete(olderThanMs ageMs: Int64, at now: Instant) {
+        let keys: [String] = state.withLock { state in
+            let old = state.stored.prefix { now.milliseconds(since: $0.time) >= ageMs }
+            return old.isEmpty || exchange(&state.isDeleting, with: true) ? [] : old.map(\.key)
+        }
+        guard !keys.isEmpty else { return }
+        store.uploads.add { [self] in
+            let outcome: Result<Void, ObjectStoreError> = store.call {
+                try $0.deleteInAnyOrder(keys)
+            }
+            // What the store refuses is left to the sweep, which reports it.
+            let isOpen: Bool = if case .failure(.unavailable) = outcome { true } else { false }
+            state.withLock { state in
+                state.isDeleting = false
+                if !isOpen { state.stored.removeFirst(keys.count) }
+            }
+        }
+    }
+}
+
+extension StoreExtent {
+    /// A range of an object, with the CRC-32C of its bytes.
+    package init(_ key: String, _ range: Range<Int>, checksum: UInt32) {
+        self.init()
+        self.key = key
+        start = Int32(range.lowerBound)
+        length = Int32(range.count)
+        self.checksum = checksum
+    }
+}

@@ -1,0 +1,166 @@
+import Bytes
+package import ClusterBroker
+import ClusterMetadata
+import Configuration
+package import Diskless
+package import LogTier
+package import ObjectStorage
+import Syscalls
+package import Telemetry
+
+/// Keeps the records of diskless topics from crossing zones: the object store carries them, and the network only says
+/// where they are.
+///
+/// A broker in the client's zone relays its connection to the leader. The gateway does that (`RelayLine`, `Relay`); this
+/// service has what all its loops share. docs/internals/relays.md explains the protocol.
+package final class RelayService: Service {
+    /// What uses the store; it is made for the first relayed request.
+    package struct Parts: Sendable {
+        package let store: RelayStore
+        package let parcels: ParcelWriter
+        package let extents: ExtentCache
+        package let places: WalPlaces
+    }
+
+    package let traffic: ZoneTraffic = ZoneTraffic()
+    /// Counts the records that this broker has sent to another one as plain bytes.
+    package let plainBytes: Tally = Tally()
+    /// How many fetches of this broker's clients wait for a leader in another zone.
+    package let fetchCount: Tally = Tally()
+    private let store: (any ObjectStore)?
+    private let parcelMs: Int64
+    private let context: ServiceContext
+    private let parts: Lock<Parts?> = Lock(nil)
+    private let lineCount: Lock<Int> = Lock(0)
+
+    private static let counters: [Metric] = [
+        Metric(
+            "strom_relay_parcels_total", .counter,
+            help: "Objects that this broker has uploaded to carry records to another zone."),
+        Metric("strom_relay_parcel_bytes_total", .counter, help: "Size of these objects."),
+        Metric(
+            "strom_relay_downloads_total", .counter,
+            help: "Requests to the object store for records from another zone."),
+        Metric(
+            "strom_relay_plain_bytes_total", .counter,
+            help: "Relayed records that this broker has sent to another zone, because the object "
+                + "store failed."),
+    ]
+
+    /// The service of a node with this store.
+    package static func factory(_ store: (any ObjectStore)?, limits: WalLimits) -> ServiceFactory {
+        ServiceFactory(metrics: [ZoneTraffic.total, ZoneTraffic.byClient] + counters) {
+            RelayService(store, parcelMs: limits.parcelMs, $0)
+        }
+    }
+
+    private init(_ store: (any ObjectStore)?, parcelMs: Int64, _ context: ServiceContext) {
+        self.store = store
+        self.parcelMs = parcelMs
+        self.context = context
+    }
+
+    /// Returns nil while the cluster has no name in the store, and so no diskless topic.
+    package func parts(on broker: BrokerCore) -> Parts? {
+        if let made = parts.withLock({ $0 }) { return made }
+        guard let name = broker.image.tierName,
+            let places = broker.service(DisklessService.self)?.places
+        else { return nil }
+        return parts.withLock { parts in
+            if let parts { return parts }
+            let store = RelayStore(store, of: name, process: broker.incarnation, context)
+            parts = Parts(
+                store: store, parcels: ParcelWriter(store, on: broker),
+                extents: ExtentCache(store, context.memory), places: places)
+            return parts
+        }
+    }
+
+    /// Returns a number that no other connection of this process has.
+    package func nextLineNumber() -> Int {
+        lineCount.withLock { count in
+            count += 1
+            return count
+        }
+    }
+
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        guard context.configuration.rack != nil || store != nil else { return [] }
+        return [
+            PeriodicTask(everyMs: 1000) { [self] round in
+                review(broker.image, at: round.now)
+                guard let parts = parts.withLock({ $0 }) else { return }
+                parts.store.probeIfDue(at: round.now)
+                parts.extents.expire(at: round.now)
+            },
+            PeriodicTask(everyMs: parcelMs / 6) { [self] round in
+                parts.withLock { $0 }?.parcels.delete(olderThanMs: parcelMs, at: round.now)
+            },
+        ]
+    }
+
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
+        traffic.write(to: &page)
+        let parts: Parts? = parts.withLock { $0 }
+        let tallies: [Tally?] = [
+            parts?.parcels.count, parts?.parcels.byteCount, parts?.extents.downloadCount,
+            plainBytes,
+        ]
+        for (metric, tally) in zip(Self.counters, tallies) {
+            page.begin(metric)
+            page.sample(value: Int64(tally?.value ?? 0))
+        }
+    }
+
+    package func stop() { parts.withLock { $0 }?.store.stop() }
+
+    // MARK: Alerts
+
+    private func review(_ image: MetadataImage, at now: Instant) {
+        let crossing: [NodeAlert] = traffic.review(in: image, at: now)
+        for alert in context.alerts.all(of: .crossingZones).dropFirst(crossing.count) {
+            context.alerts.clear(.crossingZones, subject: alert.subject)
+        }
+        for alert in crossing { context.alerts.raise(alert) }
+        guard let (problem, advice) = flaw(in: image) else {
+            context.alerts.clear(.unfitRelay, subject: RelayPorts.setting)
+            return
+        }
+        let alert: NodeAlert = NodeAlert(
+            .unfitRelay, subject: RelayPorts.setting, problem: problem, advice: advice)
+        if context.alerts.raise(alert) { context.log.warning(problem, ["advice": advice]) }
+    }
+
+    /// Why this broker's ports do not serve for every broker in another zone.
+    private func flaw(in image: MetadataImage) -> (problem: String, advice: String)? {
+        let ports: RelayPorts = context.configuration.diskless.relayPorts
+        guard !ports.ranges.isEmpty, let own = image.brokers[context.configuration.nodeID],
+            own.isUsable
+        else { return nil }
+        guard image.clusterVersion >= 3 else {
+            return ("strom.relay.ports has no effect yet", "Run `strom cluster upgrade`.")
+        }
+        guard own.relayPorts == ports else {
+            return (
+                "the cluster does not know this broker's strom.relay.ports",
+                "A controller of an older version has registered it. Restart this broker."
+            )
+        }
+        let others: [Int32] = image.brokers.values.filter { $0.rack != own.rack }.map(\.id)
+        let large: [Int32] = (others + [own.id]).filter { !RelayPorts.nodeIDs.contains($0) }
+        if let id = large.min() {
+            return (
+                "records cross zones, because broker \(id) has too large an id for a relay",
+                "Relays and their leaders need a node.id below 1000."
+            )
+        }
+        for (listener, range) in ports.ranges.sorted(by: { $0.key < $1.key }) {
+            guard let id = others.max(), ports.port(for: id, on: listener) == nil else { continue }
+            return (
+                "records cross zones, because strom.relay.ports has no port for broker \(id)",
+                "Give \(listener) at least \(id + 1) ports instead of \(range.count), and restart."
+            )
+        }
+        return nil
+    }
+}
