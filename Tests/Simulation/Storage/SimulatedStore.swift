@@ -61,6 +61,7 @@ package final class SimulatedStore: ObjectStore {
         var landingChance = 0.3
         var unlisted: Set<String> = []
         var denied: Set<String> = []
+        var spoiled: (prefix: String, chance: Double) = ("", 0)
     }
 
     private let state: Lock<State>
@@ -116,6 +117,11 @@ package final class SimulatedStore: ObjectStore {
     package func denyOnce(_ keys: [String]) { state.withLock { $0.denied.formUnion(keys) } }
 
     package func forgetDenials() { state.withLock { $0.denied = [] } }
+
+    /// Has some of the uploads with this prefix report a success, and vanish or have a bit flipped.
+    package func spoilUploads(under prefix: String, chance: Double) {
+        state.withLock { $0.spoiled = (prefix, chance) }
+    }
 
     /// Whether the next call is to hang.
     package func hangs() -> Bool { state.withLock { $0.happens($0.faults.hangs) } }
@@ -182,6 +188,10 @@ package final class SimulatedStore: ObjectStore {
                 throw .unavailable("the time is up")
             }
             state.land(stored, as: key)
+            if key.hasPrefix(state.spoiled.prefix), state.happens(state.spoiled.chance) {
+                state.objects[key]?[state.random.number(in: stored.indices)] ^= 1
+                if state.random.happens(0.5) { state.objects[key] = nil }
+            }
             if isLost || state.random.happens(state.faults.lostAnswers) {
                 throw .unavailable("the answer was lost")
             }

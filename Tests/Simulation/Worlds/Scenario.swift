@@ -61,6 +61,16 @@ package struct Scenario: Sendable, CustomStringConvertible {
                 seed: seed, hasRegistry: seed % 10 == 8, hasLake: seed % 10 == 7,
                 hasQueues: seed % 10 == 6, isSmall: true, isDiskless: true)
         },
+        Scenario(
+            "zones", seeds: 30, steps: 14,
+            minEventsPerSeed: [
+                "relayed batches": 10, "reads of WALs": 3, "reads of parcels": 1, "plain frames": 1,
+            ]
+        ) { seed in
+            try ClusterWorld(
+                seed: seed, hasQueues: seed % 8 == 6, isSmall: true, isDiskless: true,
+                hasZones: true)
+        },
         Scenario("keyed", seeds: 25, steps: 20) { try KeyedWorld(seed: $0) },
         Scenario("mirror", seeds: 30, steps: 16) { try MirrorWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },

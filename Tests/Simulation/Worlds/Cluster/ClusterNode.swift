@@ -139,6 +139,9 @@ final class ClusterNode {
                 store: link.map { $0 as any ObjectStore } ?? world.store, lake: world.lake,
                 keys: SimulatedKeyStore.self,
                 segmentsInPage: 3, walLimits: world.diskless?.limits ?? WalLimits())
+            if let relays = stage.relays {
+                environment.services.append(ServiceFactory { _ in RelayWitness(relays) })
+            }
             environment.archive = try MetadataTakeover(startup, directories, link)?.run(
                 awaitBroker: {}, pause: { _ in })
             link?.isStarting = false

@@ -9,6 +9,7 @@ struct ClusterSettings {
     private(set) var namesVoters: Bool
     /// How many nodes found the cluster; the settings name only these.
     private(set) var founders: Int
+    var hasZones = false
     private var environment: [String: String] = [:]
     private var values = [
         "num.recovery.threads.per.data.dir": "1", "offsets.topic.num.partitions": "1",
@@ -87,6 +88,11 @@ struct ClusterSettings {
         values["log.dirs"] = node.paths.joined(separator: ",")
         values["listeners"] = "PLAINTEXT://\(node.address)"
         values["advertised.listeners"] = values["listeners"]
+        if hasZones {
+            let first = RelayChecker.firstPort
+            values["broker.rack"] = RelayChecker.zone(of: node.id)
+            values["strom.relay.ports"] = "\(first)-\(first + RelayChecker.portCount - 1)"
+        }
         let named = machines.prefix(founders).map { founder in
             // A copy of a node has taken its place in its own settings.
             let address = founder.id == node.id ? node.address : founder.address

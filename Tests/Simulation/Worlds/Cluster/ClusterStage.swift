@@ -31,7 +31,11 @@ final class ClusterStage: Sendable {
 
     let state: Lock<State>
 
-    init(nodes: Int, seed: UInt64) {
+    /// Nil unless the brokers are in zones.
+    let relays: RelayChecker?
+
+    init(nodes: Int, seed: UInt64, relays: RelayChecker? = nil) {
+        self.relays = relays
         state = Lock(
             State(
                 random: SeededGenerator(seed: seed), network: QuorumNetwork(of: nodes),

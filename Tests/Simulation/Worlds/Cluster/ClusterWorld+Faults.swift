@@ -58,6 +58,7 @@ extension ClusterWorld {
         try changeQueue()
         try disturbBalance()
         try diskless?.takeStep(in: self)
+        disturbRelays()
     }
 
     /// Repairs the network and the disks, and has paused processes go on.
@@ -68,6 +69,7 @@ extension ClusterWorld {
             state.network.lateness = 0
         }
         diskless?.endFaults(in: self)
+        store?.spoilUploads(under: "", chance: 0)
         store?.faults = SimulatedStore.Faults()
         lake?.faults = SimulatedStore.Faults()
         // Hudi takes no commit from a clock that is far ahead of the others.

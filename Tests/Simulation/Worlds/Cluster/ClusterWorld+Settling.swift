@@ -29,7 +29,10 @@ extension ClusterWorld {
         try settleSchemas()
         try settleLake()
         try settleQueue()
-        if let diskless { return try diskless.settle(self) }
+        if let diskless {
+            try diskless.settle(self)
+            return try settleRelays()
+        }
         let own = ["__cluster_metadata-0", "\(TopicName.consumerOffsets)-0"]
         for directory in own + recordDirectories + transactionDirectories {
             var logs = EqualLogs(of: directory)

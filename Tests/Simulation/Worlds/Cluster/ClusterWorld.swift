@@ -24,6 +24,7 @@ internal import Telemetry
 /// - `ClusterWorld+Balance`: automatic balancing
 /// - `ClusterWorld+Tier`: the object store
 /// - `Diskless`: write-ahead logs and metadata in that store, wiped disks, rival controllers
+/// - `ClusterWorld+Zones`, `Zones`: relayed clients
 /// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
@@ -92,7 +93,8 @@ package final class ClusterWorld: SeededWorld {
     /// One that `isSmall` has three nodes, short time-outs and no operator.
     package init(
         seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
-        hasBalancer: Bool = false, isSmall: Bool = false, isDiskless: Bool = false
+        hasBalancer: Bool = false, isSmall: Bool = false, isDiskless: Bool = false,
+        hasZones: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
@@ -103,20 +105,21 @@ package final class ClusterWorld: SeededWorld {
         plan = hasRegistry || hasBalancer || isSmall ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(
-            nodes: count + plan.count + (diskless?.rivalsLeft ?? 0), seed: random.next())
+            nodes: count + plan.count + (diskless?.rivalsLeft ?? 0), seed: random.next(),
+            relays: hasZones ? RelayChecker(reportingTo: checkers.records) : nil)
         rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(isDiskless ? 0.6 : 0.3) || hasLake || hasQueues
-        hasGroups = workload.happens(0.3)
-        hasRenewedTopic = workload.happens(0.3)
+        hasGroups = workload.happens(0.3) && !hasZones
+        hasRenewedTopic = workload.happens(0.3) && !hasZones
         let store =
             workload.happens(0.4) || isDiskless ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
         lake = hasLake ? store ?? SimulatedStore(seed: seed) : nil
         lakeFormats = seed % 5 == 2 ? "delta,hudi,paimon" : "iceberg"
         journal = Journal.Limits(forSeed: seed)
-        hasKeys = workload.happens(0.3)
+        hasKeys = workload.happens(0.3) && !hasZones
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
@@ -124,6 +127,7 @@ package final class ClusterWorld: SeededWorld {
         if hasLake, store == nil { settings.nameLake() }
         if let diskless { settings.doWithoutDisks(hasArchive: diskless.hasArchive) }
         if hasQueues { settings.shortenLocks() }
+        settings.hasZones = hasZones
         if hasBalancer {
             settings.balanceQuickly()
             checkers.balance = BalancedPartitions()
@@ -144,6 +148,8 @@ package final class ClusterWorld: SeededWorld {
         for node in machines { node.end() }
         stage.clear()
     }
+
+    package var eventCounts: [String: Int] { stage.relays?.eventCounts ?? [:] }
 
     func note(_ line: String) {
         trace.append("\(trace.count) \(stage.now / 1_000) ms: \(line)")

@@ -45,6 +45,11 @@ final class SimulatedProcess: @unchecked Sendable {
         self.stage = stage
         self.checkers = checkers
         gateway = try SimulatedGateway(for: broker, seed: stage.draw { $0.next() })
+        guard let witness = broker.service(RelayWitness.self) else { return }
+        witness.process = self
+        gateway.context.table = gateway.context.table.adding([
+            .init(WitnessedProduce.self, needs: [])
+        ])
     }
 
     var now: Instant { stage.instant(at: node) }

@@ -10,15 +10,15 @@ internal import ServiceApis
 struct EncodedRequest<Answer: Sendable>: Sendable {
     let apiKey: ApiKey
     /// Header and body, without the size in front.
-    let frame: [UInt8]
+    private(set) var frame: [UInt8]
     /// Reads header and body of the reply; nil if they are malformed.
-    let read: @Sendable (ArraySlice<UInt8>) -> Answer?
+    private(set) var read: @Sendable (ArraySlice<UInt8>) -> Answer?
 
     private static var correlationID: Int32 { 7 }
 
     /// Encodes a request, by default in the newest version that brokers answer.
     init<Request: RequestMessage>(
-        _ request: Request, version: Int16? = nil,
+        _ request: Request, version: Int16? = nil, from clientID: String = "simulation",
         _ interpret: @escaping @Sendable (PeerReply<Request.Response>) -> Answer
     ) {
         apiKey = ApiKey(rawValue: Request.apiKey)
@@ -26,7 +26,7 @@ struct EncodedRequest<Answer: Sendable>: Sendable {
         let version = version ?? min(Request.versions.upperBound, answered)
         let id = Self.correlationID
         let buffer = PeerFrame.request(
-            request, version: version, correlationID: id, clientID: "simulation")
+            request, version: version, correlationID: id, clientID: clientID)
         frame = Array([UInt8](copying: buffer).dropFirst(4))
         read = { bytes in
             let frame = PeerFrame(bytes: bytes)
@@ -35,6 +35,17 @@ struct EncodedRequest<Answer: Sendable>: Sendable {
             else { return nil }
             return interpret(PeerReply(response, frame: bytes))
         }
+    }
+
+    /// The same request with a correlation id of its own.
+    func numbered(_ number: Int32) -> Self {
+        let usual = Array(frame[4..<8])
+        let own = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: number >> $0) }
+        var request = self
+        request.frame.replaceSubrange(4..<8, with: own)
+        request.read = { [read] in $0.starts(with: own) ? read((usual + $0.dropFirst(4))[...]) : nil
+        }
+        return request
     }
 }
 

@@ -57,12 +57,14 @@ final class SimulatedGateway {
 
     /// Takes a connection; `closed` is called once if the broker closes it.
     func accept(
-        on listener: String, port: UInt16, closed: @escaping () -> Void
+        on listener: String, port: UInt16, relayingTo target: Int32? = nil,
+        closed: @escaping () -> Void
     ) -> ServedConnection {
         let info = ConnectionInfo(
             listener: listener, localAddress: SocketAddress(ip: .loopback4, port: port),
             peerAddress: SocketAddress(ip: .loopback4, port: 0),
-            isForControllers: context.configuration.controllerListenerNames.contains(listener))
+            isForControllers: context.configuration.controllerListenerNames.contains(listener),
+            relayingTo: target)
         let connection = ServedConnection(info, closed: closed)
         connections.append(connection)
         return connection

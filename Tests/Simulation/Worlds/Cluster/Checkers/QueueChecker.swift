@@ -15,8 +15,8 @@ final class QueueChecker: @unchecked Sendable {
     /// Who has given a record to whom.
     struct Lock {
         let connection: SimulatedConnection
-        /// The machine, its process and the leader epoch.
-        let leader: [Int]
+        /// The machine, its process and the leader epoch; nil if a relay has hidden them.
+        let leader: [Int]?
         let askedAt: Int64
     }
 
@@ -43,7 +43,8 @@ final class QueueChecker: @unchecked Sendable {
             checkers.report("SH1", "\(place) was finished, and is delivered again")
         }
         // The clocks of the machines drift.
-        if let held = history.lock, held.leader == lock.leader, held.connection.isOpen,
+        if let held = history.lock, held.leader != nil, held.leader == lock.leader,
+            held.connection.isOpen,
             now < min(held.askedAt, lock.askedAt) + Self.lockMs * 800
         {
             checkers.report("SH2", "\(place) is locked, and is delivered again")

@@ -10,6 +10,8 @@ extension ClusterStage {
         let address: PeerAddress
         let machine: Int
         let name: String
+        /// The broker to which a relay port leads.
+        var relayTarget: Int32?
     }
 
     /// Makes new connections to an address reach a listener of a machine, instead of whoever had
@@ -27,7 +29,13 @@ extension ClusterStage {
     }
 
     func listener(at address: PeerAddress) -> Listener? {
-        state.withLock { $0.listeners.first { $0.address == address } }
+        let listeners = state.withLock { $0.listeners }
+        guard relays != nil, address.port >= RelayChecker.firstPort else {
+            return listeners.first { $0.address == address }
+        }
+        var listener = listeners.first { $0.address.host == address.host }
+        listener?.relayTarget = Int32(address.port - RelayChecker.firstPort)
+        return listener
     }
 
     /// What the wall clock of the machine with an address says.
@@ -57,6 +65,13 @@ extension ClusterStage {
         state.withLock { state in
             state.connections.removeAll { !$0.isOpen }
             state.connections.append(connection)
+        }
+    }
+
+    /// Breaks the connections from relays to their targets, as a firewall might; requests under way may be lost.
+    func resetRelays() {
+        for connection in state.withLock({ $0.connections }) where connection.isOfRelay {
+            connection.breakOff()
         }
     }
 

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import ClusterMetadata
 internal import ClusterPeers
 internal import KafkaMessages
 internal import KafkaProtocol
@@ -35,7 +36,15 @@ extension ClusterStage {
         _ done: @escaping @Sendable (PartitionRoute?) -> Void
     ) {
         later(pause) { [self] in
-            send(topic.metadataRequest, timeoutMs: 300) { done($0?[partition]) }
+            var request = topic.metadataRequest
+            // Real clients find their coordinators by FindCoordinator, which names no stand-in.
+            if let relays, !TopicName.isInternal(topic.name) {
+                let zone = draw { $0.pick(RelayChecker.zones) }
+                request = PartitionRoute.request(for: topic.id, from: zone) {
+                    relays.check($0, toldTo: zone)
+                }
+            }
+            send(request, timeoutMs: 300) { done($0?[partition]) }
         }
     }
 

@@ -9,14 +9,19 @@ struct PartitionRoute: Sendable, Equatable {
     let epoch: LeaderEpoch
 
     /// Asks for the leaders of a topic's partitions; the answer leaves out those without one.
-    static func request(for topicID: Uuid) -> EncodedRequest<[Int32: PartitionRoute]> {
+    static func request(
+        for topicID: Uuid, from zone: String? = nil,
+        check: @escaping @Sendable ([MetadataResponse.Brokers]) -> Void = { _ in }
+    ) -> EncodedRequest<[Int32: PartitionRoute]> {
         var topic = MetadataRequest.Topics()
         topic.name = nil
         topic.topicId = topicID
         var request = MetadataRequest()
         request.topics = [topic]
         request.allowAutoTopicCreation = false
-        return EncodedRequest(request) { reply in
+        let client = zone.map { "simulation,diskless_az=\($0)" } ?? "simulation"
+        return EncodedRequest(request, from: client) { reply in
+            check(reply.response.brokers)
             var routes: [Int32: PartitionRoute] = [:]
             for partition in reply.response.topics.first?.partitions ?? [] {
                 let leader = reply.response.brokers.first { $0.nodeId == partition.leaderId }

@@ -24,6 +24,10 @@ final class SimulatedConnection: @unchecked Sendable {
     var check: PeerCheck?
     /// Whether a request may still take effect after the connection was closed.
     private let deliversLate: Bool
+    /// Set for a client's connection to a relay.
+    let line: RelayChecker.Line?
+    /// Whether a relay has made it for a client.
+    var isOfRelay = false
     private let stage: ClusterStage
     /// Nil if no machine has the address.
     private let target: (listener: String, requests: SimulatedStream, replies: SimulatedStream)?
@@ -43,6 +47,7 @@ final class SimulatedConnection: @unchecked Sendable {
         self.address = address
         self.deliversLate = deliversLate
         self.stage = stage
+        line = stage.listener(at: address)?.relayTarget.flatMap { stage.relays?.connect(to: $0) }
         target = stage.listener(at: address).map { listener in
             let broker = ConnectionEnd.machine(listener.machine)
             return (
@@ -95,6 +100,19 @@ final class SimulatedConnection: @unchecked Sendable {
         end(isNoticed: true)
         guard !failed.isEmpty else { return }
         soon { for request in failed { request.fail(failure) } }
+    }
+
+    /// Loses what is under way, and tells the sender a moment later; until then its requests go to a new connection.
+    func breakOff() {
+        guard isOpen else { return }
+        let failed = pending
+        let broker = served
+        discard()
+        if let broker, let machine = stage.listener(at: address)?.machine {
+            stage.add(to: (machine, broker.process), within: 0..<1000) { $0.turn() }
+        }
+        let failure = origin.event { _ in for request in failed { request.fail(.disconnected) } }
+        stage.add(failure, after: 50_000)
     }
 
     /// Gives up the sender's end, and tells the broker if `isNoticed`.
@@ -152,8 +170,10 @@ final class SimulatedConnection: @unchecked Sendable {
         guard let process, let connection = accepted(by: process) else {
             return reset(served == nil ? .refused : .disconnected)
         }
-        connection.receive(request) { [unowned process] in
-            if !process.isDown { witness.begun(process) }
+        let request =
+            line.flatMap { stage.relays?.relay(request, on: $0, begun: witness.begun) } ?? request
+        connection.receive(request) { [unowned process, isRelayed = line != nil] in
+            if !process.isDown, !isRelayed { witness.begun(process) }
         } send: { [self, unowned process] reply in
             guard isOpen else { return }
             send(reply, from: process) { [self] frame in
@@ -172,9 +192,10 @@ final class SimulatedConnection: @unchecked Sendable {
             guard let served, served.process == process.number else { return nil }
             return served.connection.isClosed ? nil : served.connection
         }
-        let connection = process.gateway.accept(on: target.listener, port: address.port) { [self] in
-            reset(.disconnected)
-        }
+        let connection = process.gateway.accept(
+            on: target.listener, port: address.port, relayingTo: line?.target
+        ) { [self] in reset(.disconnected) }
+        if let line { connection.info.principal = line.principal }
         served = (connection, process.number)
         return connection
     }
@@ -200,7 +221,8 @@ final class SimulatedConnection: @unchecked Sendable {
                 break
             }
             guard deliver(frame) else {
-                process.checkers.report("C-1", "\(address) sends a malformed reply: \(frame)")
+                process.checkers.report(
+                    line == nil ? "C-1" : "ZR1", "\(address) sends a malformed reply: \(frame)")
                 break
             }
         }

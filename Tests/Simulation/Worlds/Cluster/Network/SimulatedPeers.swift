@@ -42,8 +42,20 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         if line.purpose.isExclusive, slot.current?.isAwaitingReply == true { slot.current?.close() }
         let connection = slot.connection(to: address)
         connection.check = PeerCheck(of: line.end, clusterID: clusterID)
-        connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
+        guard let relayed = request as? RelayRequest else {
+            return connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
+        }
+        connection.isOfRelay = true
+        stage.relays?.passes(relayed.frame)
+        connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs) { [stage] result in
+            if let response = (try? result.get())?.response as? RelayResponse {
+                stage.relays?.passes(response.frame)
+            }
+            completion(result)
+        }
     }
+
+    func close(_ key: ConnectionKey) { lines.removeValue(forKey: key)?.current?.close() }
 
     func wake(at time: Instant?) {
         guard let time, time < wakeTime ?? .distantFuture, !isStopped else { return }

@@ -182,7 +182,8 @@ final class SimulatedShareConsumer: @unchecked Sendable {
                 process.broker.replica(of: target.topicID, target.partition)?.leaderEpoch ?? .none
             let lock = QueueChecker.Lock(
                 connection: connection,
-                leader: [process.node, process.number, Int(epoch.rawValue)], askedAt: askedAt)
+                leader: connection.line == nil
+                    ? [process.node, process.number, Int(epoch.rawValue)] : nil, askedAt: askedAt)
             let bytes = Array(reply.bytes(of: part.records))
             var (sent, position): (Set<Int64>, Int) = ([], 0)
             while let header = unsafe RecordBatchHeader(bytes.span.bytes, at: position) {
