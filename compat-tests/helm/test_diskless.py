@@ -51,6 +51,14 @@ def test_diskless_objects_are_valid_and_claim_no_volume(release):
     assert {probe["httpGet"]["port"] for key, probe in pod["containers"][0].items() if "Probe" in key} == {"admin"}
 
 
+def test_one_value_gives_the_clients_relays(release):
+    with bucket(release):
+        release.roll_out(racks={"enabled": True, "relays": True})
+        with Load(release, {"client.id": "app,diskless_az=zone-0"}) as load:
+            release.wait(lambda: {each.leader for each in load.producer.list_topics(TOPIC, 30).topics[TOPIC].partitions.values()} == {0, 1_000_001},
+                         "a stand-in leads")
+
+
 def test_diskless_records_outlive_all_pods(release):
     with bucket(release):
         release.roll_out()

@@ -16,6 +16,8 @@ CONTRADICTIONS = [
     ("either tls.secretName or", {"tls": ISSUED | {"secretName": "a"}}),
     ("without tls.enabled", {"tls": {"secretName": "a"}}),
     ("needs auth.secretName", {"auth": {"enabled": True}}),
+    ("needs racks.enabled", {"racks": {"relays": True}}),
+    ("racks.relays needs tier.url", {"racks": {"enabled": True, "relays": True}}),
     ("without auth.enabled", {"auth": {"users": ["a"]}}),
     ("the login of the nodes", {"auth": AUTH | {"users": ["strom-nodes"]}}),
     ("a is not in auth.users", {"auth": AUTH | {"superUsers": ["a"]}}),

@@ -49,6 +49,7 @@ controllers:
 racks:
   enabled: false
   nodeLabel: topology.kubernetes.io/zone
+  relays: false # relay the clients of diskless topics within their zone, at the ports 9100 to 9163
 
 # A Service for each broker, and one for the first connection.
 external:

@@ -54,6 +54,9 @@ listener.security.protocol.map: {{ replace "*" $protocol "CLIENT:*,CONTROLLER:*,
 strom.admin.listener: {{ include "strom.scheme" $root }}://:9644
 {{- if eq (last .) "broker" }}
 inter.broker.listener.name: INTERNAL
+{{- if $values.racks.relays }}
+strom.relay.ports: CLIENT:9100-9163
+{{- end }}
 strom.admin.services: {{ prepend $values.http.services "metrics" | join "," }}
 strom.admin.hosts: {{ concat (list (include "strom.serviceNames" $root)) $values.http.hosts (list ($values.ingress).host) | compact | uniq | join "," }}
 {{- end }}

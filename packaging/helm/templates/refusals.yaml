@@ -154,6 +154,14 @@
   {{- end }}
 {{- end }}
 
+{{- if .Values.racks.relays }}
+  {{- if not .Values.racks.enabled }}{{ fail "racks.relays needs racks.enabled, which gives each broker its zone" }}{{ end }}
+  {{- if not .Values.tier.url }}{{ fail "racks.relays needs tier.url, because the object store carries the records" }}{{ end }}
+  {{- if gt (int .Values.brokers.replicas) 64 }}
+    {{- fail "racks.relays has ports for 64 brokers. For more, set config.strom.relay.ports instead" }}
+  {{- end }}
+{{- end }}
+
 {{- $own := concat (include "strom.ownSettings" (list . "broker") | fromYaml | keys) (list
   "node.id" "broker.id" "broker.rack" "process.roles" "listeners" "advertised.listeners" "log.dir" "metadata.log.dir"
   "controller.quorum.voters" "controller.quorum.bootstrap.servers" "security.inter.broker.protocol" "strom.tier"
