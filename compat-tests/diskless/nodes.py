@@ -13,13 +13,15 @@ from unittest.mock import patch
 
 import pytest
 from lib import commands
-from lib.cluster import Cluster, Node, free_ports, until
+from lib.cluster import Cluster, Node, free_ports, relay_settings, until
 from lib.strom import NotReady
 
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 SETTINGS = ["strom.loops=1", "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
             "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "remote.log.manager.task.interval.ms=500",
             "share.coordinator.state.topic.num.partitions=3", "group.initial.rebalance.delay.ms=0"]
+# With ZONES=1, as under compat-tests/zones, the brokers are in three zones, and the records of t are relayed.
+HAS_ZONES = os.environ.get("ZONES") == "1"
 WITHOUT_VOLUMES = ["log.diskless.enable=true", "strom.metadata.in.tier=true"]
 
 
@@ -74,7 +76,8 @@ class Nodes(Cluster):
 
     def add(self, *settings):
         """Returns the next node, which is not started yet."""
-        own = [*self.settings, f"node.id={len(self.nodes) + 1}", *settings]
+        zone = relay_settings("abc"[len(self.nodes) % 3]) if HAS_ZONES else []
+        own = [*self.settings, f"node.id={len(self.nodes) + 1}", *zone, *settings]
         self.nodes.append(Node(own, port=0 if self.nodes else self.voter_port))
         return self.nodes[-1]
 
@@ -91,7 +94,11 @@ class Nodes(Cluster):
             shutil.rmtree(node.data, ignore_errors=True)
 
     def strom(self, line, **options):
-        return commands.strom(self, *line.split(), **options)
+        if not HAS_ZONES:
+            return commands.strom(self, *line.split(), **options)
+        with tempfile.NamedTemporaryFile("w") as file:
+            print(f"client.id=app,diskless_az={'abc'[len(self.written) // 30 % 3]}", file=file, flush=True)
+            return commands.strom(self, *line.split(), "--command-config", file.name, **options)
 
     def json(self, line):
         return json.loads(self.strom(f"{line} --json"))

@@ -112,6 +112,22 @@ def free_ports(count: int) -> Iterator[int]:
         yield holder.getsockname()[1]
 
 
+def free_range(count: int) -> range:
+    """Up to 15 consecutive ports below those that the kernel gives away. A listener before them keeps other tests away."""
+    while True:
+        guard = random.SystemRandom().randrange(20000, 32000, 16)
+        with suppress(OSError):
+            ports = range(guard + 1, guard + 1 + count)
+            HELD.extend([socket.create_server(("127.0.0.1", guard)), *map(hold_port, ports)])
+            return ports
+
+
+def relay_settings(zone: str, ports: range | None = None) -> list[str]:
+    """The settings of a broker on loopback that relays the clients of its zone."""
+    ports = ports or free_range(8)
+    return [f"broker.rack={zone}", f"strom.relay.ports={ports[0]}-{ports[-1]}"]
+
+
 def private_network() -> str:
     """The first three numbers of loopback addresses that hardly any other test has, whatever its seed."""
     chance = random.SystemRandom()

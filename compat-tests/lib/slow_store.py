@@ -1,7 +1,8 @@
-"""An S3 server in memory, on the port of its argument. A PUT takes 100 ms, and any other request 25 ms.
+"""An S3 server in memory, at the address of its arguments. A PUT takes 100 ms, and any other request 25 ms.
 
 It checks nothing, so that it takes little CPU. `GET /` returns the requests by kind, and the bytes that were read.
-After `GET /?hang`, the next read of an object of a write-ahead log gets no answer.
+After `GET /?hang`, the next read of an object of a write-ahead log gets no answer. After `GET /?parcels=FAULT`, where
+the fault is `lose`, `damage`, `delay` or empty, that befalls each new parcel between zones.
 """
 import hashlib
 import json
@@ -21,6 +22,7 @@ parts: dict[str, dict[int, bytes]] = {}
 counts: Counter[str] = Counter()
 counting = threading.Lock()
 hangs = threading.Semaphore(0)
+faults: dict[str, str] = {"parcels": ""}
 
 
 def result(content: str) -> Answer:
@@ -75,11 +77,15 @@ class Handler(BaseHTTPRequestHandler):
         if self.command == "GET" and re.search(r"/wal/.*/\d+$", key) and hangs.acquire(blocking=False):
             time.sleep(100)
         if path == "/":
+            faults.update(query)
             return "own", (200, json.dumps(counts).encode())
         if self.command == "DELETE" or "delete" in query:
             return "DELETE", delete(re.findall("<Key>(.*?)</Key>", body.decode()) or [key])
         if self.command in ("PUT", "POST"):
-            return "PUT", write(key, query, body)
+            fault = faults["parcels"] if "/parcels/" in key and "/probe-" not in key else ""
+            counts["spoiled"] += bool(fault)
+            time.sleep(4 * (fault == "delay"))
+            return "PUT", write("lost" if fault == "lose" else key, query, body[::-1] if fault == "damage" else body)
         return ("GET/HEAD", read(key, self.headers["Range"])) if key else ("LIST", listing(query))
 
     def do_GET(self) -> None:
@@ -104,4 +110,4 @@ class Handler(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     ThreadingHTTPServer.request_queue_size = 1024
-    ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
+    ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_forever()

@@ -1,6 +1,7 @@
 """Real S3 servers on this machine: moto, and Ceph's radosgw with the smallest cluster behind it."""
 
 import fcntl
+import json
 import os
 import shutil
 import subprocess
@@ -10,6 +11,7 @@ import time
 import urllib.error
 import urllib.request
 import uuid
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -28,7 +30,7 @@ KEY, SECRET, BUCKET = "test:tester", "testing", "strom-test"
 class Server:
     """A server whose files lie in a folder of its own. It ends with the block that uses it."""
 
-    scheme = "http"
+    scheme, host = "http", "127.0.0.1"
     key, secret = KEY, SECRET
 
     def __init__(self) -> None:
@@ -38,7 +40,7 @@ class Server:
 
     @property
     def url(self) -> str:
-        return f"{self.scheme}://127.0.0.1:{self.port}"
+        return f"{self.scheme}://{self.host}:{self.port}"
 
     def __enter__(self) -> "Server":
         try:
@@ -98,6 +100,18 @@ class Server:
                 if time.time() > deadline:
                     raise
                 time.sleep(0.05)
+
+
+class SlowStore(Server):
+    """A store in memory that takes 100 ms for a PUT and 25 ms otherwise: see slow_store.py."""
+
+    def start(self) -> None:
+        self.run("store", sys.executable, "-I", str(Path(__file__).with_name("slow_store.py")), self.host, str(self.port))
+        self.wait(120)
+
+    def counts(self, query: str = "") -> Counter[str]:
+        with urllib.request.urlopen(f"{self.url}/?{query}") as answer:
+            return Counter(json.load(answer))
 
 
 class Moto(Server):

@@ -129,6 +129,8 @@ NEAREST = {
     "Sources/Security": "security kerberos",
     "Sources/Services/Balancer": "balance",
     "Sources/Services/Catalog": "lake/test_catalog.py",
+    "Sources/Services/Relay": "zones",
+    "Sources/KafkaGateway/Relay": "zones",
     "Sources/Services/Diskless": " ".join(f"diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
     "Sources/Services/Index": "api/key_cases",
     "Sources/Services/Keyed": "keyed",

@@ -52,6 +52,8 @@ FEATURES = [
     feature("copies-catch-up", "copies:catch_up", "a follower that catches up", dict(mebibytes=1024, samples=5), brokers=3),
     feature("copies-join", "copies:join", "a node that joins a cluster with 100 topics", dict(partitions=1000)),
     feature("diskless-latency", "diskless:latency", "latency beside three replicas", dict(rate=2000, seconds=30)),
+    feature("diskless-relay", "diskless:relay", "latency through a relay", dict(rate=2000, seconds=30)),
+    feature("diskless-lanes", "diskless:lanes", "an idempotent producer of 60 partitions", dict(rate=2000, seconds=20)),
     feature("diskless-producer", "diskless:producer", "one idempotent producer with batches of 1 MB", dict(seconds=30)),
     feature("diskless-move", "diskless:move", "a planned move under load", dict(rate=2000, seconds=30, objects=0)),
     feature("diskless-long-move", "diskless:move", "a planned move out of a write-ahead log of 14 minutes",

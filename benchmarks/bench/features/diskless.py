@@ -12,10 +12,8 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
-import urllib.request
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -23,9 +21,9 @@ from typing import Any
 
 from confluent_kafka import Consumer, Message, Producer, TopicPartition
 from java import jars
-from lib.cluster import Cluster, Node, free_ports, until
+from lib.cluster import Cluster, Node, free_ports, relay_settings, until
 from lib.commands import strom
-from lib.stores import Server
+from lib.stores import SlowStore
 from tier.records import status
 
 from .. import proc, tools
@@ -36,20 +34,10 @@ KINDS = ("PUT", "LIST", "GET/HEAD", "DELETE")
 CLIENT = {"retry.backoff.max.ms": 100, "reconnect.backoff.max.ms": 100, "log_level": 0}
 
 
-class Store(Server):
-    def start(self) -> None:
-        self.run("store", sys.executable, "-I", f"{tools.HERE}/bench/store.py", str(self.port))
-        self.wait(PATIENCE)
-
-    def counts(self, query: str = "") -> Counter[str]:
-        with urllib.request.urlopen(f"{self.url}/?{query}") as answer:
-            return Counter(json.load(answer))
-
-
 class Diskless(Cluster):
     """A controller, which is node 0, and its brokers."""
 
-    def __init__(self, store: Store, is_in_tier: bool, *settings: str):
+    def __init__(self, store: SlowStore, is_in_tier: bool, *settings: str):
         (port,) = free_ports(1)
         self.store = store
         self.shared = [*store.settings(), "log.diskless.enable=true", *settings,
@@ -62,15 +50,15 @@ class Diskless(Cluster):
     def bootstrap(self) -> str:
         return ",".join(node.bootstrap for node in self.nodes[1:])
 
-    def add(self) -> None:
-        self.nodes.append(Node([*self.shared, f"node.id={len(self.nodes)}", "process.roles=broker"]))
+    def add(self, *settings: str) -> None:
+        self.nodes.append(Node([*self.shared, f"node.id={len(self.nodes)}", "process.roles=broker", *settings]))
         self.nodes[-1].start()
 
 
 @contextlib.contextmanager
 def running(brokers: int, is_in_tier: bool = True, *settings: str) -> Iterator[Diskless]:
     os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
-    with Store() as store, Diskless(store, is_in_tier, *settings) as cluster:
+    with SlowStore() as store, Diskless(store, is_in_tier, *settings) as cluster:
         for _ in range(brokers):
             cluster.add()
         yield cluster
@@ -80,11 +68,11 @@ class Topic:
     """A new topic with one record in each partition, and its producer. A pinned topic is on broker 1."""
 
     def __init__(self, cluster: Diskless, partitions: int, *options: str, is_pinned: bool = False, linger: int = 5,
-                 is_idempotent: bool = True, batch_bytes: int = 1_000_000):
+                 is_idempotent: bool = True, batch_bytes: int = 1_000_000, name: str = "app"):
         self.cluster, self.partitions, self.record = cluster, partitions, RECORD
         pinned = ["--replica-assignment", ",".join("1" * partitions), "--config", "strom.pinned=true"]
         strom(cluster, "topic", "create", "t", *(pinned if is_pinned else ["--partitions", str(partitions)]), *options)
-        self.client = CLIENT | {"bootstrap.servers": cluster.bootstrap}
+        self.client = CLIENT | {"bootstrap.servers": cluster.bootstrap, "client.id": name}
         self.producer = Producer(self.client | {"enable.idempotence": is_idempotent, "linger.ms": linger,
                                                 "batch.size": batch_bytes, "message.max.bytes": batch_bytes})
         self.latencies: list[float] = []
@@ -126,6 +114,19 @@ class Topic:
                 over.set()
             sending.result()
 
+    def read_live(self, rate: int, seconds: float) -> list[float]:
+        """Reads the records while they are sent, and returns their ages."""
+        ages: list[float] = []
+        with contextlib.closing(Consumer(self.client | {"group.id": "g", "enable.auto.commit": False})) as reader:
+            reader.assign([TopicPartition("t", number, 0) for number in range(self.partitions)])
+            assert len(reader.consume(self.partitions, PATIENCE)) == self.partitions
+            with self.loaded(rate):
+                for _ in range(int(rate * seconds)):
+                    message = reader.poll(PATIENCE)
+                    assert message and not message.error()
+                    ages.append(time.time() - message.timestamp()[1] / 1000)
+        return ages
+
     def led_by(self, node: int) -> int:
         partitions = self.producer.list_topics("t", 5).topics["t"].partitions
         return sum(each.leader == node for each in partitions.values())
@@ -144,18 +145,34 @@ def latency(run: Any, given: Any) -> Figures:
     for options, is_idempotent in itertools.product(([], classic), (False, True)):
         name = ("three replicas" if options else "diskless") + ", idempotent" * is_idempotent
         with running(3) as cluster:
-            topic, ages = Topic(cluster, 6, *options, is_idempotent=is_idempotent), []
-            with contextlib.closing(Consumer(topic.client | {"group.id": "g", "enable.auto.commit": False})) as reader:
-                reader.assign([TopicPartition("t", number, 0) for number in range(6)])
-                assert len(reader.consume(6, PATIENCE)) == 6
-                with topic.loaded(given.rate):
-                    for _ in range(int(given.rate * given.seconds)):
-                        message = reader.poll(PATIENCE)
-                        assert message and not message.error()
-                        ages.append(time.time() - message.timestamp()[1] / 1000)
+            topic = Topic(cluster, 6, *options, is_idempotent=is_idempotent)
+            ages = topic.read_live(given.rate, given.seconds)
             for what, times, rank, goal in (("produce", topic.latencies, 50, 300), ("produce", topic.latencies, 99, 500),
                                             ("end to end", ages, 99, 550)):
                 yield f"{name}: {what} p{rank}, ms" + ("" if options else f" (goal: {goal})"), percentile(times, rank)
+
+
+def relay(run: Any, given: Any) -> Figures:
+    """All leaders are in the zone a."""
+    for (way, zone), is_idempotent in itertools.product((("directly", "a"), ("relayed", "b")), (False, True)):
+        name = way + ", idempotent" * is_idempotent
+        with running(0) as cluster:
+            for rack in "ab":
+                cluster.add(*relay_settings(rack))
+            topic = Topic(cluster, 2, is_pinned=True, is_idempotent=is_idempotent, name=f"app,diskless_az={zone}")
+            ages = topic.read_live(given.rate, given.seconds)
+            yield f"{name}: produce p50, ms (goal: 550)", percentile(topic.latencies, 50)
+            yield f"{name}: produce p99, ms", percentile(topic.latencies, 99)
+            yield f"{name}: end to end p99, ms (goal: 900)", percentile(ages, 99)
+
+
+def lanes(run: Any, given: Any) -> Figures:
+    for count in 1, 4:
+        with running(3) as cluster:
+            topic = Topic(cluster, 60, name=f"app,diskless_lanes={count}")
+            with topic.loaded(given.rate):
+                time.sleep(given.seconds)
+            yield f"{count} lanes: produce p99, ms", percentile(topic.latencies, 99)
 
 
 def producer(run: Any, given: Any) -> Figures:
