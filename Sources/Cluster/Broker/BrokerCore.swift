@@ -194,30 +194,23 @@ package final class BrokerCore: Sendable {
         minimumVersion: Int16 = 0,
         _ done: @escaping @Sendable (Result<Request.Response, PeerFailure>) -> Void
     ) {
-        send(request, to: id, over: purpose, timeoutMs: timeoutMs, minimumVersion: minimumVersion) {
-            done($0.map(\.response))
-        }
-    }
-
-    /// The same for a response that has records.
-    package func send<Request: RequestMessage>(
-        _ request: Request, to id: Int32, over purpose: ConnectionKey.Purpose, timeoutMs: Int64,
-        minimumVersion: Int16 = 0,
-        _ done: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
-    ) {
-        guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else {
-            return done(.failure(.unresolved))
-        }
+        guard let address = address(ofBroker: id) else { return done(.failure(.unresolved)) }
         member.peers.send(
             request, over: ConnectionKey(to: .node(id), for: purpose),
-            to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
-            timeoutMs: timeoutMs, minimumVersion: minimumVersion, done)
+            to: [address],
+            timeoutMs: timeoutMs, minimumVersion: minimumVersion
+        ) { result in
+            done(result.map(\.response))
+        }
     }
 
-    /// Closes a connection to another broker.
-    package func disconnect(from id: Int32, over purpose: ConnectionKey.Purpose) {
-        member.peers.close(ConnectionKey(to: .node(id), for: purpose))
+    /// Where this node reaches another broker; nil if the image lacks it.
+    package func address(ofBroker id: Int32) -> PeerAddress? {
+        image.brokers[id].flatMap(nodeEndpoint).map { PeerAddress(host: $0.host, port: $0.port) }
     }
+
+    /// Makes connections with a thread of their own, for work that must not delay heartbeats; the caller stops them.
+    package func makePeers(clientID: String) -> any PeerNetwork { member.network(clientID) {} }
 
     /// Runs `body`, which must not wait, on the thread of the peers: after this time, or 20 ms if that is less.
     package func later(withinMs milliseconds: Int64, _ body: @escaping @Sendable () -> Void) {

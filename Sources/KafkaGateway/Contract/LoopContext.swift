@@ -150,7 +150,7 @@ package final class LoopContext {
 
     /// Ends what depends on a connection that has ended.
     package func noteEnd(of connection: ConnectionInfo) {
-        connection.line?.end(in: self)
+        connection.line?.end()
         if let client = connection.relayed { noteEnd(of: client.info) }
         if let (id, epoch) = connection.heartbeats {
             broker.fencing.connectionEnded(ofBroker: id, epoch: epoch)

@@ -20,7 +20,7 @@ extension LoopContext {
     }
 
     func count(_ byteCount: Int, of client: ConnectionInfo, by way: ZoneTraffic.Way) {
-        guard byteCount > 0, let route = client.route else { return }
+        guard byteCount > 0, !client.isFromPeer, let route = client.route else { return }
         relays?.traffic.add(byteCount, of: route, by: way)
     }
 }

@@ -22,7 +22,7 @@ import Telemetry
 final class RelayLine {
     let target: Int32
     /// Nil before the first request.
-    private var purpose: ConnectionKey.Purpose?
+    private var link: (peers: any PeerNetwork, key: ConnectionKey)?
     /// The requests that were not sent yet, oldest first.
     private var unsent: [RelayedRequest] = []
     private var nextSequence: Int64 = 0
@@ -49,10 +49,18 @@ final class RelayLine {
     /// Passes a frame on to the target.
     func pass(_ frame: RawSpan, in context: RequestContext) -> Outcome {
         let loop: LoopContext = context.loop
-        guard brokenAt == .max, loop.isServing, isTargetLive(in: loop), let service = loop.relays,
+        // A relay that is about to stop answers what it has begun, so that no record must be sent twice.
+        guard brokenAt == .max, loop.isServing, isTargetLive(in: loop),
+            loop.image.brokers[loop.broker.nodeID]?.isUsable == true, let service = loop.relays,
             let parts = service.parts(on: loop.broker.core)
-        else { return .close }
-        if purpose == nil { purpose = .relay(service.nextLineNumber()) }
+        else {
+            brokenAt = min(brokenAt, nextSequence)
+            return .reply(.hangUp)
+        }
+        if link == nil {
+            let purpose: ConnectionKey.Purpose = .relay(service.nextLineNumber())
+            link = (parts.peers, ConnectionKey(to: .node(target), for: purpose))
+        }
         let request: RelayedRequest = RelayedRequest(
             frame, number: nextSequence, on: self, service, parts, context)
         nextSequence += 1
@@ -68,7 +76,7 @@ final class RelayLine {
 
     /// Sends the requests up to the first that waits for its parcel.
     func sendReady(in loop: LoopContext) {
-        while let purpose, let next = unsent.first, let frame = next.takeFrame() {
+        while let link, let next = unsent.first, let frame = next.takeFrame() {
             unsent.removeFirst()
             var request: RelayRequest = RelayRequest()
             request.sequence = next.number
@@ -78,8 +86,10 @@ final class RelayLine {
             // All fetches may get their records at once, so they share a part of the memory.
             let share: Int = loop.memory.ledger.limit / 4 / max(next.service.fetchCount.value, 1)
             request.maxRecordBytes = Int32(min(max(share, 1), Self.maxRecordBytes))
-            loop.broker.core.send(
-                request, to: target, over: purpose, timeoutMs: Self.timeoutMs, next.response.give)
+            link.peers.send(
+                request, over: link.key,
+                to: loop.broker.core.address(ofBroker: target).map { [$0] } ?? [],
+                timeoutMs: Self.timeoutMs, minimumVersion: 0, next.response.give)
         }
     }
 
@@ -96,8 +106,8 @@ final class RelayLine {
     func abandon() { unsent = [] }
 
     /// Closes the connection to the target, now that the client's has ended.
-    func end(in loop: LoopContext) {
-        if let purpose { loop.broker.core.disconnect(from: target, over: purpose) }
+    func end() {
+        if let link { link.peers.close(link.key) }
     }
 }
 

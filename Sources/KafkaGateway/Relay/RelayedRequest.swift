@@ -24,10 +24,14 @@ final class RelayedRequest: Waiting {
     let response: Answer<Result<PeerReply<RelayResponse>, PeerFailure>>
     private let line: RelayLine
     private let api: ApiKey
+    private let begun: Instant
     private let imageWatch: ObjectIdentifier
     private var stage: Stage = .sent
     /// The size of the frame, until the store or the target has it.
     private var frameByteCount: Int
+
+    /// Half of the time for which a parcel is kept.
+    private static let maxParcelAgeMs: Int64 = 30_000
 
     init(
         _ frame: RawSpan, number: Int64, on line: RelayLine, _ service: RelayService,
@@ -39,6 +43,7 @@ final class RelayedRequest: Waiting {
         self.parts = parts
         connection = context.connection
         api = context.header.apiKey
+        begun = context.loop.now
         imageWatch = ObjectIdentifier(context.loop.imageWatch)
         response = Answer(to: context.loop)
         frameByteCount = frame.byteCount
@@ -150,7 +155,8 @@ final class RelayedRequest: Waiting {
         let response: RelayResponse = reply.response
         switch ErrorCode(rawValue: response.errorCode) {
         case .none: break
-        case .kafkaStorageError:
+        // The parcel of a request that a quota has held back for long may have been deleted in order.
+        case .kafkaStorageError where loop.now.milliseconds(since: begun) < Self.maxParcelAgeMs:
             parts.store.noteFailure(
                 "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")",
                 at: loop.now)

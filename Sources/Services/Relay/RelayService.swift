@@ -1,6 +1,7 @@
 import Bytes
 package import ClusterBroker
 import ClusterMetadata
+package import ClusterPeers
 import Configuration
 package import Diskless
 package import LogTier
@@ -14,12 +15,14 @@ package import Telemetry
 /// A broker in the client's zone relays its connection to the leader. The gateway does that (`RelayLine`, `Relay`); this
 /// service has what all its loops share. docs/internals/relays.md explains the protocol.
 package final class RelayService: Service {
-    /// What uses the store; it is made for the first relayed request.
+    /// What uses the store and the network; it is made for the first relayed request.
     package struct Parts: Sendable {
         package let store: RelayStore
         package let parcels: ParcelWriter
         package let extents: ExtentCache
         package let places: WalPlaces
+        /// Each client costs a handshake and a login there, so these are not the connections that the quorum uses.
+        package let peers: any PeerNetwork
     }
 
     package let traffic: ZoneTraffic = ZoneTraffic()
@@ -71,7 +74,8 @@ package final class RelayService: Service {
             let store = RelayStore(store, of: name, process: broker.incarnation, context)
             parts = Parts(
                 store: store, parcels: ParcelWriter(store, on: broker),
-                extents: ExtentCache(store, context.memory), places: places)
+                extents: ExtentCache(store, context.memory), places: places,
+                peers: broker.makePeers(clientID: "strom-relay-\(broker.nodeID)"))
             return parts
         }
     }
@@ -112,7 +116,11 @@ package final class RelayService: Service {
         }
     }
 
-    package func stop() { parts.withLock { $0 }?.store.stop() }
+    package func stop() {
+        guard let parts = parts.withLock({ $0 }) else { return }
+        parts.peers.stop()
+        parts.store.stop()
+    }
 
     // MARK: Alerts
 

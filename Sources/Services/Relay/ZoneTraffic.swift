@@ -104,7 +104,9 @@ package final class ZoneTraffic: Sendable {
             }
         }
         guard image.hasRelays else { return [] }
-        return busiest.prefix(5).enumerated().map { rank, row in
+        // The HTTP API has no zone, and its users cannot give it one.
+        return busiest.filter { $0.key.name != "strom-api" }.prefix(5).enumerated().map {
+            rank, row in
             let count: Int = row.value.byteCount
             let size: String =
                 count < 10 << 20 ? "\((count + 1023) >> 10) KiB" : "\(count >> 20) MiB"

@@ -29,7 +29,7 @@ extension ClientConnection {
 
     /// Queues a reply behind those before it.
     func send(_ reply: Reply) {
-        if reply.isLast { end = end ?? .login }
+        if reply.isLast { end = end ?? (info.isLoggedIn ? .request : .login) }
         if !isCutOff, reply.byteCount > 0 { outgoing.append(reply) }
     }
 
