@@ -124,7 +124,9 @@ extension ApiTable {
         guard let (header, position) = header(of: frame.bytes) else { return .close }
         let context = RequestContext(loop: loop, header: header, connection: connection)
         if connection.route == nil { connection.route = ClientRoute(of: header.clientID ?? "") }
-        if let outcome = connection.line?.begin(frame.bytes, in: context) { return outcome }
+        if let outcome = connection.line?.begin(frame.bytes, bodyAt: position, in: context) {
+            return outcome
+        }
         guard let row = row(header.apiKey), loop.isLoggedIn(connection, for: header.apiKey) else {
             return .close
         }

@@ -11,6 +11,7 @@ import KafkaGateway
 import LogEngine
 import OAuth
 import OtlpService
+import Relaying
 import Security
 import ServiceApis
 package import Syscalls
@@ -167,6 +168,7 @@ package struct Broker {
         log.info("stopping", why)
         Signals.endAtNext()
         while !node.leave() { node.wait() }
+        broker.service(RelayService.self)?.drain()
         broker.service(OtlpService.self)?.finish()
         let watch = StepWatch(waitingFor: "the event loops to finish their requests", log)
         defer { watch.end() }

@@ -1,6 +1,7 @@
 import ClusterController
 package import ClusterMetadata
 import Configuration
+import Encoding
 import KafkaProtocol
 import Relaying
 import Security
@@ -12,8 +13,8 @@ extension RequestContext {
     /// A zone or lanes in the id do not make another client, unless a quota names the whole id.
     var client: QuotaClient {
         let whole = QuotaClient(user: connection.principal.name, id: header.clientID ?? "")
-        guard image.allowsStandIns, case let route = ClientRoute(of: whole.id),
-            route.zone != nil && image.hasRelays || route.lanes > 1,
+        guard image.allowsStandIns, whole.id.contains("diskless_"),
+            case let route = ClientRoute(of: whole.id), image.hasRelays || route.lanes > 1,
             !image.quotas.names(idOf: whole)
         else { return whole }
         return QuotaClient(user: whole.user, id: route.name)

@@ -18,6 +18,9 @@ package final class LoopMemory {
     /// Bytes entered for the loop's large buffers that nobody uses.
     private var buffers = 0
 
+    /// Whether a request that has begun waits for memory, so that stalled connections must give theirs up.
+    package var isAwaited: Bool = false
+
     // The current request.
 
     /// The bytes entered for the request if it is large.

@@ -22,16 +22,18 @@ struct FrameReading {
     private let pieces: [Piece]
     private let extents: [StoreExtent]
     private let cache: ExtentCache
+    private let isReply: Bool
     /// One for each extent; empty before the downloads have begun.
     private var downloads: [Answer<ExtentCache.Outcome>] = []
 
     /// A frame refers to at most so many objects of a write-ahead log, and to one parcel.
     static let maxWalObjects: Int = 16
-    /// How soon a request tries again for which there was no memory.
-    static let retryMs: Int64 = 5
 
     /// Returns nil if a piece lies outside its extent; `plain` finds the bytes of the others.
-    init?(_ frame: RelayedFrame, _ cache: ExtentCache, plain: (Records) -> ArraySlice<UInt8>) {
+    init?(
+        _ frame: RelayedFrame, isReply: Bool, _ cache: ExtentCache,
+        plain: (Records) -> ArraySlice<UInt8>
+    ) {
         guard frame.extents.count <= Self.maxWalObjects + 1, frame.extents.allSatisfy(cache.isValid)
         else { return nil }
         var pieces: [Piece] = []
@@ -53,6 +55,7 @@ struct FrameReading {
         self.byteCount = byteCount
         extents = frame.extents
         self.cache = cache
+        self.isReply = isReply
     }
 
     var watched: [ObjectIdentifier] { downloads.map(ObjectIdentifier.init) }
@@ -62,8 +65,8 @@ struct FrameReading {
     /// Returns nil while it waits for memory or for the store.
     mutating func proceed(in loop: LoopContext) -> Outcome? {
         if downloads.count < extents.count {
-            guard !loop.memory.ledger.isFull else {
-                deadline = loop.now.advanced(byMilliseconds: Self.retryMs)
+            if let next = loop.retryTime(forMemoryOf: isReply ? byteCount : nil) {
+                deadline = next
                 return nil
             }
             let size: Int = extents.reduce(0) { $0 + Int($1.length) }
@@ -90,7 +93,41 @@ struct FrameReading {
     }
 }
 
+extension LoopContext {
+    /// When a wait that has found no memory tries again.
+    var nextRetry: Instant { now.advanced(byMilliseconds: 5) }
+
+    /// Returns nil if there is memory for a reply of this size, or without one for a request; otherwise ``nextRetry``.
+    ///
+    /// Replies leave room for requests, because a client may never read them.
+    func retryTime(forMemoryOf replyBytes: Int?) -> Instant? {
+        if replyBytes.map(memory.ledger.hasRoom(forReplyOf:)) ?? !memory.ledger.isFull {
+            return nil
+        }
+        memory.isAwaited = true
+        return nextRetry
+    }
+}
+
 extension RelayedFrame {
+    /// Names a range of a reply that the target holds back, without its bytes.
+    init(held range: Range<Int>) {
+        self.init()
+        var piece: FramePiece = FramePiece()
+        piece.start = Int32(clamping: range.lowerBound)
+        piece.length = Int32(clamping: range.count)
+        piece.plain = .null
+        pieces = [piece]
+    }
+
+    /// The range of ``init(held:)``; nil for any other frame.
+    var heldRange: Range<Int>? {
+        guard pieces.count == 1, let piece = pieces.first, piece.extent < 0, piece.plain == .null,
+            piece.start >= 0, piece.length > 0
+        else { return nil }
+        return Int(piece.start)..<Int(piece.start) + Int(piece.length)
+    }
+
     mutating func append(plain records: Records) {
         var piece: FramePiece = FramePiece()
         piece.plain = records

@@ -2,6 +2,7 @@ import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Relaying
+import Syscalls
 
 extension LoopContext {
     /// Counts records that a client has written or read, if this broker is in a zone and the topic can be relayed.
@@ -32,7 +33,7 @@ extension RequestContext {
             !image.brokers.values.contains(where: { $0.rack == zone })
         else { return }
         loop.warnings.warn(
-            about: "zone \(zone)", now: loop.now,
+            about: "zone of \(connection.peerAddress.ip)", now: loop.now,
             "a client names a zone that is no broker's broker.rack, so its records cross zones",
             [
                 "client": header.clientID ?? "", "peer": "\(connection.peerAddress)",

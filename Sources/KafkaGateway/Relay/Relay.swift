@@ -1,7 +1,9 @@
+import Bytes
 import ClusterBroker
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import LogEngine
 import LogTier
 import Relaying
 import Security
@@ -24,6 +26,9 @@ package enum Relay: ClusterApi {
             !connection.isForwarded, connection.relay == nil,
             let parts = loop.relays?.parts(on: loop.broker.core)
         else { return refuse("it takes no relayed client at this listener", in: context) }
+        if let range = request.frame.heldRange {
+            return .reply(context.reply(connection.relayed?.take(held: range) ?? .hangUp))
+        }
         if let named = request.client {
             guard loop.securityProtocol(of: named.listener) == named.securityProtocol else {
                 return refuse("it protects the listener \(named.listener) differently", in: context)
@@ -36,7 +41,8 @@ package enum Relay: ClusterApi {
             return .reply(context.reply(RelayResponse.hangUp))
         }
         let bytes: RawSpan = frame.bytes
-        let reading: FrameReading? = FrameReading(request.frame, parts.extents) { records in
+        let reading: FrameReading? = FrameReading(request.frame, isReply: false, parts.extents) {
+            records in
             guard case .inFrame(let range) = records else { return [] }
             return unsafe bytes.extracting(range).withUnsafeBytes { unsafe Array($0)[...] }
         }
@@ -73,6 +79,11 @@ final class RelayedClient {
     let info: ConnectionInfo
     /// The only request that may begin next; nil once the client's connection must end.
     var nextSequence: Int64?
+    /// A reply with plain records, which the relay takes piece by piece when it has the memory.
+    var held: Reply?
+
+    /// The largest such piece. A connection between brokers keeps a buffer of that size.
+    static let maxPieceBytes: Int = 128 << 10
 
     /// Returns nil if the address is malformed.
     fileprivate init?(_ named: RelayRequest.Client, on connection: ConnectionInfo) {
@@ -81,6 +92,17 @@ final class RelayedClient {
             listener: named.listener, localAddress: connection.localAddress,
             peerAddress: SocketAddress(ip: address, port: named.port))
         info.relay = named.relayId
+    }
+
+    /// Returns a piece of the reply that is held back, and forgets the reply after its last one.
+    fileprivate func take(held range: Range<Int>) -> RelayResponse? {
+        guard let reply = held, range.count <= Self.maxPieceBytes,
+            let bytes = try? reply.read(range), bytes.count == range.count
+        else { return nil }
+        if range.upperBound == reply.byteCount { held = nil }
+        var response: RelayResponse = RelayResponse()
+        response.frame.append(plain: .bytes(bytes))
+        return response
     }
 
     /// Takes what may have changed since the last request, as by a login.
@@ -92,5 +114,27 @@ final class RelayedClient {
         guard info.clientSoftwareName != named.softwareName else { return }
         info.clientSoftwareName = named.softwareName
         info.clientSoftwareVersion = named.softwareVersion
+    }
+}
+
+extension Reply {
+    /// Reads a range of the frame as it would be sent, with the parts of files.
+    fileprivate func read(_ range: Range<Int>) throws(Errno) -> [UInt8] {
+        var found: [UInt8] = []
+        var sent: Int = 0
+        /// Passes the next so many bytes of the frame, and returns those of them that are wanted.
+        func pass(_ part: Range<Int>) -> Range<Int> {
+            let shift: Int = part.lowerBound - sent
+            sent += part.count
+            return (range.lowerBound + shift..<range.upperBound + shift).clamped(to: part)
+        }
+        var position: Int = 0
+        for (splice, slice) in zip(splices, slices) {
+            found += bytes.array(in: pass(position..<splice.position))
+            position = splice.position
+            let wanted: Range<Int> = pass(slice.offset..<slice.offset + slice.count)
+            if !wanted.isEmpty { found += try slice.file.bytes(in: wanted) }
+        }
+        return found + bytes.array(in: pass(position..<bytes.count))
     }
 }

@@ -9,34 +9,44 @@ import Telemetry
 
 /// A client's request at its relay: it waits for its parcel, for the target, and for the records of the reply.
 final class RelayedRequest: Waiting {
+    typealias Response = Answer<Result<PeerReply<RelayResponse>, PeerFailure>>
+
     private enum Stage {
         /// The store is to have the frame by this time.
         case packing([UInt8], Answer<ParcelWriter.Place?>, until: Instant)
         case ready(RelayedFrame)
         case sent
         case reading(RelayResponse, FrameReading)
+        /// The target holds back a reply of this size, and there is no memory for it yet.
+        case announced(RelayResponse, byteCount: Int, until: Instant)
+        /// It takes that reply piece by piece.
+        case taking(RelayResponse, byteCount: Int)
     }
 
     let number: Int64
     let connection: ConnectionInfo
-    let service: RelayService
+    private let service: RelayService
     let parts: RelayService.Parts
-    let response: Answer<Result<PeerReply<RelayResponse>, PeerFailure>>
+    private(set) var response: Response
     private let line: RelayLine
     private let api: ApiKey
+    private let hasRecords: Bool
     private let begun: Instant
     private let imageWatch: ObjectIdentifier
     private var stage: Stage = .sent
     /// The size of the frame, until the store or the target has it.
     private var frameByteCount: Int
+    private var taken: ByteBuffer = ByteBuffer()
 
     /// Half of the time for which a parcel is kept.
     private static let maxParcelAgeMs: Int64 = 30_000
 
     init(
-        _ frame: RawSpan, number: Int64, on line: RelayLine, _ service: RelayService,
+        _ frame: RawSpan, hasRecords: Bool, number: Int64, on line: RelayLine,
+        _ service: RelayService,
         _ parts: RelayService.Parts, _ context: RequestContext
     ) {
+        self.hasRecords = hasRecords
         self.number = number
         self.line = line
         self.service = service
@@ -47,9 +57,9 @@ final class RelayedRequest: Waiting {
         imageWatch = ObjectIdentifier(context.loop.imageWatch)
         response = Answer(to: context.loop)
         frameByteCount = frame.byteCount
-        if isFetch { service.fetchCount.add(1) }
+        if hasRecords { service.writeCount.add(1) }
         let bytes: [UInt8] = unsafe frame.withUnsafeBytes { unsafe Array($0) }
-        guard api == .produce, !parts.store.isFailing else {
+        guard hasRecords, !parts.store.isFailing else {
             prepare(bytes, at: nil)
             return
         }
@@ -61,9 +71,7 @@ final class RelayedRequest: Waiting {
         stage = .packing(bytes, place, until: context.loop.now.advanced(byMilliseconds: waitMs))
     }
 
-    deinit { if isFetch { service.fetchCount.add(-1) } }
-
-    private var isFetch: Bool { api == .fetch || api == .shareFetch }
+    deinit { if hasRecords { service.writeCount.add(-1) } }
 
     private func prepare(_ bytes: [UInt8], at place: ParcelWriter.Place?) {
         var frame: RelayedFrame = RelayedFrame()
@@ -72,7 +80,7 @@ final class RelayedRequest: Waiting {
             frameByteCount = 0
         } else {
             frame.append(plain: .bytes(bytes))
-            if api == .produce { service.plainBytes.add(bytes.count) }
+            if hasRecords { service.plainBytes.add(bytes.count) }
         }
         stage = .ready(frame)
     }
@@ -88,8 +96,8 @@ final class RelayedRequest: Waiting {
 
     var deadline: Instant {
         switch stage {
-        case .packing(_, _, let end): end
-        case .ready, .sent: .distantFuture
+        case .packing(_, _, let end), .announced(_, _, let end): end
+        case .ready, .sent, .taking: .distantFuture
         case .reading(_, let reading): reading.deadline
         }
     }
@@ -98,13 +106,19 @@ final class RelayedRequest: Waiting {
         switch stage {
         case .packing(_, let place, _):
             [ObjectIdentifier(place), ObjectIdentifier(line), imageWatch]
-        case .ready, .sent: [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
+        case .announced: []
+        case .ready, .sent, .taking:
+            [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
         case .reading(_, let reading): reading.watched
         }
     }
 
     var keptByteCount: Int {
-        if case .reading(_, let reading) = stage { reading.keptByteCount } else { frameByteCount }
+        switch stage {
+        case .reading(_, let reading): reading.keptByteCount
+        case .taking(_, let byteCount): byteCount
+        case .packing, .ready, .sent, .announced: frameByteCount
+        }
     }
 
     /// A producer with acks=0 may close its connection as soon as it has sent its records.
@@ -132,7 +146,15 @@ final class RelayedRequest: Waiting {
             prepare(bytes, at: place ?? nil)
             line.sendReady(in: loop)
             return nil
-        case .ready, .sent:
+        case .announced(let response, let byteCount, _):
+            if let next = loop.retryTime(forMemoryOf: byteCount) {
+                stage = .announced(response, byteCount: byteCount, until: next)
+                return nil
+            }
+            taken.reserve(byteCount)
+            stage = .taking(response, byteCount: byteCount)
+            return askForPiece(of: byteCount, in: loop)
+        case .ready, .sent, .taking:
             switch response.current {
             case nil: return line.isTargetLive(in: loop) ? nil : fail(in: loop)
             case .success(let reply): return take(reply, in: loop)
@@ -143,7 +165,10 @@ final class RelayedRequest: Waiting {
             stage = .reading(response, reading)
             switch outcome {
             case nil: return nil
-            case .success(let pieces): return reply(response, pieces, reading.byteCount)
+            case .success(let pieces):
+                taken.reserve(reading.byteCount)
+                for piece in pieces { unsafe taken.append(piece.span.bytes) }
+                return reply(response)
             case .failure(let error):
                 parts.store.noteFailure(error.reason, at: loop.now)
                 return fail(in: loop)
@@ -163,22 +188,43 @@ final class RelayedRequest: Waiting {
             return fail(in: loop)
         case let code: return fail(because: response.errorMessage ?? "\(code)", in: loop)
         }
-        guard let reading = FrameReading(response.frame, parts.extents, plain: reply.bytes) else {
-            return fail(because: "its response is malformed", in: loop)
+        if case .taking(let first, let byteCount) = stage {
+            guard let piece = response.frame.pieces.first, piece.plain.byteCount > 0 else {
+                return fail(in: loop)
+            }
+            let bytes: ArraySlice<UInt8> = reply.bytes(of: piece.plain)
+            unsafe taken.append(bytes.span.bytes)
+            return taken.count < byteCount
+                ? askForPiece(of: byteCount, in: loop) : self.reply(first)
         }
         if response.isLast { line.breakOff(at: number + 1, in: loop) }
-        line.noteAnswer(to: number)
-        stage = .reading(response, reading)
+        // No request begins behind a fetch, so the target holds its reply until that is taken.
+        line.noteAnswer(to: number, in: loop)
+        if let range = response.frame.heldRange {
+            stage = .announced(response, byteCount: range.count, until: loop.now)
+        } else if let reading = FrameReading(
+            response.frame, isReply: true, parts.extents, plain: reply.bytes)
+        {
+            stage = .reading(response, reading)
+        } else {
+            return fail(because: "its response is malformed", in: loop)
+        }
         return proceed(in: loop)
     }
 
-    private func reply(_ response: RelayResponse, _ pieces: [ArraySlice<UInt8>], _ byteCount: Int)
-        -> Reply
-    {
-        var writer: ByteWriter = ByteWriter(capacity: byteCount)
-        for piece in pieces { unsafe writer.write(piece.span.bytes) }
+    private func askForPiece(of byteCount: Int, in loop: LoopContext) -> Reply? {
+        var request: RelayRequest = RelayRequest()
+        request.frame = RelayedFrame(
+            held: taken.count..<min(taken.count + loop.relayedPieceBytes, byteCount))
+        response = Answer(to: loop)
+        line.send(request, in: loop, response)
+        return nil
+    }
+
+    private func reply(_ response: RelayResponse) -> Reply {
         let reply: Reply = Reply(
-            writer, slices: [], throttleMs: response.throttleTimeMs,
+            ByteWriter(into: exchange(&taken, with: ByteBuffer())), slices: [],
+            throttleMs: response.throttleTimeMs,
             errors: response.errors.map { ($0.code, Int($0.count)) })
         reply.isLast = response.isLast
         return reply

@@ -34,6 +34,8 @@ struct ReplyReferences {
         }
     }
 
+    var missingBytes: Int { missing.reduce(0) { $0 + $1.count } }
+
     /// Returns the pieces of the reply; without a parcel, the missing slices are spliced in as plain bytes.
     func frame(withMissingAt parcel: ParcelWriter.Place?) -> RelayedFrame {
         var frame: RelayedFrame = RelayedFrame()

@@ -15,6 +15,8 @@ final class ServedFrame: Waiting {
         /// There was no memory to begin it.
         case postponed([UInt8], until: Instant)
         case serving(any Waiting)
+        /// There is no memory for the parcel of its reply yet.
+        case unpacked(Reply, until: Instant)
         /// The store is to have the records that the write-ahead log lacks by this time.
         case packing(ReplyReferences, Answer<ParcelWriter.Place?>, until: Instant)
     }
@@ -26,6 +28,8 @@ final class ServedFrame: Waiting {
     private let client: RelayedClient
     private let parts: RelayService.Parts
     private var context: RequestContext
+    /// The bytes that it has entered in the ledger for a parcel.
+    private var charged: Int = 0
 
     init(
         _ request: RelayRequest, _ reading: FrameReading, of client: RelayedClient,
@@ -40,6 +44,8 @@ final class ServedFrame: Waiting {
         self.context = context
     }
 
+    deinit { context.loop.memory.ledger.enter(-charged, in: .replies) }
+
     private var waiting: (any Waiting)? {
         if case .serving(let waiting) = stage { waiting } else { nil }
     }
@@ -48,14 +54,14 @@ final class ServedFrame: Waiting {
         switch stage {
         case .reading(let reading): reading.deadline
         case .serving(let waiting): waiting.deadline
-        case .postponed(_, let end), .packing(_, _, let end): end
+        case .postponed(_, let end), .unpacked(_, let end), .packing(_, _, let end): end
         }
     }
 
     var watched: [ObjectIdentifier] {
         switch stage {
         case .reading(let reading): reading.watched
-        case .postponed: []
+        case .postponed, .unpacked: []
         case .serving(let waiting): waiting.watched
         case .packing(_, let place, _): [ObjectIdentifier(place)]
         }
@@ -66,11 +72,12 @@ final class ServedFrame: Waiting {
         case .reading(let reading): reading.keptByteCount
         case .postponed(let bytes, _): bytes.count
         case .serving(let waiting): waiting.keptByteCount
+        case .unpacked(let reply, _): reply.bytes.count
         case .packing(let references, _, _): references.reply.bytes.count
         }
     }
 
-    /// A wait keeps the account that it has when it begins to wait.
+    /// A wait keeps the account that it has when it begins to wait, so a parcel is entered apart.
     private(set) lazy var account: MemoryAccount = waiting?.account ?? .waits
     var isAwaitedAtStop: Bool { waiting?.isAwaitedAtStop ?? !isPlain }
     var canEndEarly: Bool { waiting?.canEndEarly ?? false }
@@ -116,6 +123,7 @@ final class ServedFrame: Waiting {
             }
         case .postponed(let bytes, _): return begin(bytes, in: loop)
         case .serving: return nil
+        case .unpacked(let reply, _): return pack(reply, in: loop)
         case .packing(let references, let answer, let end):
             let place: ParcelWriter.Place?? = answer.current
             if place == nil {
@@ -135,8 +143,8 @@ final class ServedFrame: Waiting {
         var frame: MutableRawSpan = unsafe span.mutableBytes
         let outcome: Outcome = loop.table.begin(&frame, in: loop, on: info)
         if case .later = outcome {
-            let next: Instant = loop.now.advanced(byMilliseconds: FrameReading.retryMs)
-            stage = .postponed(bytes, until: next)
+            loop.memory.isAwaited = true
+            stage = .postponed(bytes, until: loop.nextRetry)
             return nil
         }
         client.nextSequence = sequence &+ 1
@@ -162,6 +170,12 @@ final class ServedFrame: Waiting {
         guard usesStore, !references.missing.isEmpty, let relay = client.info.relay else {
             return wrap(references, parcel: nil, in: loop)
         }
+        if let next = loop.retryTime(forMemoryOf: references.missingBytes) {
+            stage = .unpacked(reply, until: next)
+            return nil
+        }
+        charged = references.missingBytes
+        loop.memory.ledger.enter(charged, in: .replies)
         let place: Answer<ParcelWriter.Place?> = Answer(to: loop)
         let waitMs: Int64 = parts.parcels.add(.slices(references.missing), for: relay, place.give)
         stage = .packing(references, place, until: loop.now.advanced(byMilliseconds: waitMs))
@@ -172,13 +186,18 @@ final class ServedFrame: Waiting {
         _ references: ReplyReferences, parcel: ParcelWriter.Place?, in loop: LoopContext
     ) -> Reply {
         let reply: Reply = references.reply
-        let plain: [FileSlice] = parcel == nil ? references.missing : []
-        let plainCount: Int = plain.reduce(0) { $0 + $1.count }
+        let isPlain: Bool = parcel == nil && !references.missing.isEmpty
+        let isHeld: Bool = isPlain && reply.byteCount > loop.relayedPieceBytes
+        let plainCount: Int =
+            isHeld ? reply.byteCount - reply.bytes.count : isPlain ? references.missingBytes : 0
         loop.relays?.plainBytes.add(plainCount)
         loop.count(plainCount, of: client.info, by: .plain)
         loop.count(reply.byteCount - reply.bytes.count - plainCount, of: client.info, by: .store)
         var response: RelayResponse = RelayResponse()
-        response.frame = references.frame(withMissingAt: parcel)
+        response.frame =
+            isHeld
+            ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: parcel)
+        client.held = isHeld ? reply : nil
         response.errors = reply.errors.map { code, count in
             var entry: RelayResponse.Errors = RelayResponse.Errors()
             entry.code = code
@@ -188,7 +207,7 @@ final class ServedFrame: Waiting {
         response.isLast = reply.isLast
         if reply.isLast { client.nextSequence = nil }
         context.throttle(reply.throttleMs)
-        return context.reply(response, slices: plain)
+        return context.reply(response, slices: isPlain && !isHeld ? references.missing : [])
     }
 
     /// Begins no later frame, because the client must learn that this one has failed.

@@ -167,6 +167,9 @@ package final class ParcelWriter: Sendable {
         }
     }
 
+    /// Whether all parcels are deleted.
+    var isEmpty: Bool { state.withLock { $0.stored.isEmpty } }
+
     /// Deletes the parcels that have left so long ago; the next call tries again after a failure.
     func delete(olderThanMs ageMs: Int64, at now: Instant) {
         let keys: [String] = state.withLock { state in

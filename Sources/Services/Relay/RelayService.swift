@@ -28,14 +28,15 @@ package final class RelayService: Service {
     package let traffic: ZoneTraffic = ZoneTraffic()
     /// Counts the records that this broker has sent to another one as plain bytes.
     package let plainBytes: Tally = Tally()
-    /// How many fetches of this broker's clients wait for a leader in another zone.
-    package let fetchCount: Tally = Tally()
+    /// How many Produce requests of this broker's clients wait for a leader in another zone.
+    package let writeCount: Tally = Tally()
     private let store: (any ObjectStore)?
     private let parcelMs: Int64
     private let context: ServiceContext
     private let parts: Lock<Parts?> = Lock(nil)
     private let lineCount: Lock<Int> = Lock(0)
 
+    private static let maxDrainMs: Int64 = 2000
     private static let counters: [Metric] = [
         Metric(
             "strom_relay_parcels_total", .counter,
@@ -116,6 +117,19 @@ package final class RelayService: Service {
         }
     }
 
+    /// Waits until the relayed producers have their answers, and deletes the parcels; the broker has left its cluster.
+    ///
+    /// A producer without idempotence would otherwise send records again that its leader has.
+    package func drain() {
+        guard let parts = parts.withLock({ $0 }) else { return }
+        let end: Instant = context.clock().advanced(byMilliseconds: Self.maxDrainMs)
+        while writeCount.value > 0, context.clock() < end { Thread.sleep(milliseconds: 10) }
+        while !parts.parcels.isEmpty, !parts.store.isFailing, context.clock() < end {
+            parts.parcels.delete(olderThanMs: 0, at: context.clock())
+            Thread.sleep(milliseconds: 10)
+        }
+    }
+
     package func stop() {
         guard let parts = parts.withLock({ $0 }) else { return }
         parts.peers.stop()
@@ -125,7 +139,14 @@ package final class RelayService: Service {
     // MARK: Alerts
 
     private func review(_ image: MetadataImage, at now: Instant) {
-        let crossing: [NodeAlert] = traffic.review(in: image, at: now)
+        var crossing: [NodeAlert] = traffic.review(in: image, at: now)
+        if image.clusterVersion < 3, !context.configuration.diskless.relayPorts.ranges.isEmpty {
+            crossing = [
+                NodeAlert(
+                    .crossingZones, subject: "0", problem: "strom.relay.ports has no effect yet",
+                    advice: "Run `strom cluster upgrade` when all nodes have the new version.")
+            ]
+        }
         for alert in context.alerts.all(of: .crossingZones).dropFirst(crossing.count) {
             context.alerts.clear(.crossingZones, subject: alert.subject)
         }
@@ -143,11 +164,8 @@ package final class RelayService: Service {
     private func flaw(in image: MetadataImage) -> (problem: String, advice: String)? {
         let ports: RelayPorts = context.configuration.diskless.relayPorts
         guard !ports.ranges.isEmpty, let own = image.brokers[context.configuration.nodeID],
-            own.isUsable
+            own.isUsable, image.clusterVersion >= 3
         else { return nil }
-        guard image.clusterVersion >= 3 else {
-            return ("strom.relay.ports has no effect yet", "Run `strom cluster upgrade`.")
-        }
         guard own.relayPorts == ports else {
             return (
                 "the cluster does not know this broker's strom.relay.ports",

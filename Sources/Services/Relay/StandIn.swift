@@ -46,14 +46,14 @@ extension MetadataImage {
     /// Whether the operator has given relay ports to a broker.
     package var hasRelays: Bool { brokers.values.contains { !$0.relayPorts.ranges.isEmpty } }
 
-    /// Chooses the broker that relays the clients of a zone to `target`; nil if they must go directly.
+    /// Returns the registered brokers that can relay the clients of a zone to `target`, the preferred one first.
     ///
     /// It is a rendezvous hash, so all brokers agree, and a relay that comes or goes changes only its own share.
-    package func relay(to target: BrokerImage, from zone: String, on listener: String)
-        -> BrokerImage?
+    package func relays(to target: BrokerImage, from zone: String, on listener: String)
+        -> [BrokerImage]
     {
         guard target.rack != zone, let security = target.endpoint(named: listener)?.securityProtocol
-        else { return nil }
+        else { return [] }
         func weight(_ relay: BrokerImage) -> UInt64 {
             var hash: UInt64 = UInt64(relay.id) << 32 | UInt64(target.id)
             for factor: UInt64 in [0xBF58_476D_1CE4_E5B9, 0x94D0_49BB_1331_11EB] {
@@ -62,9 +62,9 @@ extension MetadataImage {
             return hash ^ hash >> 31
         }
         return brokers.values.filter {
-            $0.rack == zone && $0.isUsable && RelayPorts.nodeIDs ~= $0.id
+            $0.rack == zone && RelayPorts.nodeIDs ~= $0.id
                 && $0.relayPorts.port(for: target.id, on: listener) != nil
                 && $0.endpoint(named: listener)?.securityProtocol == security
-        }.max { weight($0) < weight($1) }
+        }.sorted { weight($0) > weight($1) }
     }
 }

@@ -44,6 +44,8 @@ package final class ZoneTraffic: Sendable {
     private static let maxClients: Int = 1000
     private static let maxNameBytes: Int = 128
     private static let maxListed: Int = 20
+    /// Fewer bytes are not worth a suggestion; the commands read so many to describe a group.
+    private static let minListedBytes: Int = 512 << 10
     /// A client is forgotten when its records have not crossed for this long.
     private static let keptMs: Int64 = 60_000
 
@@ -103,9 +105,11 @@ package final class ZoneTraffic: Sendable {
                 return now.milliseconds(since: use.lastGrowth ?? now) < Self.keptMs ? use : nil
             }
         }
-        guard image.hasRelays else { return [] }
+        guard image.hasRelays, image.allowsStandIns else { return [] }
         // The HTTP API has no zone, and its users cannot give it one.
-        return busiest.filter { $0.key.name != "strom-api" }.prefix(5).enumerated().map {
+        return busiest.filter {
+            $0.key.name != "strom-api" && $0.value.byteCount >= Self.minListedBytes
+        }.prefix(5).enumerated().map {
             rank, row in
             let count: Int = row.value.byteCount
             let size: String =
@@ -113,9 +117,14 @@ package final class ZoneTraffic: Sendable {
             let (cause, advice) = Self.explain(row.key, in: image)
             return NodeAlert(
                 .crossingZones, subject: "\(rank)",
-                problem: "\(size) of the client \(row.key.name.debugDescription) \(cause)",
+                problem: "\(size) of the client \(Self.quoted(row.key.name)) \(cause)",
                 advice: advice)
         }
+    }
+
+    /// Clients choose these texts, and terminals show them.
+    private static func quoted(_ text: String) -> String {
+        "\"\(text.unicodeScalars.map { $0.escaped(asASCII: true) }.joined())\""
     }
 
     private static func explain(_ client: Client, in image: MetadataImage) -> (String, String) {
@@ -132,15 +141,16 @@ package final class ZoneTraffic: Sendable {
         case .direct where !zones.contains(client.zone):
             (
                 "have crossed zones, because no broker relays for its zone "
-                    + client.zone.debugDescription,
+                    + quoted(client.zone),
                 "Correct diskless_az in its client.id, or give that zone a broker with "
                     + "strom.relay.ports. \(choice)"
             )
         case .direct:
             (
-                "have crossed zones, because it has used no relay of \(client.zone)",
+                "have crossed zones, because it has used no relay of \(quoted(client.zone))",
                 "A client finds a relay that has returned within metadata.max.age.ms. If this stays, "
-                    + "check that strom.relay.ports has a range for its listener."
+                    + "look for an alert about strom.relay.ports, and check that it has a range for "
+                    + "the client's listener."
             )
         case .plain, .local, .store:
             (

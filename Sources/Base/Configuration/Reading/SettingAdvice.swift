@@ -9,7 +9,8 @@ extension SettingError {
         if value.contains(" #") || value.contains("\t#") {
             return "A comment needs a line of its own. Here it is part of the value."
         }
-        return plainNumber(value, for: name).map { "Write the number alone: \(name)=\($0)" }
+        guard let number = plainNumber(value, for: name), "\(number)" != value else { return nil }
+        return "Write the number alone: \(name)=\(number)"
     }
 }
 

@@ -30,8 +30,9 @@ package struct ClientRoute: Sendable, Equatable {
             separator = rest.popFirst()
         } while separator != nil
         guard kept.count < id.utf8.count else { return }
-        // In `app, diskless_az=a` two separators precede the part.
+        // In `app, diskless_az=a` two separators stand between the parts.
         while let last = kept.last, ", |".utf8.contains(last) { kept.removeLast() }
+        while let first = kept.first, ", |".utf8.contains(first) { kept.removeFirst() }
         name = String(decoding: kept, as: UTF8.self)
     }
 

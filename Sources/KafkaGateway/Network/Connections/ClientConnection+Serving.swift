@@ -176,6 +176,7 @@ extension ClientConnection {
         let answer = waits[index].waiting.finish(in: loop.context)
         noteAppends(since: appends)
         _ = loop.memory.endWork()
+        if exchange(&loop.memory.isAwaited, with: false) { loop.closeStalled() }
         if let reply = answer {
             let wait = waits.remove(at: index)
             forget(wait)

@@ -67,8 +67,10 @@ package final class ConnectionLedger: Sendable {
     /// Counts a connection if the limits admit it.
     ///
     /// At `max.connections`, a client from a network with few connections replaces one from the network with the most.
-    /// Other brokers, which connect to ``ConnectionLimits/peerListener``, are exempt from that limit.
-    package func admit(_ address: IPAddress, isPeer: Bool = false) -> Admission {
+    /// Other brokers, which connect to ``ConnectionLimits/peerListener``, are exempt from that limit, and relays from that of an address too.
+    package func admit(_ address: IPAddress, isPeer: Bool = false, isRelay: Bool = false)
+        -> Admission
+    {
         let names = hosts.names(of: address)
         let (perAddress, most, name) = limits.withLock { limits in
             let own = limits.perAddressOverrides[address]
@@ -76,7 +78,7 @@ package final class ConnectionLedger: Sendable {
             return (own ?? ofName ?? limits.perAddress, limits.connections, limits.nameOfLimit)
         }
         return counts.withLock { counts in
-            guard counts.byAddress[address, default: 0] < perAddress else {
+            guard isRelay || counts.byAddress[address, default: 0] < perAddress else {
                 return .refused(Refusal(by: "max.connections.per.ip", isShut: perAddress == 0))
             }
             guard counts.total >= most else {

@@ -2,6 +2,7 @@ internal import ClusterBroker
 internal import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
+import Relaying
 internal import Syscalls
 internal import TLS
 internal import Telemetry
@@ -27,11 +28,14 @@ extension GatewayLoop {
         let client = ClientSocket(
             descriptor, peer: peer, listener: listener.name,
             tls: listener.tls?.renewed(now: events.now), relayTarget: listener.relayTarget)
-        let quota = quotaRefusal(of: peer.ip)
+        let isPeer: Bool = listener.name == shared.limits.peerListener
+        // A relay has a connection for each of its clients, which it has held to their own limits.
+        let mayRelay: Bool = isPeer && context.image.hasRelays
+        let quota = mayRelay ? nil : quotaRefusal(of: peer.ip)
         let admission =
             quota.map { .refused($0.refusal) }
             ?? shared.connections.admit(
-                peer.ip, isPeer: listener.name == shared.limits.peerListener)
+                peer.ip, isPeer: isPeer, isRelay: mayRelay)
         switch admission {
         case .admitted(let loop): hand(client, to: loop)
         case .inPlaceOf(let network, let loop):

@@ -1,4 +1,5 @@
 import Commands
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
@@ -49,6 +50,8 @@ struct ConnectionDiagnosis {
 
     private static let advertisedAdvice =
         "The broker tells clients this address. Set advertised.listeners to one that they can use."
+    private static let relayAdvice: String =
+        " If it is a port of strom.relay.ports, let clients reach that range."
 
     private mutating func resolve(_ address: BootstrapAddress, asAdvertised: Bool = false) -> Bool {
         do throws(ResolutionFailure) {
@@ -81,6 +84,7 @@ struct ConnectionDiagnosis {
             .failed, "port", reasons.joined(separator: "; "),
             asAdvertised
                 ? Self.advertisedAdvice
+                    + (ClientRoute(of: identity.id).zone == nil ? "" : Self.relayAdvice)
                 : "Check that the broker runs, its listeners, and the firewall between here and there."
         )
         return false

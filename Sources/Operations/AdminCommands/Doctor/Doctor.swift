@@ -45,7 +45,7 @@ struct Doctor: ParsableCommand {
         let properties = try options.properties()
         var diagnosis = ConnectionDiagnosis(
             security: try properties.read { try $0.security() },
-            identity: try options.identity(properties),
+            identity: try options.identity(properties, movesRecords: true),
             timeoutMs: Int32(min(options.timeout.milliseconds, 5000)))
         for broker in try BootstrapAddress.parse(options.brokers(properties)) {
             diagnosis.examine(broker)

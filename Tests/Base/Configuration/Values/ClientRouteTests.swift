@@ -4,7 +4,7 @@ import Testing
 @Suite struct ClientRouteTests {
     @Test(arguments: [
         ("app,diskless_az=a", "app"), ("app|diskless_az=a", "app"), ("app, diskless_az=a", "app"),
-        ("diskless_az=a app", "app"), ("diskless_az=a", ""), ("x,diskless_az=a,y=1", "x,y=1"),
+        ("diskless_az=a, app", "app"), ("diskless_az=a", ""), ("x,diskless_az=a,y=1", "x,y=1"),
     ])
     func `a zone is found behind each separator, and is no part of the name`(
         id: String, name: String

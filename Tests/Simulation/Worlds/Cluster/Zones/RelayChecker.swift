@@ -95,8 +95,11 @@ final class RelayChecker: @unchecked Sendable {
             if case .bytes(let bytes) = frame.pieces.first?.plain {
                 bytes.starts(with: [0, 0])
             } else {
-                // A reply has a piece of plain bytes before and behind each slice of records.
-                zip(frame.pieces, frame.pieces.dropFirst()).contains { $0.extent + $1.extent == -2 }
+                // A reply has plain bytes before and behind each slice of records, unless it is held back.
+                frame.pieces.first.map { $0.extent < 0 && $0.length > 0 } == true
+                    || zip(frame.pieces, frame.pieces.dropFirst()).contains {
+                        $0.extent + $1.extent == -2
+                    }
             }
         if hasRecords {
             eventCounts["plain frames", default: 0] += 1
