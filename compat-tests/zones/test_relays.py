@@ -7,9 +7,11 @@ import tempfile
 import pytest
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
+from conformance.lib.broker import Connection
 from diskless.nodes import Nodes, refuses
 from lib import commands
 from lib.cluster import free_range, relay_settings, until
+from lib.stores import SlowStore
 from telemetry.collector import ADMIN, scrape
 
 from . import clients
@@ -23,6 +25,12 @@ KIB = 1024
 def cluster():
     with on_loopback() as nodes:
         yield nodes
+
+
+@pytest.fixture
+def slow_store():
+    with SlowStore() as store:
+        yield store
 
 
 def create(cluster, topic, more=""):
@@ -110,21 +118,23 @@ def test_lanes_give_librdkafka_more_ids_for_each_leader(cluster):
     clients.read(settings | {"enable.idempotence": False}, "lanes", 1440, "lanes")
 
 
-def test_a_quota_for_an_id_holds_with_a_zone(cluster):
-    create(cluster, "quota", "-c strom.diskless.rack=b")
-    cluster.strom("quota set --client limited producer_byte_rate=10000")
+@pytest.mark.parametrize(("name", "form", "broker"), [("one", "{},diskless_az=a", 1_001_002), ("two", "diskless_az=a, {}", 1_001_002),
+                                                      ("three", "{},diskless_az=", 2)])
+def test_a_quota_for_an_id_holds_with_a_zone(cluster, name, form, broker):
+    create(cluster, "quota", "-c strom.diskless.rack=b --if-not-exists")
+    cluster.strom(f"quota set --client {name} producer_byte_rate=10000")
     try:
         pauses = []
-        producer = Producer(options(cluster, None, {"client.id": "limited,diskless_az=a", "throttle_cb": pauses.append, "log_level": 0}))
+        producer = Producer(options(cluster, None, {"client.id": form.format(name), "throttle_cb": pauses.append, "log_level": 0}))
 
         def is_throttled():
             producer.produce("quota", b"x" * 60_000)
             producer.flush(30)
             return pauses
 
-        assert until(is_throttled, "a pause")[0].broker_id == 1_001_002
+        assert until(is_throttled, "a pause")[0].broker_id == broker
     finally:
-        cluster.strom("quota delete --client limited")
+        cluster.strom(f"quota delete --client {name}")
 
 
 def test_clients_go_on_when_leaders_and_relays_come_and_go():
@@ -139,6 +149,46 @@ def test_clients_go_on_when_leaders_and_relays_come_and_go():
                 producer.produce("t", clients.record(str(number), partition), partition=partition, on_delivery=lambda error, _: errors.append(error))
             assert producer.flush(60) == 0 and not any(errors)
         clients.read(options(cluster, None), "g", 24)
+
+
+def test_librdkafka_is_still_told_of_a_relay_that_another_has_displaced():
+    """It would otherwise send the requests again that are under way there."""
+    with on_loopback(racks="abb") as cluster:
+        create(cluster, "t")
+        assert set(AdminClient(options(cluster, "b")).list_topics(timeout=30).brokers) == {1, 2, 3, 1_002_001, 1_003_001}
+
+
+def test_a_relay_that_stops_deletes_its_parcels():
+    with on_loopback(racks="ab") as cluster:
+        create(cluster, "t", "-c strom.diskless.rack=a")
+        clients.write(options(cluster, "b"), "a", 360)
+        assert list(cluster.bucket.glob("*/parcels/*/*"))
+        cluster.nodes[1].end()
+        assert not list(cluster.bucket.glob("*/parcels/*/*"))
+
+
+@pytest.mark.parametrize("has_store", [True, False])
+def test_consumers_that_do_not_read_neither_stop_a_relay_nor_pass_its_memory(has_store, tmp_path):
+    with Nodes(ADMIN, "strom.memory.bytes=33554432") as cluster, contextlib.ExitStack() as stack:
+        ports = free_range(3)
+        cluster.add("broker.rack=a")
+        relay = cluster.add(*relay_settings("b", ports), *[f"strom.tier=file://{tmp_path}"] * (not has_store))
+        cluster.start()
+        create(cluster, "t", "-c strom.diskless.rack=a -c max.message.bytes=8000000")
+        clients.write(options(cluster, None), "a", 360)
+        clients.read(options(cluster, "b"), "before", 360)
+        create(cluster, "large", "-c strom.diskless.rack=a -c max.message.bytes=8000000")
+        producer = Producer(options(cluster, None, {"message.max.bytes": 8_000_000}))
+        producer.produce("large", b"x" * 7_000_000, partition=0)
+        assert producer.flush(30) == 0
+        before = relay.memory()[0]
+        fetch = {"MaxBytes": 1 << 24, "ReplicaId": -1, "Topics": [{"Topic": "large", "Partitions": [{"PartitionMaxBytes": 1 << 24}]}]}
+        stuck = [stack.enter_context(Connection(f"127.0.0.1:{ports[1]}")) for _ in range(20)]
+        for connection in stuck:
+            connection.send("Fetch", 4, fetch)
+        until(lambda: scrape(relay)['strom_memory_bytes{account="replies"}'] > 7_000_000, "a reply that nobody reads")
+        clients.read(options(cluster, "b"), "during", 360)
+        assert relay.memory()[1] - before < 80
 
 
 def test_a_range_that_is_too_small_is_named_and_records_still_flow():
@@ -175,6 +225,28 @@ def test_a_relay_without_the_store_says_so_and_passes_plain_bytes(tmp_path):
         before = carried(cluster.nodes, "plain")
         clients.write(options(cluster, "b"), "after", 360)
         assert carried(cluster.nodes, "plain") == before
+
+
+def test_a_busy_client_stays_connected_while_its_relay_logs_in_again(slow_store):
+    """With this store, a request is always under way."""
+    login = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" user_node="secret";'
+    with Nodes("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,NODES:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "inter.broker.listener.name=NODES",
+               "controller.listener.names=CONTROLLER", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms=PLAIN",
+               f"listener.name.nodes.plain.sasl.jaas.config={login}", "connections.max.reauth.ms=4000", *slow_store.settings()) as cluster:
+        listeners = "listeners=PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0"
+        cluster.add("broker.rack=a", f"{listeners},CONTROLLER://127.0.0.1:{cluster.voter_port}")
+        cluster.add(*relay_settings("b"), listeners, "process.roles=broker")
+        cluster.start()
+        create(cluster, "t", "-c strom.diskless.rack=a")
+        # Without retries, a closed connection fails the records that are under way.
+        clients.write(options(cluster, "b", {"linger.ms": 0, "retries": 0}), "a", 1250, rate=250)
+
+
+def test_the_doctor_tries_the_ports_of_relays(cluster, tmp_path):
+    create(cluster, "doctor")
+    (tmp_path / "client").write_text("client.id=app,diskless_az=a\n")
+    relayed = AdminClient(options(cluster, "a")).list_topics(timeout=30).brokers[1_001_002]
+    assert f":{relayed.port} accepts connections" in cluster.strom(f"doctor --command-config {tmp_path}/client")
 
 
 def test_settings_that_cannot_work_stop_the_start():
@@ -218,9 +290,11 @@ class TestSecurity:
         until(lambda: leaders(login("eve"), "t") == {1 if zone == "a" else 1_002_001}, "the leader")
         # The logins end and are renewed meanwhile.
         clients.write(login("ann"), zone, 360, rate=120)
+        parcels = total(secured.nodes, "strom_relay_parcels_total")
         for user in "bob", "eve":
             with pytest.raises(AssertionError, match="TOPIC_AUTHORIZATION_FAILED"):
                 clients.write(login(user), zone, 1)
+        assert total(secured.nodes, "strom_relay_parcels_total") == parcels
         for user, error in ("ann", "None"), ("eve", "TOPIC_AUTHORIZATION_FAILED"):
             with contextlib.closing(Consumer(login(user) | {"group.id": "g", "enable.auto.commit": False})) as consumer:
                 consumer.assign([TopicPartition("t", 0, 0)])
