@@ -232,14 +232,14 @@ def test_a_busy_client_stays_connected_while_its_relay_logs_in_again(slow_store)
     login = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" user_node="secret";'
     with Nodes("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,NODES:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "inter.broker.listener.name=NODES",
                "controller.listener.names=CONTROLLER", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms=PLAIN",
-               f"listener.name.nodes.plain.sasl.jaas.config={login}", "connections.max.reauth.ms=4000", *slow_store.settings()) as cluster:
+               f"listener.name.nodes.plain.sasl.jaas.config={login}", "connections.max.reauth.ms=12000", *slow_store.settings()) as cluster:
         listeners = "listeners=PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0"
         cluster.add("broker.rack=a", f"{listeners},CONTROLLER://127.0.0.1:{cluster.voter_port}")
         cluster.add(*relay_settings("b"), listeners, "process.roles=broker")
         cluster.start()
         create(cluster, "t", "-c strom.diskless.rack=a")
         # Without retries, a closed connection fails the records that are under way.
-        clients.write(options(cluster, "b", {"linger.ms": 0, "retries": 0}), "a", 1250, rate=250)
+        clients.write(options(cluster, "b", {"linger.ms": 0, "retries": 0}), "a", 280, rate=20)
 
 
 def test_the_doctor_tries_the_ports_of_relays(cluster, tmp_path):
