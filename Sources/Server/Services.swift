@@ -1,6 +1,7 @@
 import BalanceService
 import Catalog
 package import ClusterBroker
+import Deriving
 package import Diskless
 import KeyIndex
 package import KeyStores
@@ -38,6 +39,7 @@ package enum Services {
             LakeService.factory(own: lake, tier: store, keys: keys),
             CatalogService.factory,
             IndexService.factory(keys),
+            DerivingService.factory,
             OtlpService.factory,
         ]
     }

@@ -60,6 +60,10 @@ package struct NodeAlert: Sendable, Equatable {
         case divergedTable
         /// The index of a topic with `strom.index` cannot be written.
         case failingIndex
+        /// A partition of a merged table has stopped, or has skipped a change that it could not merge.
+        case failingMerge
+        /// A new partition of a rescaling cannot copy its keys.
+        case failingRescaling
         /// A share group cannot write its dead letters or its state.
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.

@@ -45,6 +45,7 @@ extension Draft {
         var record = RemoveTopicRecord()
         record.topicId = topic.id
         add(.removeTopic(record))
+        if let input = image.input(of: topic.name) { remove(input) }
     }
 
     private mutating func setClosing(of topic: TopicImage, to value: String?) {

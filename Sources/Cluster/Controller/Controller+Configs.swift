@@ -42,7 +42,7 @@ extension Controller {
                     ![
                         TopicConfiguration.closingName, DivergedKeys.overrideName,
                         TopicSettings.disklessName, LakeTable.erasedName,
-                    ].contains($0)
+                    ].contains($0) && !TopicSettings.isDerivedState($0)
                 }
                 .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
             let changes =
@@ -67,9 +67,15 @@ extension Controller {
                         throw .resourceTwice
                     }
                     let values = try change(draft, resource)
-                    let opened: TopicImage? = try draft.mirror(openedBy: values, resource.resource)
-                    if !validateOnly { draft.set(values, of: resource.resource) }
-                    if let opened, !validateOnly { draft.open(opened) }
+                    let all = try draft.withInput(values, of: resource.resource)
+                    var opened: [TopicImage?] = []
+                    for (changed, values) in all {
+                        opened.append(try draft.mirror(openedBy: values, changed))
+                    }
+                    if !validateOnly {
+                        for (changed, values) in all { draft.set(values, of: changed) }
+                        for case let topic? in opened { draft.open(topic) }
+                    }
                     results.append((resource.resource, nil))
                 } catch {
                     results.append((resource.resource, error))
@@ -208,8 +214,11 @@ extension Draft {
             if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
         }
         // The default is stored with the topic, which must keep its kind when the default changes.
-        let defaults: [(String, String?)] =
+        var defaults: [(String, String?)] =
             configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
+        if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
+            defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
+        }
         do throws(SettingError) {
             let values = try TopicSettings.check(
                 Dictionary(defaults + configs.map { ($0.name, $0.value) }) { _, later in later },

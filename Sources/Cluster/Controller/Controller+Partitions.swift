@@ -59,15 +59,33 @@ extension Draft {
         guard let topic = image.topics[growth.name] else {
             throw .unknownTopic(name: growth.name)
         }
-        let added = try addedPartitions(growth, to: topic)
+        _ = try addedPartitions(growth, to: topic.shown)
         guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
             throw .policyViolation("The schema registry needs _schemas to have one partition.")
         }
-        guard !TopicSettings.keepsChanges(image.overrides(of: .topic(topic.name))) else {
+        try checkNotMerged(topic)
+        let overrides: [String: String] = image.overrides(of: .topic(topic.name))
+        let settings: TopicConfiguration = TopicConfiguration(
+            overrides: overrides, broker: brokerLayers)
+        let hasFixedKeys: Bool =
+            settings.cleanupPolicy == .compact
+            && ![.auto, .custom].contains(settings.keyPartitioning)
+        guard !TopicSettings.keepsChanges(overrides), !hasFixedKeys,
+            topic.scaling?.shownCount == nil
+        else {
             throw .policyViolation(
-                "With more partitions, keys would move away from their old rows, which strom.changes keeps."
+                "With more partitions, keys would move away from their old rows. `strom topic rescale` moves the rows too."
             )
         }
+        let replicas: [[Int32]] = try replicas(for: growth, of: topic)
+        addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
+    }
+
+    /// Places the partitions that a topic gains, if there is room for them.
+    mutating func replicas(for growth: Controller.Growth, of topic: TopicImage) throws(ClusterError)
+        -> [[Int32]]
+    {
+        let added = try addedPartitions(growth, to: topic)
         guard added <= room else {
             throw .policyViolation("Excessively large number of partitions per request.")
         }
@@ -75,7 +93,7 @@ extension Draft {
         let replicas = try replicas(of: added, growth, factor: factor, after: topic)
         try checkRoom(for: added * TopicTable.partitionByteCount, isNew: true)
         try allowance.take(added)
-        addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
+        return replicas
     }
 
     private func addedPartitions(

@@ -113,25 +113,50 @@ extension Draft {
         let replicas =
             topic.assignments.isEmpty
             ? try place(topic, with: backing) : try assigned(topic)
-        guard 1 + replicas.count + overrides.count <= room else {
+        let isMerged: Bool = TopicSettings.isMerged(overrides)
+        let input: String = topic.name + MergeInput.suffix
+        if isMerged { try checkName(ofInput: input) }
+        let topicCount: Int = isMerged ? 2 : 1
+        guard topicCount * (2 + replicas.count + overrides.count) - 1 <= room else {
             throw .policyViolation("Excessively large number of partitions per request.")
         }
-        try checkRoom(for: topic, partitions: replicas.count, overrides: overrides)
-        try allowance.take(replicas.count)
-        let id = newTopicID()
-        add(.topic(TopicRecord(name: topic.name, id: id)))
-        prepareUpserts(for: overrides, of: topic.name)
-        for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
-            finalizeValidation(before: name, is: value)
-            nameTier(before: name, is: value)
-            prepareLake(before: name, is: value, of: topic.name)
-            add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
+        try checkRoom(for: topic, partitions: topicCount * replicas.count, overrides: overrides)
+        try allowance.take(topicCount * replicas.count)
+        let areChosen: Bool = !topic.assignments.isEmpty
+        let id: Uuid = addTopic(topic.name, overrides, on: replicas, areChosen: areChosen)
+        if isMerged {
+            // On the same brokers, the changes are merged without a way over the network.
+            let hosts: [[Int32]] = image.topics[id]?.partitions.map(\.replicas) ?? replicas
+            _ = addTopic(
+                input, Self.overrides(ofInputOf: topic.name, overrides), on: hosts, areChosen: true)
         }
-        addPartitions(on: replicas, areChosen: !topic.assignments.isEmpty, to: id)
         return CreatedTopic(
             id: id, partitionCount: Int32(replicas.count),
             replicationFactor: Int16(backing.replicationFactor(for: replicas[0].count)),
             overrides: overrides)
+    }
+
+    private mutating func addTopic(
+        _ topic: String, _ overrides: [String: String], on replicas: [[Int32]], areChosen: Bool
+    ) -> Uuid {
+        let id = newTopicID()
+        add(.topic(TopicRecord(name: topic, id: id)))
+        prepareUpserts(for: overrides, of: topic)
+        for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
+            finalizeValidation(before: name, is: value)
+            nameTier(before: name, is: value)
+            prepareLake(before: name, is: value, of: topic)
+            add(.config(ConfigRecord(.topic(topic), name: name, value: value)))
+        }
+        addPartitions(on: replicas, areChosen: areChosen, to: id)
+        return id
+    }
+
+    private func checkName(ofInput name: String) throws(ClusterError) {
+        do throws(ClusterError) { try checkName(name) } catch {
+            throw .invalidTopicName(
+                "A merged table needs the name \(name) for its input. \(error.message)")
+        }
     }
 
     private func checkName(_ name: String) throws(ClusterError) {
@@ -250,7 +275,8 @@ extension Draft {
         let live = brokers.filter(isLive)
         let partition = PartitionImage(
             replicas: brokers, isr: live, leader: live.first ?? -1,
-            leaderEpoch: LeaderEpoch(rawValue: 0), partitionEpoch: 0,
+            leaderEpoch: LeaderEpoch(rawValue: image.topics[topic]?.scaling?.firstEpoch ?? 0),
+            partitionEpoch: 0,
             directories: brokers.map(image.directoryOfNewReplica(on:)))
         add(.partition(PartitionRecord(partition, index: index, topic: topic)))
     }
@@ -271,6 +297,8 @@ extension Draft {
             topic.name.map { image.topics[$0] } ?? image.topics[topic.id]
         }
         let mentions = Mentions(topics, found)
+        let tables: [String?] = found.map { $0.flatMap { image.mergedTable(of: $0.name) } }
+        let names: Set<String> = Set(found.compactMap { $0?.name })
         return mentionedOnce(topics).map { position in
             let topic = topics[position]
             let error =
@@ -278,6 +306,12 @@ extension Draft {
                 ?? refusal(toDelete: found[position])
             guard error == nil, let image = found[position] else {
                 return .init(name: topic.name, id: topic.id, error: error)
+            }
+            if let table = tables[position] {
+                let refusal: ClusterError = .policyViolation(
+                    "The topic is the input of the merged table \(table), and is deleted with it.")
+                return .init(
+                    name: image.name, id: image.id, error: names.contains(table) ? nil : refusal)
             }
             noteNamesake(image)
             return .init(name: image.name, id: image.id, error: nil, closing: removeOrClose(image))

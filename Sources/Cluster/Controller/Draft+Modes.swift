@@ -45,6 +45,7 @@ extension Draft {
             TopicSettings.definitionName,
         ]
         for name in later where values[name] != nil { try checkUpgraded(for: name, to: 2) }
+        if TopicSettings.isMerged(values) { try checkUpgraded(for: TopicSettings.mergeName, to: 3) }
         if values[TopicSettings.partitionerName] != nil {
             try checkUpgraded(for: TopicSettings.partitionerName, to: 3)
         }

@@ -73,6 +73,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case lake(Int)
         /// The requests of one connection of a relayed client, which has this number.
         case relay(Int)
+        /// Reads of the source of a derived log; each topic has a number, so that their waits do not add up.
+        case derivation(Int)
 
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
@@ -81,7 +83,8 @@ package struct ConnectionKey: Hashable, Sendable {
             case .controller, .forwarding, .markers, .verification, .decisions, .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
-                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay:
+                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay,
+                .derivation:
                 false
             }
         }

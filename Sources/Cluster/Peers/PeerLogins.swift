@@ -32,7 +32,7 @@ package struct PeerLogins: Sendable {
         case .markers, .verification, .decisions, .shareState, .shareLag, .deadLetters,
             .replication, .liveness,
             .groupOffsets, .copies, .schemaChanges,
-            .schemaQuestions, .lake, .relay:
+            .schemaQuestions, .lake, .relay, .derivation:
             withToken(changed.brokers ?? brokers, brokerToken)
         case .brokerProbe: nil
         }

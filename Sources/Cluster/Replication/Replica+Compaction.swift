@@ -53,7 +53,10 @@ extension Replica: LogHolder {
             var random = SystemRandomNumberGenerator()
             let compaction = try Compaction(
                 of: work, within: limits, random: &random, progress: progress)
-            guard try compaction.run(on: self, purgeLimit: purgeLimit()) else { return false }
+            guard
+                try compaction.run(
+                    on: self, purgeLimit: purgeLimit(), partition: partition.partition.rawValue)
+            else { return false }
             state.withLock { state in
                 if state.log?.truncations == truncations { state.cleanedTo = compaction.end }
                 state.compactionFailure = nil

@@ -13,6 +13,10 @@ package enum RetentionHold: Sendable {
     case records(after: any HeldPosition, isShortOfRoom: Bool)
     /// Keeps tombstones from an offset on, and stops the tier from compacting there; nil ends the hold.
     case tombstones(from: Offset?)
+    /// Keeps the changes that the table of an input lacks.
+    ///
+    /// Until the first hold an input keeps all. So its followers delete only what their leader has.
+    case changes(from: Offset)
 }
 
 /// How far a reader has come whose unread records a replica keeps.
@@ -36,6 +40,7 @@ extension Replica {
                 state.heldPosition = position
                 state.isShortOfRoom = isShortOfRoom
             case .tombstones(let offset): state.heldTombstones = offset ?? Offset(rawValue: .max)
+            case .changes(let offset): state.mergedEnd = offset
             }
         }
     }
@@ -57,6 +62,7 @@ extension Replica.State {
     /// An upsert table keeps a row whose delete is in another partition. Only the log has that delete, so retention must
     /// also wait for the repair of such keys.
     var heldStart: Offset {
+        if configuration.mergeInput != nil { return max(mergedEnd, startOffset) }
         if isShortOfRoom, !configuration.copiesToTier { return Offset(rawValue: .max) }
         let awaitsRepair: Bool =
             holdsRecords && configuration.divergedKeys.splitCount > 0

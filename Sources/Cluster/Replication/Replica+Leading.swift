@@ -92,18 +92,20 @@ extension Replica {
 
     /// Appends a batch that may stay in memory, and requests no sync.
     ///
-    /// The caller must call ``writeAppends()`` before it acknowledges the batch.
+    /// The caller must call ``writeAppends()`` before it acknowledges the batch. `placedAmong` is the number of partitions
+    /// for which it has checked the keys, or 0 if it has not.
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
-        transaction: TransactionalAppend? = nil, unknown: UnknownProducers = .admit
+        transaction: TransactionalAppend? = nil, unknown: UnknownProducers = .admit,
+        placedAmong: Int? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try appending { state throws(ReplicaError) in
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
                 origin: origin, transaction: transaction,
                 policy: requiredAcks == -1 ? .deferredOrHeld : .held,
-                unknown: unknown)
+                unknown: unknown, placedAmong: placedAmong)
             return (appended, state.advance())
         }
         tell(loops)
@@ -116,12 +118,17 @@ extension Replica.State {
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin,
         transaction: TransactionalAppend?, policy: WritePolicy = .immediate,
-        unknown: UnknownProducers = .admit
+        unknown: UnknownProducers = .admit, placedAmong: Int? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
         try checkWritable(by: origin)
         if configuration.isMirror { return try leadMirror(origin) }
-        if origin == .client { try checkOpen(isTransactional: header.isTransactional) }
+        if origin == .client {
+            try checkOpen(isTransactional: header.isTransactional)
+            try checkIntake(placedAmong: placedAmong)
+        } else if case .derived = intake {
+            return try leadMirror(origin)
+        }
         guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
             throw .notEnoughReplicas
         }

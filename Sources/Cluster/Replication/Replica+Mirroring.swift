@@ -36,7 +36,8 @@ extension Replica {
         let (loops, sync) = try appending { state throws(ReplicaError) in
             try state.checkLeading()
             try state.check(epoch)
-            try state.append(mirrored: &frame, at: range, from: start, now: now)
+            guard state.configuration.isMirror else { throw .policyViolation }
+            try state.append(copies: &frame, at: range, from: start, now: now)
             return (state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
         }
         request(sync)
@@ -83,7 +84,7 @@ extension Replica.State {
         }
     }
 
-    /// Answers an append that a mirror does not take.
+    /// Answers an append that a mirror or a derived log does not take.
     ///
     /// A transaction has no records here, so its marker is not needed.
     func leadMirror(_ origin: AppendOrigin) throws(ReplicaError) -> AppendedBatch {
@@ -93,11 +94,11 @@ extension Replica.State {
             logAppendTime: nil, logStartOffset: startOffset, mustAwaitCommit: true)
     }
 
-    fileprivate mutating func append(
-        mirrored frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
+    /// Appends batches at their own offsets, in this leader's epoch.
+    mutating func append(
+        copies frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
         now: Timestamp
     ) throws(ReplicaError) {
-        guard configuration.isMirror else { throw .policyViolation }
         try checkOpen(isTransactional: false)
         try checkWritable(by: .client)
         guard inSync.members.count >= minInsyncReplicas else { throw .notEnoughReplicas }

@@ -35,6 +35,7 @@ package import Syscalls
 /// - `Replica+Repair`: damaged batches that another broker has whole
 /// - `Replica+Quorum`: the metadata log, where Raft decides what is committed
 /// - `Replica+Mirroring`: copies of another cluster's batches, and the first own batch after them
+/// - `Replica+Deriving`: merged tables and the children of a rescaling, and the logs that they are derived from
 /// - `Replica+Moving`: another data directory
 /// - `Replica+Deletion`: deletion of records, and of the topic
 /// - the folder `Tier`: what the object store holds; how a service fills it
@@ -68,6 +69,9 @@ package final class Replica: Sendable {
         var heldPosition: (any HeldPosition)?
         /// A reader still needs the tombstones from this offset on.
         var heldTombstones: Offset = Offset(rawValue: .max)
+        /// The table of this input has committed the changes before this offset; only a leader learns of it.
+        var mergedEnd: Offset = .zero
+        var intake: Intake = .open
         package var service: Service { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false

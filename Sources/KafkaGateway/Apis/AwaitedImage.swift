@@ -2,16 +2,16 @@ import ClusterBroker
 import ClusterMetadata
 import ClusterRaft
 import Configuration
-import KafkaMessages
-import KafkaProtocol
-import Syscalls
+package import KafkaMessages
+package import KafkaProtocol
+package import Syscalls
 
 /// The response to a metadata change, delayed until this loop's metadata image contains the change.
 ///
 /// A client that is told that a topic exists can therefore use it at once.
-struct AwaitedImage<Response: ResponseMessage>: Waiting {
-    let deadline: Instant
-    let watched: [ObjectIdentifier]
+package struct AwaitedImage<Response: ResponseMessage>: Waiting {
+    package let deadline: Instant
+    package let watched: [ObjectIdentifier]
     private let offset: Offset
     /// The epoch of the record at the offset; nil if the controller was replaced at once.
     private let epoch: LeaderEpoch?
@@ -25,7 +25,7 @@ struct AwaitedImage<Response: ResponseMessage>: Waiting {
     ///
     /// A client's own time-out does not end the wait: in Apache Kafka, too, it only limits how long a change
     /// may wait before it is made.
-    static func outcome(
+    package static func outcome(
         _ response: Response, at offset: Offset, late: Response, in context: RequestContext
     ) -> Outcome {
         outcome(at: offset, late: late, in: context) { _ in response }
@@ -49,7 +49,7 @@ struct AwaitedImage<Response: ResponseMessage>: Waiting {
                 response: response, late: late))
     }
 
-    mutating func finish(in loop: LoopContext) -> Reply? {
+    package mutating func finish(in loop: LoopContext) -> Reply? {
         if loop.image.offset >= offset {
             let isKept = epoch.map { loop.broker.quorum.hasKept(offset, from: $0) } ?? false
             if let answer = isKept ? response(loop.image) : late { return header.reply(answer) }

@@ -1,4 +1,5 @@
 import Authorization
+import Bytes
 import Configuration
 import Relaying
 package import Security
@@ -56,6 +57,8 @@ package final class ConnectionInfo {
     /// The bound of that quota; a higher one ends the delay.
     var shareQuotaBound: Double = 0
     var producerLimits: ProducerLimits = ProducerLimits()
+    /// When a misplaced key of a rescaled topic last sent its client for metadata, and how many partitions there were.
+    var redirections: [Uuid: (count: Int, time: Instant)] = [:]
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.

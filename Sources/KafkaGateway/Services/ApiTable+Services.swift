@@ -12,6 +12,8 @@ extension ApiTable {
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
         Row(LookUpKeys.self, needs: [.read(.topic), .clusterAction]),
         Row(DescribeTable.self, needs: [.read(.topic)]),
+        Row(ReadSource.self, needs: [.clusterAction]),
+        Row(ControlTable.self, needs: [.describe(.topic), .alter(.topic), .clusterAction]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(
             AskLake.self,

@@ -15,6 +15,7 @@ package struct BatchRetention {
     private let mappedEnd: Offset
     /// Tombstones and markers from this offset on stay.
     private let purgeLimit: Offset
+    private let placement: KeyPlacement?
     /// The producers whose current transaction still has batches in the log.
     private var writing: Set<ProducerID> = []
     /// The offsets of the markers whose transactions still have batches in the log.
@@ -25,10 +26,17 @@ package struct BatchRetention {
     package init(
         _ configuration: TopicConfiguration, now: Timestamp,
         firstDirty: Offset = Offset(rawValue: .max), mappedEnd: Offset,
-        purgeLimit: Offset = Offset(rawValue: .max)
+        purgeLimit: Offset = Offset(rawValue: .max), partition: Int32
     ) {
-        // Without its tombstone, a key's older record in another place would be current again.
-        self.purgeLimit = configuration.divergedKeys.isEmpty ? purgeLimit : .zero
+        // Without its tombstone, a key's older record in another place, or its copy in a child, would be current again.
+        let hasCopies: Bool =
+            !configuration.divergedKeys.isEmpty || configuration.scaling?.attempt != nil
+        self.purgeLimit = hasCopies ? .zero : purgeLimit
+        // A consumer that has not noticed the children gets as much time as one that lacks a tombstone.
+        let latestMs: Int64 = now.rawValue.subtractingSaturated(configuration.deleteRetentionMs)
+        placement = configuration.scaling.flatMap {
+            $0.placement(of: partition, afterSteps: $0.steps.count { $0.timeMs <= latestMs })
+        }
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
@@ -44,6 +52,8 @@ package struct BatchRetention {
         let tombstonesGo: Bool
         /// The horizon that the batch gets if it needs one.
         let horizon: Int64?
+        /// The records that it does not have are the leftovers of a rescaling, and are removed.
+        var placement: KeyPlacement?
 
         /// Whether compacting this batch may remove a tombstone or a marker.
         func mayPurge(from header: RecordBatchHeader) -> Bool {
@@ -66,7 +76,7 @@ package struct BatchRetention {
             if header.isTransactional { writing.insert(header.producerID) }
             return Records(
                 allGo: isAborted, tombstonesGo: isOver,
-                horizon: mayGetHorizon ? horizon : nil)
+                horizon: mayGetHorizon ? horizon : nil, placement: placement)
         }
         let isSpent = header.hasProducerID && writing.remove(header.producerID) == nil
         if !isSpent { unspentMarkers.insert(header.lastOffset) }

@@ -99,11 +99,11 @@ extension Compaction {
     ///
     /// - Returns: whether all were replaced, so that the log is compacted up to ``end``.
     package func run(
-        on holder: some LogHolder, purgeLimit: Offset = Offset(rawValue: .max)
+        on holder: some LogHolder, purgeLimit: Offset = Offset(rawValue: .max), partition: Int32 = 0
     ) throws(LogError) -> Bool {
         var fate = BatchRetention(
             work.configuration, now: work.now, firstDirty: work.firstDirty, mappedEnd: end,
-            purgeLimit: purgeLimit)
+            purgeLimit: purgeLimit, partition: partition)
         let segments = work.segments.filter { $0.baseOffset < end }
         let groups = SegmentGroups.groups(
             of: segments, bytes: min(work.configuration.segmentBytes, work.files.maxFileBytes)

@@ -53,7 +53,7 @@ package struct ProducerStates: Equatable, Sendable {
     }
 
     /// The batch that this one repeats.
-    func repeated(_ header: RecordBatchHeader) -> ProducerBatch? {
+    package func repeated(_ header: RecordBatchHeader) -> ProducerBatch? {
         guard let state = producers[header.producerID], header.producerEpoch == state.epoch else {
             return nil
         }

@@ -24,6 +24,7 @@ package struct TierCompaction: Sendable {
     package let configuration: TopicConfiguration
     private let now: Timestamp
     private let kept: Offset
+    private let partition: Int32
     private let startOffset: @Sendable () -> Offset
 
     /// `startOffset` tells where the object store's part begins by now: objects before it may be gone.
@@ -31,7 +32,7 @@ package struct TierCompaction: Sendable {
     /// Segments with records from `kept` on are left alone.
     package init(
         _ log: TieredLog, pointer: TierPointer, configuration: TopicConfiguration, now: Timestamp,
-        keepingFrom kept: Offset = Offset(rawValue: .max),
+        keepingFrom kept: Offset = Offset(rawValue: .max), partition: Int32 = 0,
         startOffset: @escaping @Sendable () -> Offset
     ) {
         self.log = log
@@ -39,6 +40,7 @@ package struct TierCompaction: Sendable {
         self.configuration = configuration
         self.now = now
         self.kept = kept
+        self.partition = partition
         self.startOffset = startOffset
     }
 
@@ -65,7 +67,8 @@ package struct TierCompaction: Sendable {
         ) { ($0.baseOffset..<$0.endOffset, $0.byteCount) }
         // Old values stay readable until the result is published, which may take hours. So a tombstone's retention
         // starts only with the compaction after the one that removes those values.
-        var fate = BatchRetention(configuration, now: now, mappedEnd: pointer.cleanedTo)
+        var fate = BatchRetention(
+            configuration, now: now, mappedEnd: pointer.cleanedTo, partition: partition)
         var segments: [TieredSegment] = []
         for group in groups {
             let left = Array(group.drop(while: hasExpired))

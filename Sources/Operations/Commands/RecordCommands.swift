@@ -9,6 +9,7 @@ package enum RecordCommands {
     ]
     package static let redrive: any ParsableCommand.Type = TopicRedrive.self
     package static let repairKeys: any ParsableCommand.Type = TopicRepairKeys.self
+    package static let rescale: any ParsableCommand.Type = TopicRescale.self
     package static let perf: any ParsableCommand.Type = Perf.self
     package static let profile: any ParsableCommand.Type = ProfileCommand.self
 }

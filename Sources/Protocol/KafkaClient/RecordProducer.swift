@@ -29,14 +29,14 @@ package final class RecordProducer {
         refreshMs: Int64 = 300_000
     ) throws(ClientError) {
         self.client = client
-        self.topic = topic
+        let found: MetadataResponse.Topics = try client.topic(topic, creating: true)
+        self.topic = found.writtenName
         self.compression = compression
         self.acknowledged = acknowledged
         self.batchBytes = batchBytes
         self.refreshMs = refreshMs
-        let count = try client.topic(topic, creating: true).partitions.count
         producer = acknowledged == .none ? nil : try client.producerID()
-        grow(to: count)
+        grow(to: found.partitions.count)
     }
 
     private func grow(to count: Int) {

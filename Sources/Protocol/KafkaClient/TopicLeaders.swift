@@ -1,5 +1,5 @@
 package import Bytes
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
 
@@ -10,6 +10,8 @@ package final class TopicLeaders {
     package let client: KafkaClient
     package let name: String
     package let id: Uuid
+    /// Whether a parent may still have records of keys that have left it.
+    package let isRescaled: Bool
     /// The leader's broker id for each partition; negative if there is no leader.
     package private(set) var leaders: [Int32]
     /// The leader epoch and loss count of each partition, from the metadata.
@@ -27,9 +29,16 @@ package final class TopicLeaders {
         self.client = client
         self.name = name
         id = topic.topicId
+        isRescaled = topic.isRescaled
         leaders = topic.partitions.map { _ in -1 }
         versions = topic.partitions.map { _ in .unknown }
         note(topic)
+    }
+
+    /// The leaders that take a topic's records, which for a merged table are those of its input.
+    package convenience init(forWritingTo name: String, by client: KafkaClient) throws(ClientError)
+    {
+        try self.init(of: client.topic(name).writtenName, by: client)
     }
 
     package var partitions: Range<Int32> { 0..<Int32(leaders.count) }
@@ -135,4 +144,9 @@ package final class TopicLeaders {
                 epoch: LeaderEpoch(rawValue: partition.leaderEpoch), lossCount: partition.lossCount)
         }
     }
+}
+
+extension MetadataResponse.Topics {
+    /// The topic to which its producers write: the input of a merged table, or else itself.
+    package var writtenName: String { (name ?? "") + (isMerged ? "__in" : "") }
 }

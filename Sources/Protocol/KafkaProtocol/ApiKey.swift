@@ -45,7 +45,7 @@ extension ApiKey: CustomStringConvertible {
     }
 
     /// The size of a table by ``index``.
-    @inlinable package static var indexCount: Int { 174 }
+    @inlinable package static var indexCount: Int { 176 }
     @inlinable static var kafkaIndexes: Int { 100 }
     @inlinable static var firstOwn: Int16 { 10_000 }
 
@@ -56,6 +56,7 @@ extension ApiKey: CustomStringConvertible {
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
         (.describeHistory, "DescribeHistory"), (.describeTable, "DescribeTable"),
         (.prepareTxn, "PrepareTxn"), (.alterWal, "AlterWal"), (.relay, "Relay"),
+        (.readSource, "ReadSource"), (.controlTable, "ControlTable"),
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
     ]
@@ -266,6 +267,8 @@ extension ApiKey {
     package static let prepareTxn = ApiKey(rawValue: 10_071)
     package static let alterWal: ApiKey = ApiKey(rawValue: 10_072)
     package static let relay: ApiKey = ApiKey(rawValue: 10_073)
+    package static let readSource: ApiKey = ApiKey(rawValue: 10_074)
+    package static let controlTable: ApiKey = ApiKey(rawValue: 10_075)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

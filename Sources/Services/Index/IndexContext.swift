@@ -59,22 +59,25 @@ final class IndexContext: Sendable {
     /// Returns the topics in which a look-up could fail if this broker led its replicas.
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
         let image: MetadataImage = broker.image
-        let view: IndexStore.View = store.view
-        func isUnfinished(_ partition: Int32, of topic: TopicImage) -> Bool {
-            guard let replica = broker.replica(of: topic.id, partition) else { return false }
-            let end: Offset = replica.status.lastStableOffset
-            guard let mark = view.topics[topic.id]?.partitions[partition] else {
-                return replica.status.endOffset > .zero
-            }
-            return mark.isFirstPass || !mark.unreviewed.isEmpty
-                || end.rawValue - mark.next.rawValue > Lookup.maxLag
-                || problem(of: "\(topic.name)-\(partition)") != nil
-        }
         let unfinished: [TopicImage] = image.topics.all.filter { topic in
             !image.indexSetting(of: topic.name).isEmpty
-                && (0..<Int32(topic.partitions.count)).contains { isUnfinished($0, of: topic) }
+                && (0..<Int32(topic.shownCount)).contains {
+                    isUnfinished($0, of: topic, on: broker)
+                }
         }
         return Set(unfinished.map(\.id))
+    }
+
+    /// Whether a look-up could fail in a partition for want of its index.
+    func isUnfinished(_ partition: Int32, of topic: TopicImage, on broker: BrokerCore) -> Bool {
+        guard let replica = broker.replica(of: topic.id, partition) else { return false }
+        let end: Offset = replica.status.lastStableOffset
+        guard let mark = store.view.topics[topic.id]?.partitions[partition] else {
+            return replica.status.endOffset > .zero
+        }
+        return mark.isFirstPass || !mark.unreviewed.isEmpty
+            || end.rawValue - mark.next.rawValue > Lookup.maxLag
+            || problem(of: "\(topic.name)-\(partition)") != nil
     }
 
     /// Writes the metrics; `context` is nil on a broker that has never had an index.

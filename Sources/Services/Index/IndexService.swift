@@ -87,6 +87,13 @@ package final class IndexService: Service {
         index(on: broker).answer(request, done)
     }
 
+    /// Whether look-ups need not wait long for this broker's replicas of these partitions; true without an index.
+    package func isReady(_ partitions: [Int32], of topic: TopicImage, on broker: BrokerCore) -> Bool
+    {
+        broker.image.indexSetting(of: topic.name).isEmpty
+            || !partitions.contains { activate().isUnfinished($0, of: topic, on: broker) }
+    }
+
     // MARK: Service
 
     package func follow(

@@ -109,13 +109,13 @@ struct TopicMarks: Equatable {
 
     /// Notes a key that was found in one of so many partitions.
     mutating func note(
-        _ key: RawSpan, _ spelling: KeyLayout.Spelling, in partition: Int32, of count: Int
+        _ key: RawSpan, _ spelling: KeyLayout.Spelling, in partition: Int32?, of count: Int
     ) {
         if partitionCount != count, layout.spelling != .none { layout.partitioners = [] }
         partitionCount = Int32(count)
         layout.add(spelling)
         for each in layout.partitioners
-        where count > 1 && each.partition(of: key, count: count) != partition {
+        where count > 1 && partition != nil && each.partition(of: key, count: count) != partition {
             layout.partitioners.removeAll { $0 == each }
         }
     }

@@ -72,7 +72,7 @@ package final class KeyWatch: Sendable {
     ) rethrows -> (forms: KeyForms, isComplete: Bool) {
         let now: Instant = .now()
         let known: WatchedTopic = update(topic.id) { known in
-            known.follow(partitionCount: topic.partitions.count)
+            known.follow(partitionCount: topic.shownCount)
             return known
         }
         if known.forms.isEmpty

@@ -166,7 +166,7 @@ final class Lake: Sendable {
     func listOffsets(of topic: TopicImage, from pointer: LakeTable.Pointer?) async throws
         -> [PartitionReport]
     {
-        let partitions = (0..<Int32(topic.partitions.count)).map {
+        let partitions = (0..<Int32(topic.shownCount)).map {
             PartitionRequest($0, of: topic, from: pointer?.position($0) ?? LakeTable.Position())
         }
         let request = AskLakeRequest(.listOffsets, timeoutMs: Self.quickTimeoutMs)

@@ -72,6 +72,7 @@ final class RunningRegistry: Sendable {
         _ request: RegistryRequest, _ rights: RouteRights,
         _ done: @escaping @Sendable (RegistryResponse) -> Void
     ) {
+        let request: RegistryRequest = request.sharingSubjects(in: runner.broker.image)
         var granted: [Change.Right: Bool] = [:]
         for right in request.rights {
             guard Change.Right(right).isGranted(by: rights) else { return done(.forbidden(right)) }

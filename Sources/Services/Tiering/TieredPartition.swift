@@ -147,7 +147,8 @@ struct TieredPartition: Sendable {
             }
             return TierCompaction(
                 work.log, pointer: pointer, configuration: view.configuration, now: now,
-                keepingFrom: min(view.heldStart, view.heldTombstones)
+                keepingFrom: min(view.heldStart, view.heldTombstones),
+                partition: replica.partition.partition.rawValue
             ) { withWork { _, view in view.pointer?.startOffset } ?? .zero }
         }
     }

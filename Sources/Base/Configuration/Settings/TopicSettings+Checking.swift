@@ -57,6 +57,8 @@ extension TopicSettings {
             topic.maxCompactionLagMs, topic.minCompactionLagMs <= topic.maxCompactionLagMs)
         try check(topic.validation)
         try checkChanges(overrides, topic)
+        try checkMerge(overrides, replacing: previous, topic)
+        try checkPartitioner(overrides, replacing: previous ?? overrides)
         try checkDiskless(overrides, replacing: previous, topic)
         try checkLake(overrides, replacing: previous ?? [:], broker: broker)
         if topic.remoteStorageEnable {

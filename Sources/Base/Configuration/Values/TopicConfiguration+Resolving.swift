@@ -7,6 +7,8 @@ extension TopicConfiguration {
         table = TableConfiguration(overrides: overrides)
         closing = overrides[Self.closingName].flatMap { Int64($0) }
         divergedKeys = DivergedKeys(overrides[DivergedKeys.overrideName])
+        mergeInput = MergeInput(overrides: overrides)
+        scaling = TopicScaling(overrides: overrides)
         for setting in TopicSettings.all {
             let own =
                 (overrides[setting.name] ?? TopicSettings.implied(setting.name, by: overrides)).map
@@ -17,6 +19,10 @@ extension TopicConfiguration {
             }
         }
         if isDiskless { durability = .async }
+        // An input must not keep a value for longer than its table may keep it after a delete.
+        guard mergeInput != nil, maxCompactionLagMs < .max else { return }
+        retentionMs = retentionMs < 0 ? maxCompactionLagMs : min(retentionMs, maxCompactionLagMs)
+        segmentMs = min(segmentMs, maxCompactionLagMs)
     }
 
     /// Sets one setting from its text; returns false, changing nothing, if the name or the text is invalid.
@@ -53,7 +59,10 @@ extension TopicConfiguration {
         case "confluent.value.subject.name.strategy":
             validation.valueStrategy = .init(className: text)
         case "strom.payload.validation": validation.checksPayloads = boolean(text) ?? false
-        case TopicSettings.deletesName: refusesDeletes = text == "refuse"
+        case TopicSettings.deletesName:
+            refusesDeletes = text == "refuse"
+            ignoresDeletes = text == "ignore"
+        case TopicSettings.mergeName: isMerged = !text.isEmpty
         case TopicSettings.partitionerName: keyPartitioning = .init(rawValue: text) ?? .auto
         case "min.insync.replicas": minInsyncReplicas = number(text)
         case "strom.durability": durability = .init(rawValue: text) ?? .sync

@@ -34,6 +34,10 @@ package struct TopicConfiguration: Sendable, Equatable {
     /// Whether share groups may write their dead letters to it.
     package var takesDeadLetters: Bool = false
     package var refusesDeletes: Bool = false
+    /// Whether a merged table passes over the deletes of its input.
+    package var ignoresDeletes: Bool = false
+    /// Whether the topic is a merged table, whose records only its leaders write.
+    package var isMerged: Bool = false
     package var keyPartitioning: KeyPartitioning = .auto
 
     package var minInsyncReplicas = 1
@@ -60,6 +64,10 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var closing: Int64?
     /// What the last census of its keys has found.
     package var divergedKeys: DivergedKeys = DivergedKeys()
+    /// Nil unless the topic is the input of a merged table.
+    package var mergeInput: MergeInput?
+    /// Nil unless a rescaling of the topic was ever begun.
+    package var scaling: TopicScaling?
 
     /// The values of `strom.keys.partitioner`.
     package enum KeyPartitioning: String, CaseIterable, Sendable {

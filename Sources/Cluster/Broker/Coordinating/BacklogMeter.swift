@@ -134,7 +134,7 @@ package final class BacklogMeter: Sendable {
         rows.reserveCapacity(committed.count)
         for (group, topics) in offsets.sorted(by: { $0.key < $1.key }) {
             for (topic, committed) in topics.sorted(by: { $0.key < $1.key }) {
-                for index in 0..<Int32(image.topics[topic]?.partitions.count ?? 0) {
+                for index in 0..<Int32(image.topics[topic]?.shownCount ?? 0) {
                     let position = Backlog.Position(
                         topic: topic, partition: index, offset: committed[index])
                     rows.append(GroupBacklog(group: group, position: position))

@@ -9,7 +9,7 @@ import Telemetry
 
 /// Finds and stores where a share group begins in its new partitions, before any member gets them.
 ///
-/// A partition that was added begins at offset 0. With `latest` any other begins where it ends at the subscription; after a
+/// A partition that was added begins at offset 0, and the child of a rescaling where the group is in its parent. With `latest` any other begins where it ends at the subscription; after a
 /// failure, the records' timestamps tell where that was. The
 /// rest get no start here: their leaders choose it at the first fetch.
 final class ShareStartOffsets: Sendable {
@@ -49,7 +49,31 @@ final class ShareStartOffsets: Sendable {
     func find(
         for plan: ShareStatePlan, of groupID: String, then: @escaping @Sendable (Offsets) -> Void
     ) {
-        let added = Offsets(uniqueKeysWithValues: plan.added.keys(of: groupID).map { ($0, 0) })
+        let keys: [SharePartitionKey] = plan.added.keys(of: groupID)
+        guard !keys.isEmpty else { return find(for: plan, of: groupID, besides: [:], then: then) }
+        let starts = ResponseCollector<Int64>(count: keys.count) { [weak self] starts in
+            let added: Offsets = Offsets(uniqueKeysWithValues: zip(keys, starts))
+            self?.find(for: plan, of: groupID, besides: added, then: then)
+        }
+        for (place, key) in keys.enumerated() {
+            guard let origin = core.image.topics[key.topicID]?.scaling?.origin(of: key.partition)
+            else {
+                starts.give(0, at: place)
+                continue
+            }
+            let parent: SharePartitionKey = SharePartitionKey(
+                groupID: groupID, topicID: key.topicID, partition: origin.parent)
+            states.ask(ShareStateCall(.summarize, parent)) { summary in
+                let start: Int64 = summary.code == .none ? summary.state.startOffset : 0
+                starts.give(max(0, min(start, origin.copiedEnd)), at: place)
+            }
+        }
+    }
+
+    private func find(
+        for plan: ShareStatePlan, of groupID: String, besides added: Offsets,
+        then: @escaping @Sendable (Offsets) -> Void
+    ) {
         let settings = ShareGroupSettings(of: groupID, in: core.image, core.configuration.shares)
         guard settings.offsetReset == .latest else { return then(added) }
         let kept: Offsets = unstored.withLock { $0.removeValue(forKey: groupID) }?.starts ?? [:]

@@ -26,9 +26,14 @@ struct MovedReplica: Sendable {
         key = PartitionKey(topic: topic.id, partition: name.partition.rawValue)
         // Below level 1 the metadata does not tell of unclean elections.
         guard now.clusterVersion >= 1, let old = before.topics[partition: key],
-            let new = now.topics[partition: key], old.replicas.contains(node),
-            !new.replicas.contains(node)
+            old.replicas.contains(node)
         else { return nil }
+        if let new = now.topics[partition: key] {
+            guard !new.replicas.contains(node) else { return nil }
+        } else {
+            // Only the child of a rescaling can vanish from its topic.
+            guard now.topics[topic.id] != nil, key.partition >= topic.shownCount else { return nil }
+        }
         uncleanEpoch = old.uncleanEpoch
     }
 

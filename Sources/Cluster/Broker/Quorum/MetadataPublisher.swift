@@ -220,11 +220,11 @@ struct ImageChanges {
         for topic in removed { log.info("topic deleted", ["topic": topic.name]) }
         for topic in topics.sorted().compactMap({ new.topics[$0] }) {
             if let known = old.topics[topic.id] { logLosses(of: topic, since: known, log) }
-            let before = old.topics[topic.id]?.partitions.count
-            guard before != topic.partitions.count else { continue }
+            let before = old.topics[topic.id]?.shownCount
+            guard before != topic.shownCount else { continue }
             log.info(
                 before == nil ? "topic created" : "partitions added",
-                ["topic": topic.name, "partitions": "\(topic.partitions.count)"])
+                ["topic": topic.name, "partitions": "\(topic.shownCount)"])
         }
         for resource in configs.sorted() {
             guard let changed = ChangedSettings(resource, from: old, to: new) else { continue }

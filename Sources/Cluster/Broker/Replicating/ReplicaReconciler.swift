@@ -71,8 +71,8 @@ final class ReplicaReconciler: Sendable {
         throw .displaced(node)
     }
 
-    /// The replicas that this broker gives up with a new image: those of deleted topics, and those that were
-    /// moved to other brokers.
+    /// The replicas that this broker gives up with a new image: those of deleted topics, those that were
+    /// moved to other brokers, and the children of a rescaling that has ended without its switch.
     private func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
         let moved = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
             changedPartitions(of: topic).compactMap { index -> Replica? in
@@ -84,7 +84,16 @@ final class ReplicaReconciler: Sendable {
                 return isOver || !partition.replicas.contains(node) ? replica : nil
             }
         }
-        let all = changes.removed.flatMap { replicas.all(of: $0.id) } + moved
+        let givenUp: [Replica] = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
+            guard let scaling = topic.scaling else { return [Replica]() }
+            return replicas.all(of: topic.id).filter { replica in
+                let index: Int32 = replica.partition.partition.rawValue
+                let born: Int32? = replica.configuration.scaling?.firstEpoch(of: index)
+                return born != nil && born != scaling.firstEpoch(of: index)
+                    && !moved.contains { $0 === replica }
+            }
+        }
+        let all = changes.removed.flatMap { replicas.all(of: $0.id) } + moved + givenUp
         return all.sorted { $0.partition < $1.partition }
     }
 

@@ -42,7 +42,7 @@ extension Draft {
             let host: Int32 = leader ?? brokers[0]
             var partition = PartitionImage(
                 replicas: [host], isr: [host], leader: leader ?? -1,
-                leaderEpoch: LeaderEpoch(rawValue: 0),
+                leaderEpoch: LeaderEpoch(rawValue: topic.scaling?.firstEpoch ?? 0),
                 partitionEpoch: 0, directories: [image.directoryOfNewReplica(on: host)])
             partition.diskless = DisklessImage(wal: leader.flatMap(image.openWal)?.id ?? .zero)
             add(

@@ -1,5 +1,6 @@
 package import ClusterCoordination
 import ClusterReplication
+package import Configuration
 import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -13,6 +14,8 @@ package struct CommitRequest: Sendable {
     /// The version of OffsetCommit: below 9 it knows nothing of KIP-848.
     package var version: Int16 = 9
     package var offsets: [(partition: TopicPartition, committed: CommittedOffset)] = []
+    /// The rescalings of those of its topics that have had one.
+    package var scalings: [String: TopicScaling] = [:]
 
     package init() {}
 
@@ -48,7 +51,10 @@ extension OffsetsPartition {
             refuse(&refusals, of: request, to: groupID, by: transaction?.producer.id, state)
             try state.admit(
                 request, to: groupID, isTransactional: transaction != nil, settings, now)
-            let taken = zip(request.offsets, refusals).filter { $0.1 == nil }.map(\.0)
+            var taken = zip(request.offsets, refusals).filter { $0.1 == nil }.map(\.0)
+            if !request.scalings.isEmpty {
+                taken += state.offsets.bequests(of: taken, by: groupID, request.scalings)
+            }
             if taken.isEmpty, !isKnown { state.groups[groupID] = nil }
             let goal: Offset
             do throws(GroupError) {
@@ -74,7 +80,7 @@ extension OffsetsPartition {
     /// With `requiresStable`, an offset that an open transaction may change is reported as unstable.
     package func committed(
         by groupID: String, memberID: String?, memberEpoch: Int32, requiresStable: Bool = false,
-        of partitions: [TopicPartition]?
+        of partitions: [TopicPartition]?, scaling: (String) -> TopicScaling? = { _ in nil }
     ) throws(GroupError) -> Recorded<[(partition: TopicPartition, offset: FetchedOffset)]> {
         try read { state throws(GroupError) in
             if case .consumer(let group) = state.groups[groupID], memberEpoch >= 0 {
@@ -84,14 +90,25 @@ extension OffsetsPartition {
             if case .streams(let group) = state.groups[groupID] {
                 try group.admitFetch(memberID: memberID, epoch: memberEpoch)
             }
+            // Whoever asks for a hidden child knows of a switch that this broker has yet to see.
+            for asked in partitions ?? []
+            where scaling(asked.topic)?.attempt?.children.contains(asked.partition.rawValue) == true
+            {
+                throw .loading
+            }
             let offsets = state.offsets[groupID]
-            let asked = partitions ?? offsets.keys.sorted()
+            let asked = partitions ?? state.offsets.partitionsWithOffsets(of: groupID, scaling)
             let found = asked.map {
                 partition -> (partition: TopicPartition, offset: FetchedOffset) in
                 if requiresStable, state.offsets.isPending(groupID, partition) {
                     return (partition, .unstable)
                 }
-                return (partition, offsets[partition].map(FetchedOffset.committed) ?? .nothing)
+                let committed: CommittedOffset? =
+                    offsets[partition]
+                    ?? scaling(partition.topic).flatMap {
+                        state.offsets.inherited(by: partition, in: groupID, $0)
+                    }
+                return (partition, committed.map(FetchedOffset.committed) ?? .nothing)
             }
             return Recorded(value: found, goal: replica.status.endOffset)
         }

@@ -1,4 +1,5 @@
 package import Bytes
+import Configuration
 package import Security
 package import Syscalls
 import Telemetry
@@ -35,6 +36,8 @@ package struct AclTable: Sendable {
     private var counts = ShardedTable<ResourcePattern, Int>()
     /// How many ACLs have a prefix of so many bytes.
     private var prefixes: [Int: Int] = [:]
+    /// The merged table of each input, whose ACLs hold for that too.
+    private var tables: [String: String] = [:]
     /// Another object after every change: what was decided before may be wrong then.
     package private(set) var edition = Edition()
 
@@ -142,10 +145,30 @@ extension AclTable {
         case open
     }
 
+    /// Lets the ACLs of a merged table decide about its input, or with nil no longer.
+    mutating func share(rightsOf table: String?, with input: String) {
+        guard tables[input] != table else { return }
+        tables[input] = table
+        edition = Edition()
+    }
+
     /// Decides whether a client may do something with a resource: an ACL that denies wins over all that allow.
+    ///
+    /// A merged table and its input have one ruling. Only the ACLs of the table can allow, but those of either can deny.
     package func ruling(
         on operation: AclOperation, _ type: ResourceType, _ name: String, for subject: AclSubject
     ) -> Ruling {
+        var name: String = name
+        if type == .topic, !tables.isEmpty {
+            name = tables[name] ?? name
+            let input: String = name + MergeInput.suffix
+            for pattern in tables[input] == nil ? [] : patterns(of: type, for: input)
+            where decisive(at: pattern, about: operation, for: subject).contains(where: {
+                $0.permission != .allow
+            }) {
+                return .denied
+            }
+        }
         var ruling = Ruling.open
         for pattern in patterns(of: type, for: name) where counts[pattern] != nil {
             if case .open = ruling { ruling = .denied }

@@ -180,7 +180,16 @@ extension MetadataImage {
         var values = overrides(of: resource)
         values[record.name] = record.value
         set(values, for: resource)
-        return .config(resource)
+        guard kind == .topic, let topic = topics[resource.name],
+            case let scaling = TopicScaling(overrides: values), scaling != topic.scaling
+        else { return .config(resource) }
+        _ = topics.change(topic.id) { topic in
+            // A rescaling that ends without its switch takes its children with it.
+            if record.name == TopicScaling.attemptName, record.value == nil { topic = topic.shown }
+            topic.scaling = scaling
+        }
+        topicsVersion = offset.rawValue + 1
+        return .several([.config(resource), .topic(topic.id)])
     }
 
     private mutating func set(_ record: ClientQuotaRecord) {

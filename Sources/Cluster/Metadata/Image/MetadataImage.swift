@@ -31,6 +31,8 @@ package struct MetadataImage: Sendable {
     package private(set) var configsByteCount = 0
     /// The topics that have a `TopicConfiguration.closing`, by name.
     package private(set) var closings: [String: Int64] = [:]
+    /// The merged tables, and the topics that are being rescaled.
+    package private(set) var derivedTopics: Set<String> = []
     /// What clients may use.
     package internal(set) var quotas = ClientQuotas()
     /// Who may do what, where there is an authorizer.
@@ -78,6 +80,24 @@ package struct MetadataImage: Sendable {
         configs[resource] = values.isEmpty ? nil : values
         guard resource.kind == .topic else { return }
         closings[resource.name] = values[TopicConfiguration.closingName].flatMap { Int64($0) }
+        if TopicSettings.isMerged(values) || values[TopicScaling.attemptName] != nil {
+            derivedTopics.insert(resource.name)
+        } else {
+            derivedTopics.remove(resource.name)
+        }
+        acls.share(rightsOf: values[MergeInput.tableName], with: resource.name)
+    }
+
+    /// Returns the merged table whose input a topic is; nil for other topics.
+    package func mergedTable(of input: String) -> String? {
+        input.hasSuffix(MergeInput.suffix)
+            ? overrides(of: .topic(input))[MergeInput.tableName] : nil
+    }
+
+    /// Returns the input of a merged table; nil for other topics.
+    package func input(of table: String) -> TopicImage? {
+        let name: String = table + MergeInput.suffix
+        return mergedTable(of: name) == nil ? nil : topics[name]
     }
 
     /// What is set for a broker, from its own dynamic configs down to what it was started with.

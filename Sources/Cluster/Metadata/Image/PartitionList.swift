@@ -44,6 +44,16 @@ package struct PartitionList: RandomAccessCollection, MutableCollection, Sendabl
         }
     }
 
+    /// Removes the partitions from this number on.
+    mutating func removeAll(from index: Int) {
+        guard index < endIndex else { return }
+        pages.removeLast(pages.count - (index + Self.pageSize - 1) / Self.pageSize)
+        if index % Self.pageSize > 0 {
+            pages[pages.count - 1].removeSubrange((index % Self.pageSize)...)
+        }
+        endIndex = index
+    }
+
     mutating func append(_ partition: PartitionImage) {
         if endIndex % Self.pageSize == 0 { pages.append([]) }
         pages[pages.count - 1].append(partition)

@@ -1,4 +1,5 @@
 package import Bytes
+package import Configuration
 package import KafkaProtocol
 package import LogEngine
 
@@ -8,6 +9,34 @@ package struct TopicImage: Sendable, Equatable {
     package let id: Uuid
     /// By partition number.
     package internal(set) var partitions: PartitionList = []
+    /// Nil unless a rescaling was ever begun.
+    package internal(set) var scaling: TopicScaling?
+
+    /// The topic as clients see it: without the children of a rescaling that has not switched.
+    package var shown: TopicImage {
+        guard let attempt = scaling?.attempt else { return self }
+        var shown: TopicImage = self
+        shown.partitions.removeAll(from: Int(attempt.children.lowerBound))
+        return shown
+    }
+
+    /// The number of partitions that clients see.
+    package var shownCount: Int {
+        scaling?.attempt.map { Int($0.children.lowerBound) } ?? partitions.count
+    }
+
+    /// Whether a rescaling has switched.
+    package var isRescaled: Bool { scaling?.steps.isEmpty == false }
+
+    /// Says which records of a partition are no leftovers of a rescaling; nil if there can be none.
+    package func placement(of partition: Int32) -> KeyPlacement? {
+        scaling?.placement(of: partition)
+    }
+
+    /// The offset below which a partition has copies of its parent's records; 0 unless it is a child that has switched.
+    package func copiedEnd(of partition: Int32) -> Offset {
+        Offset(rawValue: scaling?.origin(of: partition)?.copiedEnd ?? 0)
+    }
 
     /// Whether it holds state of the broker's own; clients do not write to it (M-13).
     package var isInternal: Bool { TopicName.isInternal(name) }

@@ -155,6 +155,11 @@ package struct InSyncSet: Sendable {
         }.compactMap(\.end).min()
     }
 
+    /// Whether all followers in sync have fetched from this offset in this epoch, and so have cut what lay behind it.
+    func haveFetched(_ end: Offset) -> Bool {
+        followers.allSatisfy { $0.end == end || !members.contains($0.id) }
+    }
+
     /// A throttled follower may wait for so long between two fetches.
     private static let maxPauseMs: Int64 = 600_000
 

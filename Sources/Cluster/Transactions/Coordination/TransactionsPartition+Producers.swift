@@ -45,7 +45,7 @@ extension TransactionsPartition {
     /// TxnOffsetCommit from v5 on, else 0.
     package func add(
         _ partitions: [TopicPartition], to id: String, by producer: ProducerIdentity,
-        clientVersion: Int16, now: Instant, wallTime: Timestamp
+        clientVersion: Int16, holding held: [String] = [], now: Instant, wallTime: Timestamp
     ) throws(TransactionError) -> Recorded<Void> {
         let maxRecordBytes = replica.configuration.maxMessageBytes
         return try state.withLock { state throws(TransactionError) in
@@ -55,6 +55,14 @@ extension TransactionsPartition {
                 partitions, by: producer, clientVersion: clientVersion,
                 limit: settings.maxPartitions, now: now, wallTime: wallTime)
             guard isNew else { return Recorded(value: (), goal: known.goal) }
+            // A rescaling waits for the transactions that write to its topic, so no further one may begin to.
+            let before: Transaction = known.transaction
+            for topic in held
+            where before.state != .ongoing
+                || !before.partitions.contains(where: { $0.topic == topic })
+            {
+                throw .concurrent
+            }
             // The later records that commit or abort the transaction must also fit the size limit.
             guard TransactionRecord.maxBytes(of: id, transaction) <= maxRecordBytes else {
                 throw .tooManyPartitions

@@ -3,7 +3,7 @@ import Encoding
 /// Avro's binary forms, for both encoders.
 extension [UInt8] {
     /// Appends a number in zigzag form, seven bits to a byte.
-    mutating func append(long number: some BinaryInteger) {
+    package mutating func append(long number: some BinaryInteger) {
         let number = Int64(number)
         var rest = UInt64(bitPattern: (number &<< 1) ^ (number >> 63))
         while rest >= 0x80 {
@@ -14,7 +14,7 @@ extension [UInt8] {
     }
 
     /// Appends the length, and then the bytes.
-    mutating func append(counted bytes: [UInt8]) {
+    package mutating func append(counted bytes: [UInt8]) {
         append(long: bytes.count)
         self += bytes
     }

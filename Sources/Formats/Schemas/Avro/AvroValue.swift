@@ -143,7 +143,7 @@ extension AvroSchema {
         }
     }
 
-    private static func copy(_ bytes: RawSpan) -> [UInt8] {
+    static func copy(_ bytes: RawSpan) -> [UInt8] {
         unsafe bytes.withUnsafeBytes { unsafe Array($0) }
     }
 }

@@ -52,7 +52,8 @@ enum TopicCalls {
         let settings =
             operations.contains(.describeConfigs) ? try client.configs(of: .topic(name)) : nil
         let poll = try BrokerPoll(client, topics: [name])
-        let description = try TopicDescription(topic, settings: settings, offsets: poll)
+        var description = try TopicDescription(topic, settings: settings, offsets: poll)
+        try description.addProgress(by: client)
         let directories: [LogDirectory] =
             call.showsSizes ? poll.directories(holding: summary.partitions) : []
         let (sizes, stored) = (directories.sizes, directories.storedSizes)

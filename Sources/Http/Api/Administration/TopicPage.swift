@@ -14,6 +14,7 @@ struct TopicPage {
     /// The settings that say what kind of topic it is.
     private static let settings: [String] = [
         "cleanup.policy", "diskless.enable", "remote.storage.enable", "strom.index", "strom.lake",
+        "strom.merge",
     ]
     /// This one can be long, so a row only says whether it is set.
     private static let definition: String = "strom.table.definition"
@@ -35,7 +36,7 @@ struct TopicPage {
         let search = call.query.text("search")?.lowercased() ?? ""
         poll = try BrokerPoll(call.client, topics: nil)
         topics = poll.topics.map { TopicSummary($0) }.filter { topic in
-            (withInternal || !topic.isInternal)
+            (withInternal || topic.isListed)
                 && (search.isEmpty || topic.name.lowercased().contains(search))
         }
         total = topics.count

@@ -185,3 +185,14 @@ final class ApiCall {
             ? Array(request.body[3...]) : request.body
     }
 }
+
+extension ApiCall {
+    /// Returns the paths of a topic's masked fields; a merged table and its input have the same.
+    func masks(of topic: String) -> [[String]] {
+        guard !settings.masks.isEmpty else { return [] }
+        let other: String? =
+            broker.image.mergedTable(of: topic) ?? broker.image.input(of: topic)?.name
+        return settings.masks.filter { $0.applies(to: topic) || other.map($0.applies) == true }.map(
+            \.path)
+    }
+}

@@ -154,10 +154,12 @@ final class CurrentOffsets: CachedScan {
     private func readLog(_ table: OpenTable, _ keys: TopicKeys) throws -> Offset {
         var notes: KeyNotes = table.newNotes(partition)
         defer { table.keyed.watch.take(notes, of: table.topic.id) }
+        let placement: KeyPlacement? = table.topic.placement(of: partition)
         return try table.fetch(partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)
             .read(
                 next..<range.upperBound, reserving: table.memory
             ) { place, record in
+                guard placement?.has(record) != false else { return true }
                 var rowKey: [UInt8]?
                 if let key = record.key {
                     rowKey = try keys.rowKey(of: key, in: record)

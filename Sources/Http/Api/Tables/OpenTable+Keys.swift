@@ -89,7 +89,7 @@ extension OpenTable {
 
     /// Returns empty notes for the keys of a partition.
     func newNotes(_ partition: Int32) -> KeyNotes {
-        KeyNotes(partition: partition, of: topic.partitions.count)
+        topic.newNotes(partition) ?? KeyNotes(partition: partition, of: topic.shownCount)
     }
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.

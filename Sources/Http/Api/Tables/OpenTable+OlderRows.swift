@@ -32,6 +32,12 @@ extension OpenTable {
 
     func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {
         guard logStart > .zero, let snapshot = try snapshot() else { return .none }
+        // Until the table has read a child, the older rows of its keys are those of its parent.
+        if lakeTable?.pointer.position(partition).nextOffset ?? .zero
+            < topic.copiedEnd(of: partition)
+        {
+            throw rescaling
+        }
         let stored: Range<Int64>? =
             isKeyed
             ? try snapshot.upsertPosition(of: partition, withRowsBelow: logStart.rawValue).map {

@@ -59,7 +59,7 @@ final class OpenTable {
         plan = TablePlan(nil, query)
         let image: MetadataImage = call.broker.image
         metadataOffset = image.offset
-        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
+        guard let topic = image.topics[name]?.shown else { throw ClientError.noSuchTopic(name) }
         overrides = image.overrides(of: .topic(name))
         configuration = call.broker.configuration(of: topic)
         settings = cache.settings(of: topic.id, overrides)
@@ -75,7 +75,34 @@ final class OpenTable {
         self.call = call
         self.topic = topic
         self.cache = cache
-        if let id = call.query.text("topicId") { try require(id: Uuid(id)) }
+        if let id = call.query.text("topicId") { try require(planID: id) }
+    }
+
+    /// What a reader sends back as `topicId`; it has the number of partitions once that has changed by a rescaling.
+    var planID: String { "\(topic.id)" + (topic.isRescaled ? ".\(topic.shownCount)" : "") }
+
+    /// Refuses a reader of partitions whose plan lacks children; it would miss the keys that have moved there.
+    private func require(planID text: String) throws {
+        let halves: [Substring] = text.split(separator: ".", maxSplits: 1)
+        try require(id: halves.first.flatMap { Uuid(String($0)) })
+        let count: Int = halves.dropFirst().first.flatMap { Int($0) } ?? 0
+        guard count <= topic.shownCount else { throw rescaling }
+        guard topic.isRescaled, count < topic.shownCount, call.parameters.count > 1 else { return }
+        throw ApiError(
+            410, "topic \(topic.name) was rescaled to \(topic.shownCount) partitions",
+            advice:
+                "Read it again. A reader that knows `rescalings` in the table's description goes on in the new partitions."
+        )
+    }
+
+    /// Refuses to combine what this broker knows of a rescaling with the answer of one that is ahead or behind.
+    func requirePartitions(count: Int) throws {
+        if topic.scaling != nil, count != topic.shownCount { throw rescaling }
+    }
+
+    /// The error while this broker and another one disagree about the number of partitions.
+    var rescaling: ApiError {
+        ApiError(503, "topic \(topic.name) is getting more partitions", advice: "Try again.")
     }
 
     deinit {
@@ -94,7 +121,7 @@ final class OpenTable {
     }
 
     /// The paths of the topic's masked fields.
-    var masks: [[String]] { call.settings.masks.filter { $0.applies(to: topic.name) }.map(\.path) }
+    var masks: [[String]] { call.masks(of: topic.name) }
 
     func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? plan.keys : plan.values }
 
@@ -281,7 +308,9 @@ final class OpenTable {
         _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
         to page: RowPage
     ) throws -> Offset {
-        try fetched.read(range, reserving: memory) { [isKeyed] found, record in
+        let placement: KeyPlacement? = topic.placement(of: partition)
+        return try fetched.read(range, reserving: memory) { [isKeyed] found, record in
+            guard placement?.has(record) != false else { return true }
             let place: RowPlace = RowPlace(found, in: partition)
             let change: RowPage.Change =
                 try !isKeyed ? .insert : page.deletes(record, at: place) ? .delete : .updateAfter

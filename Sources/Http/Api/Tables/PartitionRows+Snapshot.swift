@@ -67,7 +67,7 @@ extension PartitionRows {
     >? {
         let numbers: [Int64] = [
             Int64(partition), range.upperBound.rawValue,
-            Int64(leaders.versions[Int(partition)].lossCount),
+            Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.shownCount),
         ]
         return try table.keyed.scans.use(ScanCache.Name(table.topic.id, numbers)) {
             (known: inout CurrentOffsets?) in

@@ -75,6 +75,7 @@ final class PartitionRows {
         origin = try (call.query.text("origin")?[...] ?? carried).map { try ReadOrigin($0) }
         leaders = try TopicLeaders(of: table.topic.name, by: call.client)
         try leaders.check(partition)
+        try table.requirePartitions(count: leaders.partitions.count)
     }
 
     var name: String { "partition \(partition) of \(table.topic.name)" }
@@ -403,7 +404,9 @@ final class PartitionRows {
         }
         let reason: String = "topic \(request.topic): \(response.errorMessage ?? "")"
         switch ErrorCode(rawValue: response.errorCode) {
-        case .none: return response
+        case .none:
+            try table.requirePartitions(count: Int(response.partitionCount))
+            return response
         case .offsetOutOfRange:
             throw ApiError(
                 410, reason,

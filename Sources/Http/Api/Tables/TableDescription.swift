@@ -33,6 +33,7 @@ struct TableDescription {
         time = try table.call.query.integer("time", in: 0...Int64.max)
         leaders = try TopicLeaders(of: table.topic.name, by: table.call.client)
         try table.require(id: leaders.id)
+        try table.requirePartitions(count: leaders.partitions.count)
         try table.call.hold(rows: leaders.partitions.count)
         logs = try leaders.stableRanges()
         sample = try TableSample(of: table, logs)
@@ -74,12 +75,12 @@ struct TableDescription {
         }
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
-            table.configuration.refusesDeletes
-            && !table.columns.unwraps
+            table.configuration.ignoresDeletes
+            || table.configuration.refusesDeletes && !table.columns.unwraps
         let partitions: [JSON] = try partitions()
         let rowCount: Int64 = estimatedRows(of: partitions)
         return .object([
-            ("topic", .string(table.topic.name)), ("topicId", .string("\(table.topic.id)")),
+            ("topic", .string(table.topic.name)), ("topicId", .string(table.planID)),
             ("columns", .array(columns)),
             ("key", table.isKeyed ? key : .array([])),
             (
@@ -101,8 +102,18 @@ struct TableDescription {
             ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),
             ("statistics", estimates?.json(forRows: rowCount) ?? .null),
             ("partitions", .array(partitions)), ("urls", .object(urls)),
+            ("writeTo", JSON(table.call.broker.image.input(of: table.topic.name)?.name)),
+            ("merge", JSON(table.overrides[TopicSettings.mergeName])),
+            ("rescalings", .array((table.topic.scaling?.steps ?? []).map(Self.json))),
             ("listeners", .array(listeners)), ("snapshots", .bool(true)),
             ("warnings", .array(try warnings().map(JSON.string))),
+        ])
+    }
+
+    private static func json(of step: TopicScaling.Step) -> JSON {
+        .object([
+            ("from", JSON(step.children.lowerBound)), ("to", JSON(step.children.upperBound)),
+            ("endOffsets", .array(step.ends.map { JSON($0) })),
         ])
     }
 

@@ -1,9 +1,9 @@
-import ClusterMetadata
-import KafkaProtocol
+package import ClusterMetadata
+package import KafkaProtocol
 
 extension ClusterError {
     /// What a client is told of a refused change of metadata.
-    var code: ErrorCode {
+    package var code: ErrorCode {
         switch self {
         case .invalidRequest: .invalidRequest
         case .invalidTopicName: .invalidTopicException

@@ -51,7 +51,7 @@ package enum OffsetCommit: Api {
             let known =
                 context.version >= 10
                 ? context.image.topics[topic.topicId] : context.image.topics[topic.name]
-            guard let known else { return [] }
+            guard let known = known?.shown else { return [] }
             return topic.partitions.enumerated().compactMap { index, partition in
                 guard known.partition(partition.partitionIndex) != nil else { return nil }
                 return Row(
@@ -72,6 +72,7 @@ package enum OffsetCommit: Api {
         committing.instanceID = request.groupInstanceId
         committing.generation = request.generationIdOrMemberEpoch
         committing.version = context.version
+        committing.scalings = context.scalings(of: rows.lazy.map(\.place.topic))
         let now = context.loop.wallTime
         committing.offsets = rows.map { row in
             let asked = request.topics[row.topic].partitions[row.partition]

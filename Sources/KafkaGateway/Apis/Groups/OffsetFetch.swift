@@ -1,4 +1,5 @@
 import Bytes
+import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
@@ -136,7 +137,8 @@ package enum OffsetFetch: Api {
             let partition = try context.groups(of: asked.groupId)
             let committed = try partition.committed(
                 by: asked.groupId, memberID: asked.memberId, memberEpoch: asked.memberEpoch,
-                requiresStable: requiresStable, of: wanted)
+                requiresStable: requiresStable, of: wanted
+            ) { context.broker.image.topics[$0]?.scaling }
             goals.append((partition.replica, committed.goal))
             let found = committed.value.filter { counts($0.offset, for: $0.partition, context) }
             told.topics =

@@ -57,3 +57,17 @@ func mentionedOnce(_ names: [String]) -> [String] {
     var seen: Set<String> = []
     return names.filter { seen.insert($0).inserted }
 }
+
+extension RequestContext {
+    /// Returns the rescalings of those of these topics that have had one.
+    func scalings(of topics: some Sequence<String>) -> [String: TopicScaling] {
+        var found: [String: TopicScaling] = [:]
+        var last: String = ""
+        for name in topics where name != last {
+            last = name
+            guard let topic = image.topics[name], topic.isRescaled else { continue }
+            found[name] = topic.scaling
+        }
+        return found
+    }
+}

@@ -101,7 +101,7 @@ extension TxnOffsetCommit {
                 client: TransactionProtocol(txnOffsetCommitVersion: context.version))
             let now = context.loop.wallTime
             rows = request.topics.enumerated().flatMap { topicIndex, topic -> [Row] in
-                guard let known = context.image.topics[topic.name] else { return [] }
+                guard let known = context.image.topics[topic.name]?.shown else { return [] }
                 return topic.partitions.enumerated().compactMap { index, asked in
                     guard known.partition(asked.partitionIndex) != nil else { return nil }
                     var committed = CommittedOffset(
@@ -156,6 +156,7 @@ extension TxnOffsetCommit {
             committing.memberID = request.memberId
             committing.instanceID = request.groupInstanceId
             committing.generation = request.generationId
+            committing.scalings = context.scalings(of: request.topics.lazy.map(\.name))
             committing.offsets = rows.map { ($0.place, $0.committed) }
             return committing
         }

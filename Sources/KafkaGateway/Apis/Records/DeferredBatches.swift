@@ -65,7 +65,9 @@ final class DeferredBatches {
         let verdict = Answer<BatchCheck.Verdict>(to: context.loop)
         let configuration = replica.configuration
         let check = BatchCheck(
-            frame.extracting(range), for: topic, configuration.validation,
+            frame.extracting(range), for: topic,
+            named: context.image.mergedTable(of: topic.name) ?? topic.name,
+            configuration.validation,
             maxExpandedBytes: BatchRules(configuration, in: context).maxExpandedBytes
         ) { verdict.give($0) }
         var partition = asked

@@ -49,7 +49,8 @@ extension RequestContext {
     private func leader(after error: ErrorCode, _ topic: TopicImage, _ partition: Int32)
         -> (id: Int32, epoch: LeaderEpoch)?
     {
-        guard let image = topic.partition(partition) else { return nil }
+        // With a hint, librdkafka would not ask for the metadata that has the new partitions.
+        guard topic.scaling == nil, let image = topic.partition(partition) else { return nil }
         // A replica learns of a new leader before the loops get the image.
         let successor = broker.replica(of: topic.id, partition)?.successor
         if let successor, successor.epoch > image.leaderEpoch { return successor }

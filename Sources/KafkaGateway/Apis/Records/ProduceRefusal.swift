@@ -1,4 +1,5 @@
 import ClusterReplication
+import Configuration
 import KafkaProtocol
 import LogEngine
 
@@ -15,6 +16,16 @@ struct ProduceRefusal: Error {
 
     init(_ code: ErrorCode) {
         self.code = code
+    }
+
+    init(writingToMerged table: String) {
+        code = .policyViolation
+        message =
+            "The topic is a merged table, whose rows only the brokers write. Send its changes to \(table)\(MergeInput.suffix)."
+    }
+
+    var isOfMisplacedKey: Bool {
+        problems.contains { if case .misplaced = $0.reason { true } else { false } }
     }
 
     init(_ error: RecordBatchError) {

@@ -14,10 +14,16 @@ enum ProducedBatch {
         fileprivate let rules: BatchRules
         fileprivate let validation: SchemaValidation?
         fileprivate let partitioner: KeyPartitioner?
+        fileprivate let scaling: TopicScaling?
+        fileprivate let isMerged: Bool
+        fileprivate let isInput: Bool
 
         init(_ topic: TopicConfiguration, in context: RequestContext) {
             rules = BatchRules(topic, in: context)
             partitioner = topic.keyPartitioning.hash
+            scaling = topic.scaling
+            isMerged = topic.isMerged
+            isInput = topic.mergeInput != nil
             validation = topic.validation.isOn ? topic.validation : nil
         }
     }
@@ -36,6 +42,7 @@ enum ProducedBatch {
         guard case .inFrame(let range) = records else {
             throw ProduceRefusal(RecordBatchError.missing)
         }
+        if admission.isMerged { throw ProduceRefusal(writingToMerged: replica.partition.topic) }
         let memory = context.loop.memory
         var known: KnownSchemas?
         if let validation = admission.validation {
@@ -43,10 +50,21 @@ enum ProducedBatch {
         }
         var rules: BatchRules = admission.rules
         if let partitioner = admission.partitioner,
-            let count = context.image.topics[replica.topicID]?.partitions.count
+            let count = admission.scaling?.shownCount.map(Int.init)
+                ?? context.image.topics[replica.topicID]?.shownCount
         {
             rules.placement = KeyPlacement(
                 partitioner, partition: replica.partition.partition.rawValue, of: count)
+            rules.placement?.coversTombstones =
+                admission.isInput || admission.scaling?.steps.isEmpty == false
+        }
+        let placedAmong: Int = rules.placement?.partitionCount ?? 0
+        // A batch that was appended before a switch may have keys that have left since.
+        if admission.scaling != nil,
+            let header = RecordBatchHeader(frame.bytes, at: range.lowerBound),
+            replica.has(header)
+        {
+            rules.placement = nil
         }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader
@@ -56,7 +74,15 @@ enum ProducedBatch {
                 now: context.loop.wallTime.rawValue,
                 taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
         } catch {
-            throw ProduceRefusal(error)
+            let refusal: ProduceRefusal = ProduceRefusal(error)
+            guard admission.scaling?.steps.isEmpty == false, refusal.isOfMisplacedKey,
+                context.connection.redirections[replica.topicID].map({
+                    $0.count != placedAmong || context.loop.now.milliseconds(since: $0.time) > 5000
+                }) ?? true
+            else { throw refusal }
+            context.connection.redirections[replica.topicID] = (placedAmong, context.loop.now)
+            // The producer may still use the old number of partitions, and this error makes it ask for the new one.
+            throw ProduceRefusal(.notLeaderOrFollower)
         }
         // A damaged batch is refused as damaged, whatever its records seem to contain.
         if case .judged(let refusal?) = schemas { throw refusal }
@@ -70,12 +96,12 @@ enum ProducedBatch {
                     return try replica.appendUnsynced(
                         &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
                         now: context.loop.wallTime, transaction: transaction,
-                        unknown: unknown)
+                        unknown: unknown, placedAmong: placedAmong)
                 }
                 return try replica.appendUnsynced(
                     &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
                     header: header, requiredAcks: acks, now: context.loop.wallTime,
-                    transaction: transaction, unknown: unknown)
+                    transaction: transaction, unknown: unknown, placedAmong: placedAmong)
             } catch {
                 let refusal = ProduceRefusal(error)
                 guard refusal.isOfUnknownProducer else { throw refusal }
@@ -96,7 +122,7 @@ extension BatchRules {
         expansionLimit = context.loop.memory.maxExpandedBytes
         maxBatchBytes = topic.maxMessageBytes
         allowsZstd = context.version >= 7
-        requiresKeys = topic.cleanupPolicy.contains(.compact)
+        requiresKeys = topic.cleanupPolicy.contains(.compact) || topic.mergeInput != nil
         requiresValues = topic.refusesDeletes
         timestampType = topic.messageTimestampType == .createTime ? .createTime : .logAppendTime
         timestampBeforeMaxMs = topic.messageTimestampBeforeMaxMs

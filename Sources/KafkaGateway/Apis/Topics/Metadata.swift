@@ -59,7 +59,7 @@ package enum Metadata: Api {
                     on: .topic, response.topics[index].name ?? "")
             }
         }
-        if request.includeLossCounts { addLossCounts(to: &response.topics, from: context.image) }
+        if request.includeLossCounts { addOwnFields(to: &response.topics, from: context.image) }
         return context.reply(response)
     }
 
@@ -77,10 +77,14 @@ package enum Metadata: Api {
         }
     }
 
-    private static func addLossCounts(to entries: inout [Entry], from image: MetadataImage) {
+    /// Adds the tagged fields that only Strom's own client asks for.
+    private static func addOwnFields(to entries: inout [Entry], from image: MetadataImage) {
         for index in entries.indices where entries[index].errorCode == 0 {
             guard let topic = image.topics[entries[index].topicId] else { continue }
-            for (number, partition) in topic.partitions.enumerated() {
+            entries[index].isMerged = image.input(of: topic.name) != nil
+            entries[index].isMergeInput = image.mergedTable(of: topic.name) != nil
+            entries[index].isRescaled = topic.isRescaled
+            for (number, partition) in topic.shown.partitions.enumerated() {
                 entries[index].partitions[number].lossCount = partition.lossCount
             }
         }
@@ -193,7 +197,7 @@ extension Metadata {
         entry.name = topic.name
         entry.topicId = topic.id
         entry.isInternal = topic.isInternal
-        entry.partitions = topic.partitions.enumerated().map { index, partition in
+        entry.partitions = topic.shown.partitions.enumerated().map { index, partition in
             self.partition(Int32(index), partition, reach)
         }
         return entry

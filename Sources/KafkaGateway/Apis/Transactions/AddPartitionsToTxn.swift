@@ -2,6 +2,7 @@ import ClusterCoordination
 import ClusterMetadata
 import ClusterReplication
 import ClusterTransactions
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine
@@ -111,7 +112,10 @@ extension Additions {
             guard isVerifyOnly else {
                 let added = try transactions.add(
                     partitions, to: transactionalID, by: producer,
-                    clientVersion: context.version >= 4 ? 2 : 0, now: context.loop.now,
+                    clientVersion: context.version >= 4 ? 2 : 0,
+                    holding: topics.map(\.name).filter {
+                        context.image.topics[$0]?.scaling?.attempt?.phase ?? .copying != .copying
+                    }, now: context.loop.now,
                     wallTime: context.loop.wallTime)
                 return (transactions.replica, added.goal)
             }
@@ -127,7 +131,7 @@ extension Additions {
     /// Where a partition does not exist, nothing is attempted.
     private mutating func refuseUnknown(_ image: MetadataImage) -> Bool {
         func isKnown(_ topic: Topic, _ index: Int32) -> Bool {
-            image.topics[topic.name]?.partition(index) != nil
+            0..<(image.topics[topic.name]?.shownCount ?? 0) ~= Int(index)
         }
         let isComplete = topics.allSatisfy { topic in
             topic.partitions.allSatisfy { isKnown(topic, $0.index) }

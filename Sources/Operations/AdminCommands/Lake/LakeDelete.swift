@@ -98,8 +98,10 @@ struct LakeDelete: ParsableCommand {
     private func flush(_ status: TableReport, by lake: LakeClient) throws -> String? {
         guard ["new", "active", "off"].contains(status.state) else { return nil }
         let client: KafkaClient = try options.client()
-        let partitions: [PartitionName] = try client.topic(status.topic).partitions.map {
-            PartitionName(status.topic, $0.partitionIndex)
+        // A merged table has the offsets of its input, whose changes must become rows first.
+        let topic: MetadataResponse.Topics = try client.topic(status.topic)
+        let partitions: [PartitionName] = topic.partitions.map {
+            PartitionName(topic.writtenName, $0.partitionIndex)
         }
         let starts = try client.offsets(.beginning, of: partitions)
         let ends = try client.offsets(.end, of: partitions)
@@ -107,7 +109,8 @@ struct LakeDelete: ParsableCommand {
             partitions.contains { partition in
                 guard let start = starts[partition], let end = ends[partition] else { return true }
                 let position: Int64 = positions.dropFirst(Int(partition.index)).first ?? 0
-                return max(position, start.offset.rawValue) < end.offset.rawValue
+                return max(position, topic.isMerged ? 0 : start.offset.rawValue)
+                    < end.offset.rawValue
             }
         }
         guard !status.formats.isEmpty else {
@@ -119,7 +122,7 @@ struct LakeDelete: ParsableCommand {
         while lags(try lake.ask(.flush, about: status.topic)?.tables.first?.nextOffsets ?? []) {
             guard Instant.now() < deadline else {
                 return "matching records may wait behind an open transaction, which "
-                    + "`\(commandLine("txn producers", status.topic))` shows; repeat the command when it has ended"
+                    + "`\(commandLine("txn producers", topic.writtenName))` shows; repeat the command when it has ended"
             }
             Thread.sleep(milliseconds: 200)
         }

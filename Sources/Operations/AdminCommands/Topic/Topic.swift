@@ -8,7 +8,8 @@ struct Topic: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self,
             TopicDelete.self, TopicOffsets.self, TopicDeleteRecords.self, TopicElect.self,
-            RecordCommands.redrive, RecordCommands.repairKeys, TopicReassign.self,
+            RecordCommands.redrive, RecordCommands.repairKeys, RecordCommands.rescale,
+            TopicResume.self, TopicReassign.self,
             ReassignPartitions.self,
         ])
 }

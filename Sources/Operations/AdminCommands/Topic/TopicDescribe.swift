@@ -49,8 +49,9 @@ struct TopicDescribe: ParsableCommand {
         let client = try options.client()
         var descriptions: [TopicDescription] = []
         try Each.of(try names(client)) { name in
-            let description = try TopicDescription(of: name, by: client, showing: isShown)
+            var description = try TopicDescription(of: name, by: client, showing: isShown)
             guard !isFiltered || !description.partitions.isEmpty else { return }
+            if !isFiltered { try description.addProgress(by: client) }
             if !changed || description.configs?.isEmpty == false {
                 descriptions.append(description)
             }
@@ -79,7 +80,7 @@ struct TopicDescribe: ParsableCommand {
     private func names(_ client: KafkaClient) throws -> [String] {
         guard names.isEmpty else { return try TopicPattern.names(of: names, by: client) }
         // Internal topics are included only when a flag selects unhealthy partitions.
-        return try client.metadata(of: nil).topics.filter { isFiltered || !$0.isInternal }
+        return try client.metadata(of: nil).topics.filter { isFiltered || $0.isListed }
             .compactMap(\.name).sorted()
     }
 }

@@ -1,6 +1,7 @@
 import Administration
 import Bytes
 import Commands
+import Encoding
 import KafkaMessages
 
 extension TopicDescription {
@@ -12,6 +13,14 @@ extension TopicDescription {
         if isDiskless {
             lines.append("storage     diskless; the object store has every acknowledged record")
         }
+        if let merging {
+            let lag: String =
+                merging.lag.map { "\(Count.of(Int($0), "offset")) behind" } ?? "lag unknown"
+            lines += (["from \(merging.input), \(lag)"] + merging.problems).map {
+                "merging     \($0)"
+            }
+        }
+        if let rescaling { lines.append("rescaling   \(rescaling)") }
         for config in configs ?? [] {
             lines.append("config      \(config.name)=\(config.value ?? "")")
         }

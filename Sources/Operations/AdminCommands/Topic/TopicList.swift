@@ -29,7 +29,7 @@ struct TopicList: ParsableCommand {
     @Flag(name: [.short, .long], help: "Show partitions, records, size and groups.")
     var long = false
 
-    @Flag(help: "Include the broker's own topics.")
+    @Flag(help: "Include the broker's own topics, and the inputs of merged tables.")
     var `internal` = false
 
     @OptionGroup var options: ClientOptions
@@ -38,7 +38,7 @@ struct TopicList: ParsableCommand {
         let client = try options.client()
         let wanted = names.isEmpty ? nil : Set(try TopicPattern.names(of: names, by: client))
         let topics = try client.metadata(of: nil).topics
-            .filter { self.internal || wanted != nil || !$0.isInternal }
+            .filter { self.internal || wanted != nil || $0.isListed }
             .filter { wanted?.contains($0.name ?? "") ?? true }
             .sorted { ($0.name ?? "") < ($1.name ?? "") }
         if let missing = wanted?.subtracting(topics.compactMap(\.name)).min() {

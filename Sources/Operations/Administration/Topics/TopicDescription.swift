@@ -4,6 +4,7 @@ package import Encoding
 package import KafkaClient
 package import KafkaMessages
 import KafkaProtocol
+import ServiceMessages
 
 /// A topic with its partitions, their offsets, and its own settings.
 package struct TopicDescription {
@@ -17,6 +18,10 @@ package struct TopicDescription {
     package let configs: [SettingReport]?
     /// Whether the object store has its only copy; false if the client may not read the settings.
     package let isDiskless: Bool
+    /// Nil unless it is a merged table, and ``addProgress(by:)`` was called.
+    package private(set) var merging: MergeProgress?
+    /// The same for a rescaling that is under way.
+    package private(set) var rescaling: String?
     private let ranges: [PartitionName: Range<Int64>]
 
     /// Describes a topic; this waits for each leader, and needs the right to read the topic's settings.
@@ -56,6 +61,15 @@ package struct TopicDescription {
         ranges = try offsets.ranges(of: partitions.map { PartitionName(name, $0.partitionIndex) })
     }
 
+    /// Asks how far the topic's merging or rescaling has come.
+    package mutating func addProgress(by client: KafkaClient) throws(ClientError) {
+        merging = try MergeProgress(of: self, by: client)
+        guard merging == nil,
+            configs?.contains(where: { $0.name == TopicSettings.partitionerName }) == true
+        else { return }
+        rescaling = (try? client.control(.describe, topic: name))?.rescalingProgress
+    }
+
     /// From the first record to the end; nil without a leader.
     package func range(of partition: Partition) -> Range<Int64>? {
         ranges[PartitionName(name, partition.partitionIndex)]
@@ -76,7 +90,8 @@ package struct TopicDescription {
             ("internal", .bool(topic.isInternal)),
             ("configs", configs.map { .object($0.map { ($0.name, JSON($0.value)) }) } ?? .null),
             ("partitions", .array(rows)),
-        ])
+        ]).with(merging.map { [("merging", $0.json)] } ?? [])
+            .with(rescaling.map { [("rescaling", .string($0))] } ?? [])
     }
 
     private func json(of partition: Partition) -> JSON {

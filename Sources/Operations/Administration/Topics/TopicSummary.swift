@@ -8,6 +8,8 @@ package struct TopicSummary {
     package let name: String
     private let id: Uuid
     package let isInternal: Bool
+    /// Whether lists show it unasked; they do not show the input of a merged table beside it.
+    package let isListed: Bool
     package let partitionCount: Int
     /// The smallest number of replicas among its partitions.
     package let replicas: Int
@@ -21,6 +23,7 @@ package struct TopicSummary {
         name = topic.name ?? ""
         id = topic.topicId
         isInternal = topic.isInternal
+        isListed = topic.isListed
         partitionCount = topic.partitions.count
         replicas = topic.partitions.map { $0.replicaNodes.count }.min() ?? 0
         offline = topic.partitions.count { $0.leaderId < 0 || down.contains($0.leaderId) }
@@ -49,4 +52,9 @@ package struct TopicSummary {
             ("partitions", JSON(partitionCount)), ("internal", .bool(isInternal)),
         ])
     }
+}
+
+extension MetadataResponse.Topics {
+    /// See ``TopicSummary/isListed``.
+    package var isListed: Bool { !isInternal && !isMergeInput }
 }

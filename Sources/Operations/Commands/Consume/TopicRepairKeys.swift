@@ -5,11 +5,6 @@ import Encoding
 import KafkaClient
 import KafkaMessages
 import KeyedTables
-import LogEngine
-import RecordText
-import SchemaClient
-import SchemaFormats
-import Spooling
 import Syscalls
 
 /// `strom topic repair-keys`.
@@ -37,33 +32,20 @@ struct TopicRepairKeys: ParsableCommand {
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
-    private static let censusBytes: Int = 256 << 20
     /// Each round removes one old place of each key.
     private static let maxRounds: Int = 100
 
     func run() throws {
         if !dryRun { try options.announceCluster() }
         let client: KafkaClient = try options.client()
-        let settings: [String: String] = try checkedSettings(client)
-        let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)
-        let formats: TopicFormats = TopicFormats(of: topic, settings: settings)
-        let schemas: KeySchemas = KeySchemas(
-            hasNone: [.int, .long, .binaryUUID].contains(formats.keyFormat)
-        ) {
-            formats.schemas(of: .key, SchemaCatalog(try registry.client(options)))
-        }
-        let disk: PosixDisk = PosixDisk(root: Environment.value(of: "TMPDIR") ?? "/tmp")
-        func newSpool() -> Spool {
-            Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
-        }
+        let keys: CommandCensus = try CommandCensus(of: topic, by: client, registry, options)
+        try check(keys)
         if !dryRun { try RepairWriter.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
         var first: (keys: DivergedKeys, count: Int)?
         for _ in 0..<Self.maxRounds {
-            let census: KeyCensus = try KeyCensus(
-                of: TopicLeaders(of: topic, by: client), configuration, schemas,
-                maxBytes: Self.censusBytes, ReservedMemory { _ in }, newSpool: newSpool)
+            let census: KeyCensus = try keys.begin()
             let repair: KeyRepair = try KeyRepair(
-                after: census, configuration, schemas, newSpool())
+                after: census, keys.configuration, keys.schemas, keys.newSpool())
             try repair.run(isDry: dryRun)
             let found = first ?? (census.diverged, repair.keyCount)
             first = found
@@ -98,24 +80,24 @@ struct TopicRepairKeys: ParsableCommand {
         }
     }
 
-    private func checkedSettings(_ client: KafkaClient) throws -> [String: String] {
-        var settings: [String: String] = [:]
-        for config in try client.configs(of: .topic(topic)) { settings[config.name] = config.value }
-        let configuration: TopicConfiguration = TopicConfiguration(overrides: settings)
-        guard
-            TopicSettings.isKeyed(
-                settings, isCompacted: configuration.cleanupPolicy.contains(.compact))
-        else {
+    private func check(_ keys: CommandCensus) throws {
+        guard keys.isKeyed else {
             throw Failure(
                 "topic \(topic) is not compacted and has no upsert table, so none of its records replaces another"
             )
         }
-        guard dryRun || !configuration.refusesDeletes else {
+        guard dryRun || !keys.configuration.refusesDeletes else {
             throw Failure(
                 "topic \(topic) has \(TopicSettings.deletesName)=refuse, and a repair writes tombstones",
                 advice: "Stop the jobs that rely on it, and remove the setting for the repair.")
         }
-        return settings
+        guard dryRun || !keys.configuration.isMerged else {
+            throw Failure(
+                "topic \(topic) is a merged table, in which each spelling of a key has a row of its own",
+                advice:
+                    "Send a tombstone for the wrong spelling to its input, and its changes again in the right one."
+            )
+        }
     }
 
     private func report(_ keys: DivergedKeys, repaired count: Int) throws {

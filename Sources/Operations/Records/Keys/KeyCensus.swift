@@ -17,6 +17,8 @@ import Syscalls
 /// stand for the records.
 package final class KeyCensus {
     package private(set) var diverged: DivergedKeys = DivergedKeys()
+    /// The live records that are not in the partition which the topic's declared hash gives.
+    package private(set) var misplacedCount: Int = 0
     /// The forms of the live records, so a repaired topic has one even before it is compacted.
     package var forms: KeyForms { families.values.reduce(KeyForms()) { $0.adding($1) } }
     /// The same by their families; nil stands for keys beyond the limit of forms.
@@ -33,10 +35,12 @@ package final class KeyCensus {
     /// Whether it has taken less than about half a second of a processor.
     package var isSmall: Bool { totals.records < 100_000 && totals.bytes < 64 << 20 }
     private let keepsPartitionsApart: Bool
+    private let declared: KeyPartitioner?
     private let maxBytes: Int
     private let newSpool: () -> Spool
     private var numberedForms: [(form: KeyForm, family: KeyFamily)] = []
-    private var totals: (records: Int, bytes: Int) = (0, 0)
+    /// The number of the records that it has read, and the size of their keys and values.
+    package private(set) var totals: (records: Int, bytes: Int) = (0, 0)
 
     private static let fetchBytes: Int32 = 512 << 10
     /// A partition that gives nothing for so long fails the census.
@@ -51,6 +55,7 @@ package final class KeyCensus {
         ranges = try leaders.stableRanges()
         keys = TopicKeys(schemas)
         keepsPartitionsApart = configuration.keyPartitioning == .custom
+        declared = KeyPartitioner(rawValue: configuration.keyPartitioning.rawValue)
         readsTable = configuration.table != nil && ranges.contains { $0.lowerBound > .zero }
         self.leaders = leaders
         self.maxBytes = maxBytes
@@ -86,6 +91,9 @@ package final class KeyCensus {
                 for each in try places.nextKeys().values {
                     let place: KeyPlace = each.place
                     if place.isLive {
+                        if let declared, !place.traits.contains(KeyTraits(placedBy: declared)) {
+                            misplacedCount += 1
+                        }
                         families[family(of: place), default: KeyForms()].note(
                             form(of: place), place.traits, timeMs: place.timeMs)
                     }
@@ -126,6 +134,10 @@ package final class KeyCensus {
         _ take: (RecordPlace, borrowing Record) throws -> Void
     ) throws -> Offset {
         let begun: Instant = .now()
+        // A rescaled topic's other records are leftovers.
+        let placement: KeyPlacement? = declared.flatMap {
+            leaders.isRescaled ? KeyPlacement($0, partition: partition, of: ranges.count) : nil
+        }
         try memory.need(Int(Self.fetchBytes), for: .fetched)
         repeat {
             try proceed()
@@ -133,7 +145,7 @@ package final class KeyCensus {
                 topic: leaders.name, partition: partition, from: start, maxWaitMs: 500,
                 maxBytes: Self.fetchBytes, isolation: .readCommitted
             ).read(start..<ranges[Int(partition)].upperBound, reserving: memory) { place, record in
-                try take(place, record)
+                if placement?.has(record) != false { try take(place, record) }
                 return true
             }
             if next > start { return next }

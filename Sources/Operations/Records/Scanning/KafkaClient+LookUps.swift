@@ -108,8 +108,10 @@ private struct LeaderShare {
         if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
             throw answer.refusal(of: request.topic)
         }
-        guard answer.partitionCount <= partitionCount else {
-            throw .noLeader(topic: request.topic, partition: Int32(partitionCount))
+        // A leader that has not seen a rescaling would answer for keys that have left it.
+        guard answer.partitionCount == partitionCount || answer.partitionCount == 0 else {
+            throw .noLeader(
+                topic: request.topic, partition: min(answer.partitionCount, Int32(partitionCount)))
         }
         guard let positions else { return answer }
         func position(_ index: Int32) -> Int32 {
@@ -119,8 +121,6 @@ private struct LeaderShare {
         for index in answer.hits.indices {
             answer.hits[index].keyIndex = position(answer.hits[index].keyIndex)
         }
-        // Its hashes hold for another number of partitions.
-        if answer.partitionCount < partitionCount { answer.keyLayout = [] }
         return answer
     }
 }

@@ -108,5 +108,7 @@ extension ApiFacts {
         ApiFacts(key: 10071, name: "PrepareTxn", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10072, name: "AlterWal", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.controller]),
         ApiFacts(key: 10073, name: "Relay", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10074, name: "ReadSource", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10075, name: "ControlTable", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
     ]
 }

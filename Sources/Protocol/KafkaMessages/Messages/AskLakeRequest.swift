@@ -69,6 +69,9 @@ package struct AskLakeRequest: RequestMessage {
         package var endOffset: Int64 = 0
         package var epochEnds: String = ""
         package var firstEnd: Int64 = 0
+        package var copiedEnd: Int64 = 0
+        package var placedAmong: Int32 = 0
+        package var takesOverRows: Bool = false
 
         package init() {}
 
@@ -83,6 +86,9 @@ package struct AskLakeRequest: RequestMessage {
                 switch tag {
                 case 0: epochEnds = reader.string(true)
                 case 1: firstEnd = reader.int64()
+                case 2: copiedEnd = reader.int64()
+                case 3: placedAmong = reader.int32()
+                case 4: takesOverRows = reader.bool()
                 default: break
                 }
             }
@@ -103,6 +109,21 @@ package struct AskLakeRequest: RequestMessage {
             if firstEnd != 0 {
                 writer.begin(1, &tags)
                 writer.int64(firstEnd)
+                writer.end(&tags)
+            }
+            if copiedEnd != 0 {
+                writer.begin(2, &tags)
+                writer.int64(copiedEnd)
+                writer.end(&tags)
+            }
+            if placedAmong != 0 {
+                writer.begin(3, &tags)
+                writer.int32(placedAmong)
+                writer.end(&tags)
+            }
+            if takesOverRows {
+                writer.begin(4, &tags)
+                writer.bool(takesOverRows)
                 writer.end(&tags)
             }
         }

@@ -111,6 +111,12 @@ package struct MetadataResponse: ResponseMessage {
         package var partitions: [Partitions] = []
         /// In versions 8+.
         package var topicAuthorizedOperations: Int32 = -2147483648
+        /// In versions 9+.
+        package var isMerged: Bool = false
+        /// In versions 9+.
+        package var isMergeInput: Bool = false
+        /// In versions 9+.
+        package var isRescaled: Bool = false
 
         package init() {}
 
@@ -128,7 +134,17 @@ package struct MetadataResponse: ResponseMessage {
             if version >= 8 {
                 topicAuthorizedOperations = reader.int32()
             }
-            reader.skipTags(flexible)
+            if flexible {
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: isMerged = reader.bool()
+                    case 10001: isMergeInput = reader.bool()
+                    case 10002: isRescaled = reader.bool()
+                    default: break
+                    }
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -145,7 +161,24 @@ package struct MetadataResponse: ResponseMessage {
             if version >= 8 {
                 writer.int32(topicAuthorizedOperations)
             }
-            writer.noTags(flexible)
+            if flexible {
+                var tags = writer.tags()
+                if isMerged {
+                    writer.begin(10000, &tags)
+                    writer.bool(isMerged)
+                    writer.end(&tags)
+                }
+                if isMergeInput {
+                    writer.begin(10001, &tags)
+                    writer.bool(isMergeInput)
+                    writer.end(&tags)
+                }
+                if isRescaled {
+                    writer.begin(10002, &tags)
+                    writer.bool(isRescaled)
+                    writer.end(&tags)
+                }
+            }
         }
 
         /// What one of `partitions` holds.

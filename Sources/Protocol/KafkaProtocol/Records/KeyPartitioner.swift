@@ -66,13 +66,29 @@ package enum KeyPartitioner: String, CaseIterable, Sendable {
 
 /// Says which keys belong in a partition.
 package struct KeyPlacement: Hashable, Sendable {
-    let partitioner: KeyPartitioner
+    package let partitioner: KeyPartitioner
     let partition: Int32
-    let partitionCount: Int
+    package let partitionCount: Int
+    /// Whether a produced tombstone must be in its key's partition too.
+    package var coversTombstones: Bool = false
 
     package init(_ partitioner: KeyPartitioner, partition: Int32, of partitionCount: Int) {
         self.partitioner = partitioner
         self.partition = partition
         self.partitionCount = partitionCount
+    }
+
+    /// Whether a key belongs in the partition.
+    package func has(_ key: RawSpan) -> Bool {
+        partitioner.partition(of: key, count: partitionCount) == partition
+    }
+
+    /// The same for the bytes of an array.
+    package func has(_ key: [UInt8]) -> Bool { unsafe has(key.span.bytes) }
+
+    /// Whether a record belongs in the partition; one without a key does.
+    package func has(_ record: borrowing Record) -> Bool {
+        guard let key = record.key else { return true }
+        return has(key)
     }
 }

@@ -37,6 +37,27 @@ package struct RecordBatchBuilder: ~Copyable {
         timestamp: Int64, key: RawSpan?, value: RawSpan?,
         headers: [(name: String, value: [UInt8]?)] = [], offsetDelta: Int32? = nil
     ) {
+        begin(timestamp, key, value, offsetDelta, headerBytes: Self.byteCount(of: headers))
+        append(headers)
+    }
+
+    /// Appends a record with the key and the headers of another one.
+    package mutating func append(
+        like record: borrowing Record, timestamp: Int64, value: RawSpan?, offsetDelta: Int32
+    ) {
+        let count: Int64 = Int64(record.headerCount)
+        begin(
+            timestamp, record.key, value, offsetDelta,
+            headerBytes: Varint.byteCount(count) + record.headerBytes.byteCount)
+        records.appendVarint(count)
+        records.append(record.headerBytes)
+    }
+
+    /// Appends all of a record but its headers.
+    private mutating func begin(
+        _ timestamp: Int64, _ key: RawSpan?, _ value: RawSpan?, _ offsetDelta: Int32?,
+        headerBytes: Int
+    ) {
         let offsetDelta = offsetDelta ?? header.lastOffsetDelta + 1
         precondition(offsetDelta > header.lastOffsetDelta, "offsets must grow")
         if header.recordCount == 0 { header.baseTimestamp = timestamp }
@@ -46,14 +67,13 @@ package struct RecordBatchBuilder: ~Copyable {
         let timestampDelta = timestamp &- header.baseTimestamp
         var byteCount = 1 + Varint.byteCount(timestampDelta) + Varint.byteCount(Int64(offsetDelta))
         byteCount += Self.sizedByteCount(key?.byteCount) + Self.sizedByteCount(value?.byteCount)
-        byteCount += Self.byteCount(of: headers)
+        byteCount += headerBytes
         records.appendVarint(Int64(byteCount))
         records.append(0 as UInt8)
         records.appendVarint(timestampDelta)
         records.appendVarint(Int64(offsetDelta))
         records.appendSized(key)
         records.appendSized(value)
-        append(headers)
     }
 
     /// Appends a record whose key and value are arrays.

@@ -107,8 +107,9 @@ struct RecordInspection {
     ) -> RecordProblem.Reason? {
         if requiresKeys, record.keyCount < 0 { return .keyMissing }
         if requiresValues, record.valueCount < 0 { return .valueMissing }
-        // A tombstone may be anywhere, so that a key can be removed from a wrong partition.
-        if let placement, record.keyCount >= 0, record.valueCount >= 0 {
+        // A tombstone may mostly be anywhere, so that a key can be removed from a wrong partition.
+        if let placement, record.keyCount >= 0, record.valueCount >= 0 || placement.coversTombstones
+        {
             let home: Int32 = placement.partitioner.partition(
                 of: bytes.extracting(record.keyStart..<record.keyStart + record.keyCount),
                 count: placement.partitionCount)

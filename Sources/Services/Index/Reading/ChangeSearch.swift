@@ -4,6 +4,7 @@ import KafkaProtocol
 import KeyStores
 import ServiceMessages
 import ServiceToolkit
+import Syscalls
 
 /// Reads a page of a partition's changes from its log and its ``ChangeLog``.
 ///
@@ -15,6 +16,7 @@ struct ChangeSearch {
     private let source: Lookup.Source
     private let range: Range<Offset>
     private let snapshot: Offset
+    private let now: Timestamp
 
     /// This bounds the memory of a page's links, each of which may have an old row.
     private static let maxRecords: Int = 4096
@@ -28,9 +30,10 @@ struct ChangeSearch {
     }
 
     /// Without offsets in the request it begins with the oldest change that is known.
-    init(_ request: LookUpKeysRequest, _ source: Lookup.Source, _ marks: TopicMarks) throws(Lookup
-        .Stop)
+    init(_ request: LookUpKeysRequest, _ source: Lookup.Source, _ marks: TopicMarks, now: Timestamp)
+        throws(Lookup.Stop)
     {
+        self.now = now
         guard marks.keepsChanges else {
             throw .refused(.invalidConfig, "it lacks strom.changes=true")
         }
@@ -71,6 +74,7 @@ struct ChangeSearch {
         var byteCount: Int = 0
         for record in try records(of: rest) where byteCount < StoreSearch.usualBytes {
             let links: ChangeLog.Links = rest.removeFirst()
+            guard let record else { continue }
             if links.offset >= snapshot, let predecessor = links.predecessor {
                 let old: Hit = try replaced(predecessor)
                 byteCount += old.body.count + (old.key?.count ?? 0)
@@ -82,10 +86,20 @@ struct ChangeSearch {
     }
 
     /// The records of the first links, as many as one page of the log has.
-    private func records(of links: ArraySlice<ChangeLog.Links>) throws(Lookup.Stop) -> [Hit] {
+    ///
+    /// Nil stands for a leftover of a rescaling, which compaction may have removed.
+    private func records(of links: ArraySlice<ChangeLog.Links>) throws(Lookup.Stop) -> [Hit?] {
         guard let first = links.first else { return [] }
         var rest: ArraySlice<ChangeLog.Links> = links
-        var hits: [Hit] = []
+        var hits: [Hit?] = []
+        var hasMissed: Bool = false
+        func pass(to offset: Offset) {
+            while source.placement != nil, rest.first?.offset ?? offset < offset {
+                rest.removeFirst()
+                hits.append(nil)
+                hasMissed = true
+            }
+        }
         var byteCount: Int = 0
         let next: Offset
         do throws(ReadError) {
@@ -93,10 +107,16 @@ struct ChangeSearch {
                 of: source.replica, source.log, at: first.offset,
                 maxBytes: StoreSearch.usualBytes / 2)
             next = try page.read { record, header, offset in
+                pass(to: offset)
                 guard let wanted = rest.first?.offset, offset <= wanted,
                     byteCount < StoreSearch.usualBytes
                 else { return false }
                 guard offset == wanted else { return true }
+                rest.removeFirst()
+                guard source.placement?.has(record) != false else {
+                    hits.append(nil)
+                    return true
+                }
                 var hit: Hit = Hit()
                 hit.offset = offset.rawValue
                 hit.timestamp = header.timestamp(ofDelta: record.timestampDelta)
@@ -105,13 +125,16 @@ struct ChangeSearch {
                 record.appendBody(to: &hit.body)
                 byteCount += hit.body.count + (hit.key?.count ?? 0)
                 hits.append(hit)
-                rest.removeFirst()
                 return true
             }
         } catch {
             throw Lookup.Stop(error, in: source)
         }
-        guard rest.first?.offset ?? next >= next else { throw overtaken }
+        pass(to: next)
+        // Compaction that has not passed the snapshot can have removed only leftovers of what a reader needs.
+        guard rest.first?.offset ?? next >= next,
+            !hasMissed || source.replica.compactedEndOfSources(now: now) <= snapshot
+        else { throw overtaken }
         return hits
     }
 

@@ -33,6 +33,8 @@ struct Lookup {
         let replica: Replica
         let log: StableRecords
         let mark: PartitionMark
+        /// The entries whose keys it does not have are leftovers of a rescaling.
+        let placement: KeyPlacement?
     }
 
     let request: LookUpKeysRequest
@@ -94,7 +96,7 @@ struct Lookup {
         _ view: IndexStore.View, _ context: IndexContext?, on broker: BrokerCore, mayBlock: Bool
     ) throws(Stop) {
         let image = broker.image
-        guard let topic = image.topics[request.topic] else {
+        guard let topic = image.topics[request.topic]?.shown else {
             throw .refused(.unknownTopicOrPartition, "it does not exist")
         }
         try check(partitionCount: topic.partitions.count)
@@ -110,11 +112,11 @@ struct Lookup {
         }
         response.partitionCount = Int32(topic.partitions.count)
         let sources = try sources(
-            of: topic.id, marks, isOpen: view.store != nil, context, on: broker)
+            of: topic, marks, isOpen: view.store != nil, context, on: broker)
         guard let store = view.store else { throw .later }
         guard !request.asksForChanges else {
             guard mayBlock else { throw .later }
-            try ChangeSearch(request, sources[0], marks).read(
+            try ChangeSearch(request, sources[0], marks, now: broker.wallTime).read(
                 IndexKeys(topic.id), store, into: &response)
             // The sweep may have removed links meanwhile.
             let now: PartitionMark? = context?.store.view.topics[topic.id]?.partitions[
@@ -125,7 +127,10 @@ struct Lookup {
         try check(marks.schemas)
         response.knowsSpellings = true
         response.hasSchemaKeys = marks.schemas.hasKeys
-        let layout: KeyLayout = marks.layout(inPartitions: topic.partitions.count)
+        var layout: KeyLayout = marks.layout(inPartitions: topic.partitions.count)
+        if topic.isRescaled, let hash = topic.placement(of: 0)?.partitioner {
+            layout.partitioners = [hash]
+        }
         response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
@@ -155,7 +160,9 @@ struct Lookup {
         else {
             throw .refused(.invalidRequest, "its terms or its partitions do not fit the question")
         }
-        guard request.partitions.count <= partitionCount else {
+        guard request.partitions.count <= partitionCount,
+            request.partitions.allSatisfy({ $0 < partitionCount })
+        else {
             throw .refused(.notLeaderOrFollower, "it has fewer partitions")
         }
     }
@@ -208,7 +215,7 @@ struct Lookup {
 
     /// Throws unless the index has all that was stable at the first try.
     private mutating func sources(
-        of topic: Uuid, _ marks: TopicMarks, isOpen: Bool, _ context: IndexContext?,
+        of topic: TopicImage, _ marks: TopicMarks, isOpen: Bool, _ context: IndexContext?,
         on broker: BrokerCore
     ) throws(Stop) -> [Source] {
         var sources: [Source] = []
@@ -219,7 +226,7 @@ struct Lookup {
         response.partitions.reserveCapacity(request.partitions.count)
         for (place, partition) in request.partitions.enumerated() {
             var mark = marks.partitions[partition]
-            guard let replica = broker.replica(of: topic, partition),
+            guard let replica = broker.replica(of: topic.id, partition),
                 let log = replica.stableRecords(since: mark?.anchor ?? PartitionMark.noAnchor),
                 log.isLeading
             else {
@@ -252,7 +259,10 @@ struct Lookup {
             response.partitions.append(progress)
             lag += progress.endOffset - progress.nextOffset
             if let mark, next >= goal {
-                sources.append(Source(replica: replica, log: log, mark: mark))
+                sources.append(
+                    Source(
+                        replica: replica, log: log, mark: mark,
+                        placement: topic.placement(of: partition)))
             } else if let problem = context?.problem(of: "\(request.topic)-\(partition)") {
                 throw .refused(.kafkaStorageError, problem)
             }

@@ -21,7 +21,7 @@ struct Sweep {
     mutating func proceed(
         _ marks: inout TopicMarks, _ keys: IndexKeys, _ store: any KeyStore,
         into changes: inout IndexChanges,
-        now: Instant, counts: (IndexEntry) -> Bool
+        now: Instant, counts: (IndexEntry, _ key: ArraySlice<UInt8>) -> Bool
     ) throws(KeyStoreError) {
         if position == nil, marks.garbageGeneration != marks.sweptGeneration, due ?? now <= now {
             position = (keys.entries(of: []), marks.garbageGeneration)
@@ -43,7 +43,8 @@ struct Sweep {
                 return true
             }
             let old = IndexEntry.all(in: value)
-            if !old.allSatisfy(counts) { changes.replace(old, at: place, by: old.filter(counts)) }
+            let kept = old.filter { counts($0, place.dropFirst(keys.prefix.count + 1)) }
+            if kept.count < old.count { changes.replace(old, at: place, by: kept) }
             return true
         }
         if position == nil, marks.keepsChanges, !isAtLinks {

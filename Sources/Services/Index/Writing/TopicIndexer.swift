@@ -4,11 +4,13 @@ import ClusterMetadata
 import ClusterReplication
 import Configuration
 import Fields
+import KafkaMessages
 import KafkaProtocol
 import KeyStores
 import KeyedService
 import LogEngine
 import SchemaFormats
+import ServiceMessages
 import ServiceToolkit
 import Syscalls
 import Telemetry
@@ -26,6 +28,7 @@ final class TopicIndexer {
     private var hosted: [Int32] = []
     private var turn: Int = 0
     private var sweep: Sweep = Sweep()
+    private var sweptSteps: Int = 0
     private var cleanedInTier: [Int32: Offset] = [:]
     private var firstPasses: [Int32: FirstPass] = [:]
 
@@ -82,11 +85,27 @@ final class TopicIndexer {
         try commit(changes)
         changes = IndexChanges(keys, store)
         let known = marks.partitions
-        try sweep.proceed(&marks, keys, store, into: &changes, now: broker.clock()) {
-            known[$0.partition]?.counts($0) == true && !hasLeftTier($0, on: broker)
+        let scaling: TopicScaling? = finishedScaling(on: broker)
+        try sweep.proceed(&marks, keys, store, into: &changes, now: broker.clock()) { entry, key in
+            known[entry.partition]?.counts(entry) == true && !hasLeftTier(entry, on: broker)
+                && (key.count > WantedKey.maxWholeBytes
+                    || scaling?.placement(of: entry.partition)?.has(Array(key)) != false)
         }
         try commit(changes)
         return hasMore || sweep.isUnderWay
+    }
+
+    /// Returns the topic's rescalings once the index has all their leftovers, and has those swept.
+    private func finishedScaling(on broker: BrokerCore) -> TopicScaling? {
+        guard let scaling = broker.image.topics[topic]?.scaling, let step = scaling.steps.last,
+            marks.partitions.values.allSatisfy({
+                $0.next.rawValue >= step.ends.dropFirst(Int($0.partition)).first ?? 0
+            })
+        else { return nil }
+        if exchange(&sweptSteps, with: scaling.steps.count) != scaling.steps.count {
+            marks.garbageGeneration += 1
+        }
+        return scaling
     }
 
     /// Begins a review if the registry gives indexed records another meaning.
@@ -184,9 +203,7 @@ final class TopicIndexer {
                 }
                 var notes: KeyNotes? =
                     replica.configuration.cleanupPolicy.contains(.compact)
-                    ? broker.image.topics[topic].map {
-                        KeyNotes(partition: partition, of: $0.partitions.count)
-                    } : nil
+                    ? broker.image.topics[topic]?.newNotes(partition) : nil
                 defer {
                     if let notes { broker.service(KeyedTopics.self)?.watch.take(notes, of: topic) }
                 }
@@ -289,14 +306,17 @@ final class TopicIndexer {
         _ take: (borrowing Record, RecordBatchHeader, [[UInt8]]) -> Bool
     ) throws(ReadError) -> Offset {
         var lacksSchema = false
-        let partitionCount: Int = broker.image.topics[topic]?.partitions.count ?? 0
+        let image: TopicImage? = broker.image.topics[topic]
+        let partitionCount: Int = image?.shownCount ?? 0
         let next = try page.read { record, header, offset in
             schemas.position = (mark.run, offset)
             let terms = try? finder.terms(of: record)
             lacksSchema = terms == nil
             guard let terms else { return false }
             if let key = record.key {
-                marks.note(key, finder.spelling, in: mark.partition, of: partitionCount)
+                // A hidden child says nothing about the hash.
+                let shown: Int32? = mark.partition < partitionCount ? mark.partition : nil
+                marks.note(key, finder.spelling, in: shown, of: partitionCount)
             }
             return take(record, header, terms)
         }

@@ -21,6 +21,8 @@ final class Inspection {
     private let deadline: Instant
     /// What leaders need to tell deletes and equal keys.
     private var columns: TableColumns
+    /// Nil unless the topic was rescaled.
+    private var scaling: TableScaling?
 
     /// A leader is asked again for two seconds, because it may have changed, or its connection may be older than its process.
     private static let maxFailures: Int = 8
@@ -56,6 +58,7 @@ final class Inspection {
             {
                 note("the table's metadata names other offsets than its pointer")
             }
+            try noteScaling(metadata)
             guard table.pointer.shape.isUpsert, table.history == nil else {
                 return try await Verification(self).run(metadata, in: folder)
             }
@@ -79,6 +82,20 @@ final class Inspection {
         response.findings = findings
         response.tables = [TableStatus(table, in: lake.broker.image)]
         return response
+    }
+
+    private func noteScaling(_ metadata: TableMetadata) throws {
+        guard let topic, topic.isRescaled, let base = lake.broker.image.lakeTables[topic: topic.id]
+        else { return }
+        let found: TableScaling = TableScaling(
+            of: topic, table.history == nil ? metadata : try lake.store.load(base).metadata)
+        scaling = found
+        guard
+            (0..<Int32(topic.shownCount)).contains(where: { found.lacksRows($0, at: table.pointer) }
+            )
+        else { return }
+        throw LakeError.permanent(
+            "its rows have not followed the topic's rescaling yet; flush it first")
     }
 
     /// Lets other tasks run, and throws if the time is up.
@@ -128,7 +145,13 @@ final class Inspection {
         request.order.valueMode = settings?.value ?? "auto"
         var failures = 0
         while let topic, !offsets.isEmpty {
-            let asked = PartitionRequest(partition, of: topic, from: start, to: offsets.upperBound)
+            var asked = PartitionRequest(partition, of: topic, from: start, to: offsets.upperBound)
+            if table.pointer.shape.isUpsert, table.history == nil {
+                // Its rows are where their keys are now.
+                asked.placedAmong = scaling == nil ? 0 : Int32(topic.shownCount)
+            } else {
+                scaling?.complete(&asked)
+            }
             let answer = try await lake.askLeaders(request, about: [asked], of: topic)[0]
             try checkDeadline()
             guard let fault = answer.reports[0].fault else { return answer }

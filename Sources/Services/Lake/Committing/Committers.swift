@@ -28,13 +28,13 @@ struct LedTable: Sendable {
         clusterVersion = image.clusterVersion
         if isResting, let table, image.isResting(table), image.committer(of: table) == broker.nodeID
         {
-            topic = image.topic(of: table)
+            topic = image.topic(of: table).shown
             shape = table.pointer.shape
             settings = .resting(shape.isUpsert && !topic.partitions.isEmpty ? overrides : nil)
             epoch = .none
             return
         }
-        guard !isResting, let topic = image.topics[topicID],
+        guard !isResting, let topic = image.topics[topicID]?.shown,
             let settings = image.tableSettings(of: topic),
             let first = topic.partition(0), first.leader == broker.nodeID
         else { throw .transient("broker \(broker.nodeID) does not commit the table") }

@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 import Fields
 import Iceberg
 import KafkaProtocol
@@ -82,6 +83,10 @@ extension TableDraft {
         for layouts in round.layouts { metadata.sourceLayouts.merge(layouts, in: columns[.value]) }
         let old = round.positions.prefix(pointer.positions.count)
         guard metadata.isUpsert, old.contains(where: { $0.lastEpoch != .none }) else { return }
-        metadata[.addedPartitions] &+= Int64(round.positions.count - old.count)
+        // The rows of a rescaling's children follow their keys.
+        let added: Int = (old.count..<round.positions.count).count {
+            led.topic.scaling?.origin(of: Int32($0)) == nil
+        }
+        metadata[.addedPartitions] &+= Int64(added)
     }
 }

@@ -178,7 +178,7 @@ final class TableSync {
         if !round.neededSchemas.isEmpty {
             try await addColumns(for: round.neededSchemas, to: &draft)
         }
-        guard round.hasMoved || draft.hasChanged else {
+        guard round.hasMoved || !round.change.added.isEmpty || draft.hasChanged else {
             draft.keep()
             note(goals.first.map { .transient("partition \($0.index) does not advance") })
             return .end
@@ -223,12 +223,14 @@ final class TableSync {
         request.order.isUrgent = isUrgent
         let topic = draft.led.topic
         let firstEnds = draft.metadata.firstEnds
-        let partitions = goals.map {
+        let wanted = goals.map {
             var asked = PartitionRequest(
                 $0.index, of: topic, from: pointer.position($0.index), to: $0.endOffset)
             asked.firstEnd = firstEnds.dropFirst(Int($0.index)).first ?? 0
             return asked
         }
+        let partitions: [PartitionRequest] = TableScaling(of: topic, draft.metadata).round(
+            of: wanted, from: pointer, isComplete: result.fault == nil)
         let deadline: Instant = lake.runner.next(Int64(writeTimeoutMs)).upperBound
         let answers = try await lake.askLeaders(request, about: partitions, of: topic)
         // A leader cannot cut the search for replaced rows short, so with the same limit it would be late for ever.

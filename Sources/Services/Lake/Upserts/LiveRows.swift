@@ -80,6 +80,17 @@ struct LiveRows {
         for row in numbers { body(row, RowID(epoch: epochs[row], offset: offsets[row])) }
     }
 
+    /// Returns the numbers of the present group's rows that are not deleted, and whose keys a placement has.
+    func numbers(placedBy placement: KeyPlacement) throws(LakeError) -> [Int] {
+        var rows = RowGroup(fields: Self.fields.filter { $0.name == "__key" })
+        try stored.read(rowGroup: rowGroup, into: &rows)
+        var numbers: [Int] = []
+        rows.forEachValue(of: 0) { row, key in
+            if !deleted.contains(start + row), placement.has(key) { numbers.append(row) }
+        }
+        return numbers
+    }
+
     /// Returns the keys of the present group's rows that are not deleted.
     func keys(by table: TableKeys) throws(LakeError) -> [(key: KeyHash, row: RowID)] {
         var rows = RowGroup(fields: Self.fields.dropLast(table.readsHeaders ? 0 : 1))

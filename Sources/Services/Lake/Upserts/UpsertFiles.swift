@@ -118,8 +118,7 @@ final class UpsertFiles: RoundOutput {
     func prepare(_ partition: Int32) throws(LakeError) -> Bool {
         if index == nil {
             layouts.beginPartition()
-            let count: Int? = destination.lake.broker.image.topics[topicID]?.partitions.count
-            notes = count.map { KeyNotes(partition: partition, of: $0) }
+            notes = destination.lake.broker.image.topics[topicID]?.newNotes(partition)
             let own = files.filter { $0.partition == partition }
             guard !own.isEmpty else { return false }
             index = try TableIndex(
@@ -181,14 +180,44 @@ final class UpsertFiles: RoundOutput {
             return false
         }
         if let (file, deleted) = try replaced.proceed(noteReplaced) {
-            if let old = file.deletes { removed.append(old.entry) }
-            if deleted.count == file.data.rowCount {
-                removed.append(file.data)
-            } else {
-                uploaded.append(try destination.upload(deleted, of: file, in: table).entry)
-            }
+            try delete(deleted, in: file)
         }
         self.replaced = replaced
+        return true
+    }
+
+    private func delete(_ deleted: DeletionVector, in file: UpsertFile) throws(LakeError) {
+        if let old = file.deletes { removed.append(old.entry) }
+        if deleted.count == file.data.rowCount {
+            removed.append(file.data)
+        } else {
+            uploaded.append(try destination.upload(deleted, of: file, in: table).entry)
+        }
+    }
+
+    /// Begins to move the rows of a child out of its parent's files.
+    func rows(movingTo child: Int32) throws(LakeError) -> MovedRows {
+        guard let scaling = destination.lake.broker.image.topics[topicID]?.scaling,
+            let step = scaling.steps.first(where: { $0.children ~= child }),
+            let hash = KeyPartitioner(rawValue: scaling.partitioner)
+        else { throw .transient("its leader has not seen its rescaling") }
+        return MovedRows(
+            to: child, by: KeyPlacement(hash, partition: child, of: Int(step.children.upperBound)),
+            from: files.filter { $0.partition == child % step.children.lowerBound }, in: folder)
+    }
+
+    /// Moves some of them into the partition's new file, or stores that and returns false.
+    func move(_ moved: inout MovedRows) throws(LakeError) -> Bool {
+        defer { noteMemory() }
+        guard !moved.isComplete, !moved.isBetweenFiles || file.byteCount < Self.maxBytes else {
+            try endBatch(besides: [])
+            return false
+        }
+        var rows: RowGroup = RowGroup(fields: fields)
+        if let (old, deleted) = try moved.proceed(into: &rows) { try delete(deleted, in: old) }
+        try DefaultFiller(of: table, fields: fields, keys: keyVersions).fill(&rows)
+        file.rows.append(rows: Array(0..<rows.rowCount), of: rows)
+        if file.rows.byteCount >= destination.rowBytes { try file.endRowGroup(keepingMemory: true) }
         return true
     }
 
@@ -258,6 +287,6 @@ final class UpsertFiles: RoundOutput {
 extension MetadataImage {
     /// Whether a truncation empties the table of a topic; with several partitions, nothing says which rows are older than it.
     func appliesTruncations(of topic: Uuid) -> Bool {
-        clusterVersion >= 3 && topics[topic]?.partitions.count == 1
+        clusterVersion >= 3 && topics[topic]?.shownCount == 1
     }
 }

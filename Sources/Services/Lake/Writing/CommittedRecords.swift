@@ -40,6 +40,12 @@ struct CommittedRecords {
     private let needsOnlyLatest: Bool
     /// The offsets whose absence is a loss: compaction has been there, and they are younger than the table.
     private var owed: Range<Int64>
+    /// The table has the records before this offset from the partition's parent.
+    private let skippedEnd: Offset
+    /// The records before this offset are copies, whose rows have the leader epoch 0.
+    private let copiedEnd: Offset
+    /// The keys that it does not have had left the partition before the table was made.
+    private let placement: KeyPlacement?
 
     /// A page is what one step reads and holds; this is Kafka's default for `max.partition.fetch.bytes`.
     static let pageBytes = 1 << 20
@@ -55,6 +61,16 @@ struct CommittedRecords {
         let shape = broker.image.lakeTables[topic: topic]?.pointer.shape ?? .append
         needsOnlyLatest = shape.isUpsert && shape.histories.isEmpty && !shape.unwraps
         owed = request.firstEnd..<request.firstEnd
+        let image: TopicImage? = broker.image.topics[topic]
+        skippedEnd = Offset(rawValue: request.copiedEnd)
+        copiedEnd = image?.copiedEnd(of: request.index) ?? .zero
+        placement = image?.scaling.flatMap { scaling in
+            let steps: Int = scaling.steps.count { $0.children.upperBound <= request.placedAmong }
+            return scaling.placement(of: request.index, afterSteps: steps)
+        }
+        guard max(request.index + 1, request.placedAmong) <= image?.shownCount ?? .max else {
+            throw .transient("its leader has not seen its rescaling")
+        }
         findings = PartitionReport(of: request)
         // The end is final only if it is read after this.
         findings.closing = replica.settledClosing ?? -1
@@ -85,6 +101,8 @@ struct CommittedRecords {
         let gapEnd = position.resume(by: found)
         hasAdvanced = next > stored.nextOffset || stored.isBehind(lossCount: found.lossCount)
         if let gapEnd { _ = try skip(to: gapEnd) }
+        // The last copied batch tells the epoch in which the table begins.
+        if next < skippedEnd { position.move(to: skippedEnd.advanced(by: -1), behind: .none) }
     }
 
     private var next: Offset { position.nextOffset }
@@ -117,7 +135,11 @@ struct CommittedRecords {
         guard let slice = result.slice else { return .end }
         hold(slice.count)
         let whole = replica.uncompactedStarts
-        let limit: Offset = needsOnlyLatest ? whole.tombstones : whole.records
+        var limit: Offset = needsOnlyLatest ? whole.tombstones : whole.records
+        // A derived log has offsets without records even where compaction has not been.
+        if copiedEnd > .zero || replica.configuration.isMerged {
+            limit = min(limit, max(whole.tombstones, replica.cleanedTo ?? .zero))
+        }
         owed = owed.lowerBound..<max(limit.rawValue, owed.lowerBound)
         let before = next
         let page: CommittedPage
@@ -156,7 +178,7 @@ struct CommittedRecords {
         let header = batch.header
         // The start was chosen without the epochs that are only in the tier, and the table may have records of those.
         let seen = min(position.inLog.end(of: header.leaderEpoch) ?? next, header.nextOffset)
-        var unseen = max(next, seen)
+        var unseen = max(next, seen, min(skippedEnd, header.nextOffset))
         var isWhole = true
         var absent: Int64 = 0
         defer {
@@ -164,6 +186,9 @@ struct CommittedRecords {
             findings.compactedOffsets += absent
         }
         let owed = owed
+        let placement: KeyPlacement? = placement
+        var shown: RecordBatchHeader = header
+        if header.baseOffset < copiedEnd { shown.leaderEpoch = LeaderEpoch(rawValue: 0) }
         func countAbsent(before end: Offset) {
             absent += max(
                 min(end.rawValue, owed.upperBound) - max(unseen.rawValue, owed.lowerBound), 0)
@@ -172,7 +197,7 @@ struct CommittedRecords {
             try batch.forEachRecord(taking: hold) { record in
                 let offset = header.baseOffset.advanced(by: record.offsetDelta)
                 guard offset >= unseen else { return true }
-                isWhole = take(record, header)
+                isWhole = placement?.has(record) == false || take(record, shown)
                 guard isWhole else { return false }
                 countAbsent(before: offset)
                 unseen = offset.advanced(by: 1)

@@ -26,7 +26,10 @@ package final class SubjectSupplier: TableSupplier {
         let settings = broker.configuration(of: topic).validation
         let wanted = part == .key ? settings.keyStrategy : settings.valueStrategy
         let strategy = mapping > 1 && TableSchemas.follows(wanted, on: broker) ? wanted : .topicName
-        schemas = .success(PartSchemas(part, of: topic.name, strategy, registry.catalog))
+        schemas = .success(
+            PartSchemas(
+                part, of: broker.image.mergedTable(of: topic.name) ?? topic.name, strategy,
+                registry.catalog))
     }
 
     package func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) throws -> SchemaLookup {

@@ -97,7 +97,8 @@ final class WriteJob {
     private func run() async throws -> AskLakeResponse {
         try await (files as? UpsertFiles)?.fetchKeyVersions(from: schemas)
         for partition in request.partitions {
-            response.partitions.append(try await write(partition))
+            response.partitions.append(
+                try await partition.takesOverRows ? takeOverRows(of: partition) : write(partition))
             do {
                 try await complete { try files.settle() }
             } catch let error as LakeError where !error.isRetriable {
@@ -135,6 +136,17 @@ final class WriteJob {
         }
     }
 
+    /// Moves rows from a child's parent; when none is left, the table goes on behind the child's copies.
+    private func takeOverRows(of partition: PartitionRequest) async throws -> PartitionReport {
+        guard let upserts = files as? UpsertFiles else { return PartitionReport(of: partition) }
+        var moved: MovedRows = try upserts.rows(movingTo: partition.index)
+        try await complete { try upserts.move(&moved) }
+        guard moved.isComplete else { return PartitionReport(of: partition) }
+        var report: PartitionReport = try await write(partition)
+        report.isAtEnd = false
+        return report
+    }
+
     /// Adds the records of a partition to the files; an error of the partition alone goes into its report.
     private func write(_ partition: PartitionRequest) async throws -> PartitionReport {
         var isAtEnd = false
@@ -154,7 +166,7 @@ final class WriteJob {
 
     /// Returns whether it has reached the partition's end.
     private func readPages(of partition: PartitionRequest) async throws -> Bool {
-        while try files.prepare(partition.index) {
+        while try !partition.takesOverRows && files.prepare(partition.index) {
             guard lake.now < time.upperBound else {
                 throw LakeError.transient("the index of its keys is being built")
             }
@@ -215,7 +227,9 @@ final class WriteJob {
             files.noteMemory()
         }
         return try records.read(holding: { page.byteCount = $0 }) { record, batch in
-            take(record, at: RowPlace(of: record, in: batch, partition: partition.index))
+            obstacle = nil
+            return !partition.takesOverRows
+                && take(record, at: RowPlace(of: record, in: batch, partition: partition.index))
         }
     }
 

@@ -24,14 +24,14 @@ package final class BatchCheck: Sendable {
     /// The validator calls this at most once, on any thread.
     let done: @Sendable (Verdict) -> Void
 
-    /// Copies a batch for a topic; its records may expand to `maxExpandedBytes` bytes.
+    /// Copies a batch for a topic whose subjects are named after `name`; its records may expand to `maxExpandedBytes` bytes.
     package init(
-        _ batch: RawSpan, for topic: TopicImage, _ validation: SchemaValidation,
+        _ batch: RawSpan, for topic: TopicImage, named name: String, _ validation: SchemaValidation,
         maxExpandedBytes: Int, done: @escaping @Sendable (Verdict) -> Void
     ) {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
         topicID = topic.id
-        topicName = topic.name
+        topicName = name
         self.validation = validation
         self.maxExpandedBytes = maxExpandedBytes
         self.done = done

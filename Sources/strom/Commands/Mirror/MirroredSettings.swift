@@ -13,11 +13,13 @@ struct MirroredSettings {
         let all = try MirrorSide.old.needing("DESCRIBE_CONFIGS on topic \(topic)") {
             () throws(ClientError) in try source.configs(of: .topic(topic))
         }
-        let copied = Self.known.union(MirroredValidation.keys)
+        let isMerged: Bool = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
+        let known: Set<String> = Self.known.union(isMerged ? Self.merging : [])
+        let copied = known.union(MirroredValidation.keys)
         for config in all where config.isOfTopic && !copied.contains(config.name) {
             notify("the setting \(config.name) of topic \(topic) is not copied")
         }
-        configs = all.filter { Self.known.contains($0.name) }
+        configs = all.filter { known.contains($0.name) }
     }
 
     /// The topic's own overrides, without inherited defaults.
@@ -44,6 +46,11 @@ struct MirroredSettings {
         "cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms",
         "min.compaction.lag.ms",
     ]
+
+    /// What a merged table needs to go on as it did.
+    private static let merging: [String] =
+        [TopicSettings.mergeName, TopicSettings.deletesName, "strom.lake.unwrap"]
+        + TopicSettings.defaultsOfMerged.keys
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.
     private static let known = Set(

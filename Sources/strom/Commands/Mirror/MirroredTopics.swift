@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -28,7 +29,7 @@ struct MirroredTopics {
     mutating func update(
         _ options: MirrorOptions, _ notify: (String) -> Void
     ) throws(ClientError) -> [MirrorOverview.Topic] {
-        let present = try target.topicsByName()
+        var present = try target.topicsByName()
         let originals = try source.topicsByName()
         var leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
         for name in leftOut {
@@ -38,6 +39,21 @@ struct MirroredTopics {
         var copies: [MirrorOverview.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where topic.errorCode == 0 && !topic.isInternal && options.includes(name) {
+            // A table comes before its input, and its copy brings that of the input.
+            let table: String =
+                topic.isMergeInput ? String(name.dropLast(MergeInput.suffix.count)) : name
+            guard options.includes(table), options.includes(topic.writtenName),
+                !leftOut.contains(table)
+            else {
+                notify("the merged table \(table) and its input are copied only together")
+                leftOut.append(name)
+                continue
+            }
+            if topic.isRescaled {
+                notify(
+                    "topic \(name) was rescaled, so its copy can have a key in two partitions; "
+                        + "run `strom topic repair-keys` on it after the finish")
+            }
             let count = Int32(topic.partitions.count)
             var entry = MirrorOverview.Topic()
             entry.name = name
@@ -64,8 +80,11 @@ struct MirroredTopics {
                 entry.topicId = copy.topicId
             } else {
                 entry.topicId = try create(name, like: topic, notify)
+                if topic.isMerged {
+                    present[topic.writtenName] = try target.topic(topic.writtenName)
+                }
             }
-            try followSettings(of: name, notify)
+            if !topic.isMergeInput { try followSettings(of: name, notify) }
             copies.append(entry)
         }
         self.leftOut = leftOut

@@ -25,7 +25,7 @@ enum Producing {
         else {
             throw ApiError(400, "records must be a list of at most \(Delivery.maxRecords)")
         }
-        let leaders = try TopicLeaders(of: topic, by: call.client)
+        let leaders = try TopicLeaders(forWritingTo: topic, by: call.client)
         let delivery = Delivery(to: leaders, call)
         let reader = RecordReader(
             topic: topic, keyFormat: call.formats(of: topic).keyFormat, OwnRegistry(call).catalog)

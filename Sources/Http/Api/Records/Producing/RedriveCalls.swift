@@ -39,7 +39,7 @@ enum RedriveCalls {
             guard call.request.rights.shows(.write, onTopic: topic) else {
                 return "you may not write the topic"
             }
-            let masks = call.settings.masks.filter { $0.applies(to: topic) }.map(\.path)
+            let masks = call.masks(of: topic)
             return query.masks.allSatisfy { masks.contains($0) }
                 ? nil : "the topic lacks a mask that \(query.topic) has"
         }

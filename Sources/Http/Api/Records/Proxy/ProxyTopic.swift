@@ -16,7 +16,7 @@ struct ProxyTopic {
     init(_ name: String, _ call: ApiCall) throws {
         var leaders: TopicLeaders?
         for _ in 0..<20 where leaders == nil {
-            do { leaders = try TopicLeaders(of: name, by: call.client) } catch ClientError
+            do { leaders = try TopicLeaders(forWritingTo: name, by: call.client) } catch ClientError
                 .noSuchTopic
             {
                 _ = try call.client.metadata(of: [name], creating: true)
@@ -24,7 +24,8 @@ struct ProxyTopic {
             }
         }
         self.name = name
-        delivery = Delivery(to: try leaders ?? TopicLeaders(of: name, by: call.client), call)
+        delivery = Delivery(
+            to: try leaders ?? TopicLeaders(forWritingTo: name, by: call.client), call)
         let own = OwnRegistry(call)
         registry = RegistryClient(own)
         catalog = own.catalog

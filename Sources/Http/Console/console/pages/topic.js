@@ -9,7 +9,7 @@ import { countRecords } from "../records/scan.js";
 import { remove } from "../topics/changes.js";
 import { health, partitionsTable, traits } from "../topics/partitions.js";
 import { readers } from "../topics/readers.js";
-import { action, button, facts, heading, since } from "../ui/parts.js";
+import { action, button, facts, heading, notice, since } from "../ui/parts.js";
 import { settingsTable } from "../ui/settings.js";
 import { showTabs } from "../ui/tabs.js";
 
@@ -34,7 +34,7 @@ export function show(view, name, tab = "records") {
         view.draw();
     }
     function head() {
-        const { partitions } = topic;
+        const { partitions, merging, rescaling } = topic;
         const badges = [
             health(
                 // Without a quorum, the metadata still names a leader that is down.
@@ -60,7 +60,10 @@ export function show(view, name, tab = "records") {
                 Partitions: count(partitions.length),
                 Replicas: partitions[0]?.replicas.length,
                 "Last write": since(topic.lastWriteMs),
+                ...merging && { "Not merged yet": count(merging.lag) },
             }),
+            merging?.problems.map((problem) => notice("warn", `Merging: ${problem}.`)),
+            rescaling && notice("warn", `It is being rescaled ${rescaling}.`),
         ];
     }
     async function load() {

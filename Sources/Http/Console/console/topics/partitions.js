@@ -19,6 +19,7 @@ export const traits = ({ configs, defined }) => [
     configs?.["remote.storage.enable"] === "true" && badge("tiered"),
     configs?.["strom.lake"] && badge("table"),
     configs?.["strom.index"] && badge("indexed"),
+    configs?.["strom.merge"] && badge("merged"),
     (defined || configs?.["strom.table.definition"]) && badge("made by Flink"),
 ];
 

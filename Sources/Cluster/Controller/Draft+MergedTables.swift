@@ -1,0 +1,70 @@
+package import ClusterMetadata
+package import Configuration
+import KafkaMessages
+
+/// A merged table is two topics. Its input has the table's settings, except those that make a table.
+extension Draft {
+    /// The beginnings of the names of settings that an input does not take from its table.
+    private static let ownSettings: [String] =
+        [
+            TopicSettings.mergeName, TopicSettings.lakeName, TopicSettings.changesName,
+            TopicSettings.definitionName, IndexedField.setting, "cleanup.policy",
+        ] + separateSettings
+
+    /// A mirror is finished, and a move is throttled, topic by topic.
+    private static let separateSettings: [String] =
+        ThrottledReplicas.settingNames + ["strom.mirror"]
+
+    /// Returns the value that the input gets for one of its table's settings.
+    private static func shared(_ name: String, _ value: String?) -> (String, String?)? {
+        guard TopicSettings.row(name) != nil, !ownSettings.contains(where: name.hasPrefix) else {
+            return nil
+        }
+        return (name, name == TopicSettings.deletesName && value == "ignore" ? nil : value)
+    }
+
+    static func overrides(ofInputOf table: String, _ overrides: [String: String]) -> [String:
+        String]
+    {
+        var input: [String: String] = [MergeInput.tableName: table, "cleanup.policy": "delete"]
+        for case let (name, value)? in overrides.map(shared) { input[name] = value }
+        input["strom.mirror"] = overrides["strom.mirror"]
+        return input
+    }
+
+    /// Returns the new values of a resource, and those of its input if it is a merged table.
+    func withInput(_ values: [(String, String?)], of resource: ConfigResource) throws(ClusterError)
+        -> [(ConfigResource, [(String, String?)])]
+    {
+        guard resource.kind == .topic else { return [(resource, values)] }
+        if let input = image.input(of: resource.name) {
+            return [(resource, values), (.topic(input.name), values.compactMap(Self.shared))]
+        }
+        let present: [String: String] = image.overrides(of: resource)
+        guard let table = present[MergeInput.tableName],
+            values.contains(where: {
+                present[$0] != $1 && !Self.separateSettings.contains(where: $0.hasPrefix)
+            })
+        else { return [(resource, values)] }
+        throw .policyViolation(
+            "The topic is the input of the merged table \(table), and has its settings. Change them there."
+        )
+    }
+
+    func checkNotMerged(_ topic: TopicImage) throws(ClusterError) {
+        guard image.input(of: topic.name) != nil || image.mergedTable(of: topic.name) != nil else {
+            return
+        }
+        throw .policyViolation(
+            "A merged table and its input keep their number of partitions, because each row has the offset of its change."
+        )
+    }
+
+    /// Lets a partition of an input take records again, and its table merge them.
+    package mutating func resume(
+        _ partition: Int32, of input: TopicImage, by resumption: MergeInput.Resumption
+    ) {
+        let name: String = "\(MergeInput.resumptionPrefix)\(partition)"
+        add(.config(ConfigRecord(.topic(input.name), name: name, value: resumption.text)))
+    }
+}

@@ -1,0 +1,96 @@
+package import ClusterMetadata
+package import Configuration
+import KafkaMessages
+import KafkaProtocol
+package import Syscalls
+
+/// The changes of the metadata that a rescaling makes; the service `Deriving` decides when they are due.
+extension Draft {
+    /// The ends of so many parents fit into one override.
+    private static let maxParents: Int = 1500
+
+    /// Adds the hidden children that give a topic so many partitions.
+    package mutating func rescale(_ name: String, to count: Int32) throws(ClusterError) {
+        guard let topic = image.topics[name] else { throw .unknownTopic(name: name) }
+        guard topic.scaling?.attempt?.children.upperBound != count else { return }
+        try checkNotMerged(topic)
+        if let obstacle = obstacle(toRescaling: topic, to: Int(count)) {
+            throw .policyViolation(obstacle)
+        }
+        guard Int(count) - topic.partitions.count < room - 8 else {
+            throw .policyViolation("Excessively large number of partitions per request.")
+        }
+        let replicas: [[Int32]] = try replicas(
+            for: Controller.Growth(name: name, count: count), of: topic)
+        set(TopicScaling.epochName, of: topic, to: "\(topic.scaling?.firstEpoch ?? 0)")
+        let attempt = TopicScaling.Attempt(
+            children: Int32(topic.partitions.count)..<count, phase: .copying,
+            round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount)
+        set(TopicScaling.attemptName, of: topic, to: attempt.text)
+        addPartitions(on: replicas, areChosen: false, to: topic.id)
+    }
+
+    private func obstacle(toRescaling topic: TopicImage, to count: Int) -> String? {
+        let settings: TopicConfiguration = TopicConfiguration(
+            overrides: image.overrides(of: .topic(topic.name)), broker: brokerLayers)
+        let present: Int = topic.shownCount
+        return if image.clusterVersion < 3 {
+            "Rescaling needs `strom cluster upgrade`, after which no node can return to the previous version."
+        } else if let attempt = topic.scaling?.attempt {
+            "The topic is being rescaled to \(attempt.children.upperBound) partitions. Wait for that, or cancel it."
+        } else if topic.isInternal || topic.name == SchemasTopic.name {
+            "The brokers' own topics cannot be rescaled."
+        } else if settings.isMirror {
+            "A mirror has the partitions of its source. Finish it first."
+        } else if settings.cleanupPolicy != .compact {
+            "Rescaling needs cleanup.policy=compact without delete, because it copies each key's row from the log."
+        } else if [.auto, .custom].contains(settings.keyPartitioning) {
+            "Rescaling must know where each key belongs. Set \(TopicSettings.partitionerName) to the producers' hash: murmur2, crc32 or fnv1a."
+        } else if !settings.divergedKeys.isEmpty {
+            "The \(settings.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys` first."
+        } else if count <= present || !count.isMultiple(of: present) {
+            "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
+        } else if present > Self.maxParents {
+            "A topic with more than \(Self.maxParents) partitions cannot be rescaled."
+        } else {
+            nil
+        }
+    }
+
+    /// Ends a rescaling that has not switched, and removes its children.
+    package mutating func cancelRescaling(of topic: TopicImage) {
+        guard let attempt = topic.scaling?.attempt else { return }
+        // A broker that is away keeps the files of a child, which must not pass for those of a later one.
+        let last: Int32? = attempt.children.compactMap { topic.partition($0)?.leaderEpoch.rawValue }
+            .max()
+        set(TopicScaling.attemptName, of: topic, to: nil)
+        set(TopicScaling.epochName, of: topic, to: "\((last ?? 0) + 1)")
+    }
+
+    /// Begins another phase of a rescaling.
+    package mutating func begin(_ phase: TopicScaling.Phase, of topic: TopicImage) {
+        guard var attempt = topic.scaling?.attempt else { return }
+        attempt.phase = phase
+        attempt.round = offsetOfNextRecord.rawValue
+        set(TopicScaling.attemptName, of: topic, to: attempt.text)
+    }
+
+    /// Shows the children, which have all that their closed parents have below `ends`.
+    package mutating func switchPartitions(of topic: TopicImage, at ends: [Int64], now: Timestamp) {
+        guard let scaling = topic.scaling, let attempt = scaling.attempt else { return }
+        let step = TopicScaling.Step(
+            children: attempt.children, firstEpoch: scaling.firstEpoch, timeMs: now.rawValue,
+            ends: ends)
+        set(step.name, of: topic, to: step.text)
+        set(TopicScaling.attemptName, of: topic, to: nil)
+    }
+
+    private mutating func set(_ name: String, of topic: TopicImage, to value: String?) {
+        add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
+    }
+}
+
+extension TopicImage {
+    /// The sum of the counts of losses of the partitions that clients see.
+    package var lossCount: Int64 { shown.partitions.reduce(0) { $0 + Int64($1.lossCount) } }
+}

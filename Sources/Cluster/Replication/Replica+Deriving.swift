@@ -1,0 +1,120 @@
+import Bytes
+import ClusterMetadata
+package import Configuration
+package import KafkaProtocol
+import LogEngine
+package import Syscalls
+
+/// Whose records a partition takes, if it belongs to a merged table or to a topic that was rescaled.
+enum Intake: Equatable {
+    /// Any producer's.
+    case open
+    /// Only what its leader derives from another log: it is a merged table, or a child that is still hidden.
+    case derived
+    /// None for now: it is a parent during a switch, or an input that has lost records.
+    case paused
+    /// Any producer's, once this input has reached the offset up to which its table was merged.
+    case from(Offset)
+    /// Those of producers whose keys were checked for this number of partitions.
+    case placed(among: Int)
+
+    init(_ configuration: TopicConfiguration, of index: Int32, _ partition: PartitionImage) {
+        let attempt: TopicScaling.Attempt? = configuration.scaling?.attempt
+        if configuration.isMerged || attempt?.children.contains(index) == true {
+            self = .derived
+        } else if attempt?.phase == .closed {
+            self = .paused
+        } else if let resumed = configuration.mergeInput?.resumption(of: index) {
+            self =
+                resumed.lossCount == partition.lossCount
+                ? .from(Offset(rawValue: resumed.offset)) : .paused
+        } else if let step = configuration.scaling?.steps.last {
+            self = .placed(among: Int(step.children.upperBound))
+        } else {
+            self = .open
+        }
+    }
+}
+
+/// The ends of a leader's log, as a derived log and its source need them, taken at one moment.
+package struct LeaderEnds: Sendable {
+    package let epoch: LeaderEpoch
+    package let start: Offset
+    package let end: Offset
+    package let highWatermark: Offset
+    package let lastStableOffset: Offset
+    /// Whether no transaction is open.
+    package let isQuiet: Bool
+    /// Whether all its records are stable, and no replica that may lead next has any more.
+    package let isSettled: Bool
+    /// Whether it refuses producers for now.
+    package let isPaused: Bool
+    /// The first leader epoch that the log on this disk knows.
+    package let firstEpoch: LeaderEpoch?
+    package let scaling: TopicScaling?
+}
+
+/// Logs that are derived from another one and keep its offsets, and their sources.
+extension Replica {
+    /// Nil unless this broker leads, and knows all that earlier leaders have committed.
+    package var leaderEnds: LeaderEnds? {
+        state.withLock { state in
+            guard state.isOnline, case .leading(let epoch, let start) = state.role,
+                state.highWatermark >= start, !state.configuration.isMirror, let log = state.log
+            else { return nil }
+            let end: Offset = log.endOffset
+            let stable: Offset = state.lastStableOffset
+            return LeaderEnds(
+                epoch: epoch, start: state.startOffset, end: end,
+                highWatermark: state.highWatermark, lastStableOffset: stable,
+                isQuiet: log.producers.open.isEmpty,
+                isSettled: stable == end && state.inSync.haveFetched(end),
+                isPaused: state.intake == .paused, firstEpoch: log.epochs.entries.first?.epoch,
+                scaling: state.configuration.scaling)
+        }
+    }
+
+    /// Appends batches that have their offsets, and returns false unless the log still ends at `end`.
+    ///
+    /// An empty log begins at the first batch. An input takes only the empty batch that brings it to its resumption.
+    package func append(
+        derived frame: inout MutableRawSpan, at end: Offset, in epoch: LeaderEpoch, now: Timestamp
+    ) throws(ReplicaError) -> Bool {
+        let (isDone, loops, sync) = try appending { state throws(ReplicaError) in
+            try state.checkLeading()
+            try state.check(epoch)
+            let first: RecordBatchHeader? = RecordBatchHeader(frame.bytes, at: 0)
+            let isDue: Bool =
+                state.log?.endOffset == end && !state.configuration.isMirror
+                && (state.intake == .derived || state.intake == .from(first?.nextOffset ?? .none))
+            if isDue, let first {
+                try state.append(
+                    copies: &frame, at: 0..<frame.byteCount, from: first.baseOffset, now: now)
+            }
+            return (isDue, state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
+        }
+        request(sync)
+        tell(loops)
+        return isDone
+    }
+
+    /// Whether the log has a producer's batch already.
+    package func has(_ header: RecordBatchHeader) -> Bool {
+        state.withLock { $0.log?.producers.repeated(header) != nil }
+    }
+}
+
+extension Replica.State {
+    /// Refuses a client's batch unless the ``intake`` takes it; after a retriable error, the client asks for metadata.
+    func checkIntake(placedAmong count: Int?) throws(ReplicaError) {
+        let isTaken: Bool =
+            switch intake {
+            case .open: true
+            case .derived, .paused: false
+            case .from(let offset): log?.endOffset ?? .zero >= offset
+            case .placed(let present): count ?? present == present
+            }
+        guard !isTaken else { return }
+        throw configuration.isMerged ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
+    }
+}

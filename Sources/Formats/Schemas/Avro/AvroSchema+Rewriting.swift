@@ -1,0 +1,165 @@
+package import SchemaCore
+
+/// Takes payloads apart, and writes their parts in the types of another version of the schema.
+extension AvroSchema {
+    /// Passes over one value of a type.
+    package func skip(_ index: Int, in reader: inout PayloadReader, depth: Int = 0)
+        throws(DataError)
+    {
+        guard depth < SchemaLimits.depth else { throw .tooDeep }
+        switch types[index].kind {
+        case .null: break
+        case .boolean: _ = try reader.take(1)
+        case .int, .enum: _ = try reader.int()
+        case .long: _ = try reader.long()
+        case .float: _ = try reader.take(4)
+        case .double: _ = try reader.take(8)
+        case .bytes, .string: _ = try reader.counted()
+        case .fixed: _ = try reader.take(types[index].size)
+        case .union: try skip(branch(of: index, in: &reader), in: &reader, depth: depth + 1)
+        case .record:
+            for field in types[index].fields { try skip(field.type, in: &reader, depth: depth + 1) }
+        case .array, .map:
+            while case let count = try Self.block(in: &reader), count > 0 {
+                for _ in 0..<count {
+                    if types[index].kind == .map { _ = try reader.counted() }
+                    try skip(types[index].parts[0], in: &reader, depth: depth + 1)
+                }
+            }
+        }
+    }
+
+    /// Returns the type of the value that follows: that of a union's branch, whose number it takes, or else `index`.
+    package func branch(of index: Int, in reader: inout PayloadReader) throws(DataError) -> Int {
+        guard types[index].kind == .union else { return index }
+        let position: Int = Int(try reader.int())
+        guard types[index].parts.indices.contains(position) else {
+            throw DataError("a union has no branch \(position)")
+        }
+        return types[index].parts[position]
+    }
+
+    /// The payload of null in a type; nil if it has none.
+    package func null(of index: Int) -> [UInt8]? {
+        guard types[index].kind == .union else { return types[index].kind == .null ? [] : nil }
+        return types[index].parts.firstIndex { types[$0].kind == .null }.map {
+            var payload: [UInt8] = []
+            payload.append(long: $0)
+            return payload
+        }
+    }
+
+    /// The position in a record of the field that stands for one of another version.
+    package func position(of field: AvroType.Field, in record: Int) -> Int? {
+        types[record].positions[field.name]
+            ?? types[record].fields.firstIndex {
+                $0.aliases.contains(field.name) || field.aliases.contains($0.name)
+            }
+    }
+
+    /// The payload of a field for which a record has no value: its default, or else null.
+    package func absent(_ field: AvroType.Field, of record: Int) -> [UInt8]? {
+        encodedDefault(field.name, of: record)?.payload ?? null(of: field.type)
+    }
+
+    /// Appends a value of a `writer`'s type, which ``skip(_:in:depth:)`` has accepted, as one of this schema's.
+    ///
+    /// It promotes as Avro's schema resolution does, but fails where that would drop a field that is not null.
+    package func rewrite(
+        _ reader: inout PayloadReader, from given: Int, of writer: AvroSchema, as wanted: Int,
+        into payload: inout [UInt8]
+    ) throws(DataError) {
+        let source: Int = try writer.branch(of: given, in: &reader)
+        let from: AvroType = writer.types[source]
+        let choices: [Int] = types[wanted].kind == .union ? types[wanted].parts : [wanted]
+        let fitting: [Int] = choices.indices.filter { types[choices[$0]].takes(from) }
+        guard
+            let position = fitting.first(where: { types[choices[$0]].label == from.label })
+                ?? fitting.first
+        else { throw DataError("\(from.title) does not fit \(types[wanted].title)") }
+        if types[wanted].kind == .union { payload.append(long: position) }
+        let target: Int = choices[position]
+        switch (from.kind, types[target].kind) {
+        case (.record, _): try rewrite(&reader, record: source, of: writer, as: target, &payload)
+        case (.array, _), (.map, _):
+            while case let count = try Self.block(in: &reader), count > 0 {
+                payload.append(long: count)
+                for _ in 0..<count {
+                    if from.kind == .map {
+                        payload.append(counted: Self.copy(try reader.counted()))
+                    }
+                    try rewrite(
+                        &reader, from: from.parts[0], of: writer, as: types[target].parts[0],
+                        into: &payload)
+                }
+            }
+            payload.append(0)
+        case (.enum, _):
+            let symbol: String? = from.symbols.dropFirst(max(0, Int(try reader.int()))).first
+            guard let number = symbol.flatMap({ types[target].positions[$0] }) else {
+                throw DataError("\(types[target].title) lacks a symbol")
+            }
+            payload.append(long: number)
+        case (.int, .float), (.long, .float):
+            payload.append(littleEndian: UInt64(Float(try reader.long()).bitPattern), count: 4)
+        case (.int, .double), (.long, .double):
+            payload.append(littleEndian: Double(try reader.long()).bitPattern, count: 8)
+        case (.float, .double):
+            let number: Float = Float(bitPattern: try reader.fixed(UInt32.self))
+            payload.append(littleEndian: Double(number).bitPattern, count: 8)
+        default:
+            let start: Int = reader.position
+            try writer.skip(source, in: &reader)
+            payload += Self.copy(reader.bytes.extracting(start..<reader.position))
+        }
+    }
+
+    private func rewrite(
+        _ reader: inout PayloadReader, record source: Int, of writer: AvroSchema, as target: Int,
+        _ payload: inout [UInt8]
+    ) throws(DataError) {
+        var values: [[UInt8]?] = types[target].fields.map { _ in nil }
+        for field in writer.types[source].fields {
+            guard let place = position(of: field, in: target) else {
+                guard writer.types[try writer.branch(of: field.type, in: &reader)].kind == .null
+                else { throw DataError("\(types[target].title) lacks \(field.name.quoted)") }
+                continue
+            }
+            var value: [UInt8] = []
+            try rewrite(
+                &reader, from: field.type, of: writer, as: types[target].fields[place].type,
+                into: &value)
+            values[place] = value
+        }
+        for (field, value) in zip(types[target].fields, values) {
+            guard let value = value ?? absent(field, of: target) else {
+                throw DataError("\(field.name.quoted) has no default")
+            }
+            payload += value
+        }
+    }
+
+    /// Items may take no bytes, so their count needs a limit of its own.
+    private static func block(in reader: inout PayloadReader) throws(DataError) -> Int {
+        let count: Int = try reader.block()
+        guard count <= reader.remaining + 16 else { throw DataError("a value has too many parts") }
+        return count
+    }
+}
+
+extension AvroType {
+    /// Whether it keeps the meaning of another type's values, as far as their own kinds tell.
+    fileprivate func takes(_ other: AvroType) -> Bool {
+        switch (logical, other.logical) {
+        case (.decimal(let precision, let scale)?, .decimal(let otherPrecision, let otherScale)?):
+            guard scale == otherScale, precision >= otherPrecision else { return false }
+        default: guard logical == other.logical else { return false }
+        }
+        return switch (other.kind, kind) {
+        case (.int, .long), (.int, .float), (.int, .double), (.long, .float), (.long, .double),
+            (.float, .double), (.string, .bytes):
+            true
+        default: kind == other.kind && size == other.size
+        }
+    }
+}

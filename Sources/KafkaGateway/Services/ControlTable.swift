@@ -1,0 +1,55 @@
+import ClusterBroker
+import ClusterMetadata
+import Deriving
+import KafkaGateway
+import KafkaMessages
+import KafkaProtocol
+import Security
+import ServiceMessages
+
+/// ControlTable (key 10075, Strom's own): rescales a topic, or resumes a merged table; brokers report on both with it.
+enum ControlTable: Api {
+    static let key: ApiKey = .controlTable
+    static let versions: ClosedRange<Int16> = 0...0
+
+    static func begin(
+        _ request: ControlTableRequest, frame: inout MutableRawSpan, in context: RequestContext
+    ) -> Outcome {
+        let broker: LocalBroker = context.loop.broker
+        guard let service = broker.service(DerivingService.self) else {
+            return .reply(context.reply(ControlTableResponse(.brokerNotAvailable)))
+        }
+        guard let (outcome, offset) = service.answer(request, on: broker.core) else {
+            // Below this level, the controller may not know the request.
+            guard broker.core.image.clusterVersion >= 3 else {
+                var refusal: ControlTableResponse = ControlTableResponse(.unsupportedVersion)
+                refusal.errorMessage = "It needs `strom cluster upgrade`."
+                return .reply(context.reply(refusal))
+            }
+            return request.action == TableAction.report.rawValue
+                ? .reply(context.reply(ControlTableResponse(.notController))) : .forward
+        }
+        var response: ControlTableResponse = ControlTableResponse()
+        do throws(ClusterError) { response = try outcome.get() } catch {
+            (response.errorCode, response.errorMessage) = (error.code.rawValue, error.message)
+        }
+        guard request.action != TableAction.report.rawValue, response.errorCode == 0 else {
+            return .reply(context.reply(response))
+        }
+        return AwaitedImage.outcome(
+            response, at: offset, late: ControlTableResponse(.requestTimedOut), in: context)
+    }
+
+    static func authorize(_ request: inout ControlTableRequest, _ access: Access) -> Refusal<
+        ControlTableResponse
+    >? {
+        guard request.action != TableAction.report.rawValue else {
+            return Refusal(access.allows(.clusterAction) ? nil : .clusterAuthorizationFailed)
+        }
+        let right: Right =
+            request.action == TableAction.describe.rawValue ? .describe(.topic) : .alter(.topic)
+        return Refusal(access.allows(right, request.topic) ? nil : .topicAuthorizationFailed)
+    }
+}
+
+extension ControlTableResponse: CodedResponse {}

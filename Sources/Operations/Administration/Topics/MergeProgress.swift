@@ -1,0 +1,40 @@
+package import Encoding
+package import KafkaClient
+import KafkaMessages
+import ServiceMessages
+
+/// How far a merged table is behind its input.
+package struct MergeProgress {
+    package let input: String
+    /// The offsets that it lacks; nil if the end of a partition is not known.
+    package let lag: Int64?
+    /// The partitions that do not advance, with the reasons.
+    package let problems: [String]
+
+    /// Nil unless the topic is a merged table.
+    package init?(of table: TopicDescription, by client: KafkaClient) throws(ClientError) {
+        guard table.topic.isMerged else { return nil }
+        let input: String = table.topic.writtenName
+        self.input = input
+        let ends = try? BrokerPoll(client, topics: [input]).ranges(
+            of: table.partitions.map { PartitionName(input, $0.partitionIndex) })
+        lag =
+            table.partitions.map { partition -> Int64? in
+                guard let own = table.range(of: partition),
+                    let end = ends?[PartitionName(input, partition.partitionIndex)]?.upperBound
+                else { return nil }
+                return max(0, end - own.upperBound)
+            }.total
+        problems =
+            (try? client.control(.describe, topic: table.name))?.partitions.map {
+                "partition \($0.index) has stopped: \($0.problem ?? "its input has lost records")"
+            } ?? []
+    }
+
+    package var json: JSON {
+        .object([
+            ("input", .string(input)), ("lag", JSON(known: lag)),
+            ("problems", .array(problems.map(JSON.string))),
+        ])
+    }
+}

@@ -1,0 +1,54 @@
+import Administration
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KeyedTables
+import LogEngine
+import RecordText
+import SchemaClient
+import SchemaFormats
+import Spooling
+import Syscalls
+
+/// What a command needs for a census of a topic's keys: its settings, its schemas, and room on the disk.
+struct CommandCensus {
+    let configuration: TopicConfiguration
+    let isKeyed: Bool
+    let schemas: KeySchemas
+    private let topic: String
+    private let client: KafkaClient
+    private let disk: PosixDisk = PosixDisk(root: Environment.value(of: "TMPDIR") ?? "/tmp")
+
+    private static let maxBytes: Int = 256 << 20
+
+    init(
+        of topic: String, by client: KafkaClient, _ registry: RegistryOption,
+        _ options: ClientOptions
+    )
+        throws
+    {
+        var settings: [String: String] = [:]
+        for config in try client.configs(of: .topic(topic)) { settings[config.name] = config.value }
+        configuration = TopicConfiguration(overrides: settings)
+        isKeyed = TopicSettings.isKeyed(
+            settings, isCompacted: configuration.cleanupPolicy.contains(.compact))
+        let formats: TopicFormats = TopicFormats(of: topic, settings: settings)
+        schemas = KeySchemas(hasNone: [.int, .long, .binaryUUID].contains(formats.keyFormat)) {
+            formats.schemas(of: .key, SchemaCatalog(try registry.client(options)))
+        }
+        self.topic = topic
+        self.client = client
+    }
+
+    func newSpool() -> Spool {
+        Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
+    }
+
+    /// Returns a census of the records that the topic has now, which has not run yet.
+    func begin() throws -> KeyCensus {
+        try KeyCensus(
+            of: TopicLeaders(of: topic, by: client), configuration, schemas,
+            maxBytes: Self.maxBytes,
+            ReservedMemory { _ in }, newSpool: newSpool)
+    }
+}

@@ -1,0 +1,60 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10074_ReadSource.txt.
+package import Bytes
+
+/// The request of ReadSource.
+package struct ReadSourceRequest: RequestMessage {
+    package typealias Response = ReadSourceResponse
+    package static var apiKey: Int16 { 10074 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var topicId: Uuid = .zero
+    package var firstEpoch: Int32 = -1
+    package var maxWaitMs: Int32 = 0
+    package var partitions: [Partitions] = []
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        topicId = reader.uuid()
+        firstEpoch = reader.int32()
+        maxWaitMs = reader.int32()
+        partitions = reader.structs(true, version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.uuid(topicId)
+        writer.int32(firstEpoch)
+        writer.int32(maxWaitMs)
+        writer.structs(partitions, true, version)
+        writer.noTags(true)
+    }
+
+    /// What one of `partitions` holds.
+    package struct Partitions: Fields {
+        package var index: Int32 = 0
+        package var leaderEpoch: Int32 = 0
+        package var offset: Int64 = 0
+        package var committedEnd: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            index = reader.int32()
+            leaderEpoch = reader.int32()
+            offset = reader.int64()
+            committedEnd = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(index)
+            writer.int32(leaderEpoch)
+            writer.int64(offset)
+            writer.int64(committedEnd)
+            writer.noTags(true)
+        }
+    }
+}

@@ -1,0 +1,97 @@
+import Bytes
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import ServiceMessages
+import Syscalls
+import Telemetry
+
+/// The controller's part: it keeps the reports of the derived partitions' leaders, and answers ControlTable.
+///
+/// It keeps nothing that the next controller could not learn from the metadata and from new reports.
+final class TableControl: Sendable {
+    private let tables: Lock<[Uuid: TableProgress]> = Lock([:])
+    private let log: Log
+
+    init(_ log: Log) { self.log = log }
+
+    /// Returns the response, and the offset of the metadata that it rests on; nil unless this node is the controller.
+    func answer(_ request: ControlTableRequest, on broker: BrokerCore)
+        -> (response: Result<ControlTableResponse, ClusterError>, offset: Offset)?
+    {
+        guard broker.controller.isActive else { return nil }
+        let now: Instant = broker.clock()
+        let wallTime: Timestamp = broker.wallTime
+        do throws(ClusterError) {
+            let decision = try broker.controller.decide(now: wallTime) { draft in
+                Result { () throws(ClusterError) in
+                    var trial: Draft = draft
+                    let response = try decide(request, in: &trial, now: now, wallTime)
+                    if !request.validateOnly { draft = trial }
+                    return response
+                }
+            }
+            return (decision.value, decision.offset)
+        } catch {
+            return error == .notController ? nil : (.failure(error), .zero)
+        }
+    }
+
+    /// Ends the phases that have taken too long, for which no report need come.
+    func proceed(on broker: BrokerCore) {
+        guard broker.controller.isActive else { return tables.withLock { $0 = [:] } }
+        let image: MetadataImage = broker.image
+        let topics: [TopicImage] = image.derivedTopics.sorted().compactMap { image.topics[$0] }
+        tables.withLock { tables in
+            if tables.count > topics.count {
+                tables = tables.filter { id, _ in topics.contains { $0.id == id } }
+            }
+        }
+        for topic in topics where topic.scaling?.attempt != nil {
+            var request: ControlTableRequest = ControlTableRequest(.report, topic: topic.name)
+            request.topicId = topic.id
+            _ = answer(request, on: broker)
+        }
+    }
+
+    private func decide(
+        _ request: ControlTableRequest, in draft: inout Draft, now: Instant, _ wallTime: Timestamp
+    ) throws(ClusterError) -> ControlTableResponse {
+        guard let topic = draft.image.topics[request.topic],
+            request.topicId.isZero || request.topicId == topic.id
+        else { throw .unknownTopic(name: request.topic) }
+        // The controller's lock orders all calls.
+        var progress: TableProgress =
+            tables.withLock { $0.removeValue(forKey: topic.id) } ?? TableProgress()
+        defer { tables.withLock { [progress] in $0[topic.id] = progress } }
+        let derivation: Derivation? = Derivation(topic.id, in: draft.image)
+        switch TableAction(rawValue: request.action) {
+        case .describe: break
+        case .rescale: try draft.rescale(topic.name, to: request.partitionCount)
+        case .cancel:
+            guard topic.scaling?.attempt != nil else {
+                throw .invalidRequest(
+                    "The topic is not being rescaled; it has \(topic.shownCount) partition(s).")
+            }
+            draft.cancelRescaling(of: topic)
+        case .resume:
+            guard let derivation, derivation.input != nil else {
+                throw .invalidRequest("The topic is no merged table, or is still a mirror.")
+            }
+            progress.resume(derivation, in: &draft, now: now)
+        case .report:
+            progress.note(request.reports, at: now)
+            if let derivation,
+                let event = progress.proceed(derivation, in: &draft, now: now, wallTime)
+            {
+                log.info("\(event)", ["topic": topic.name])
+            }
+            return ControlTableResponse()
+        case nil: throw .invalidRequest("The action is not known.")
+        }
+        return progress.description(of: topic.id, in: draft.image, now: now)
+    }
+}

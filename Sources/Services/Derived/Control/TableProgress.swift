@@ -1,0 +1,136 @@
+import Bytes
+import ClusterController
+import ClusterMetadata
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import Syscalls
+
+/// What the controller knows of a topic's derived partitions, and what follows from it.
+///
+/// A rescaling goes from phase to phase only when all children have reported on the present one, in the present leader
+/// epochs. It switches when every parent is closed and settled, and each of its children has committed all that it has. So
+/// no acknowledged record is missing in a child (RS1).
+struct TableProgress: Sendable {
+    typealias Report = ControlTableRequest.Reports
+
+    private var reports: [Int32: (report: Report, time: Instant)] = [:]
+    /// Since when this controller has seen the present phase.
+    private var phase: (round: Int64, since: Instant)?
+    /// Until when the switch is put off, and how often it has been.
+    private var putOff: (end: Instant, count: Int)?
+
+    /// An older report is of a leader that is cut off, or of a problem that has ended.
+    private static let maxAgeMs: Int64 = 2000
+    /// A child has nearly caught up if it lacks fewer offsets.
+    private static let maxLag: Int64 = 50_000
+    /// How long new transactions wait for the open ones, and how long the parents stay closed.
+    private static let maxDrainingMs: Int64 = 10_000
+    private static let maxClosedMs: Int64 = 3000
+    /// The pause after the first switch that was put off; each further one is longer by as much, up to a minute.
+    private static let pauseMs: Int64 = 3000
+
+    mutating func note(_ new: [Report], at now: Instant) {
+        for report in new { reports[report.index] = (report, now) }
+    }
+
+    /// Nil unless the partition's present leader has lately reported on its source's present leader.
+    private func report(of partition: Derivation.Partition, now: Instant) -> Report? {
+        guard let (report, time) = reports[partition.index],
+            now.milliseconds(since: time) < Self.maxAgeMs,
+            report.leaderEpoch == partition.own.leaderEpoch.rawValue,
+            report.sourceEpoch == partition.source.leaderEpoch.rawValue
+        else { return nil }
+        return report
+    }
+
+    /// Takes the next step of a rescaling if it is due, and says what has happened.
+    mutating func proceed(
+        _ derivation: Derivation, in draft: inout Draft, now: Instant, _ wallTime: Timestamp
+    ) -> String? {
+        guard let attempt = derivation.attempt else { return nil }
+        let topic: TopicImage = derivation.topic
+        let all: [Report?] = derivation.partitions.map { report(of: $0, now: now) }
+        if topic.lossCount != attempt.lossCount || all.contains(where: { $0?.isStopped == true }) {
+            var trial: Draft = draft
+            trial.cancelRescaling(of: topic)
+            // While brokers are missing, the children stay as they are, and nothing switches.
+            guard (try? trial.rescale(topic.name, to: attempt.children.upperBound)) != nil else {
+                if attempt.phase != .copying { draft.begin(.copying, of: topic) }
+                return nil
+            }
+            draft = trial
+            self = TableProgress()
+            return "a rescaling begins again, because its copies may differ from their parents"
+        }
+        let since: Instant = phase.flatMap { $0.round == attempt.round ? $0.since : nil } ?? now
+        phase = (attempt.round, since)
+        let current: [Report] = all.compactMap { $0?.round == attempt.round ? $0 : nil }
+        let isClose: Bool =
+            current.count == all.count
+            && current.allSatisfy { $0.isReady && $0.sourceEnd - $0.committedEnd < Self.maxLag }
+        switch attempt.phase {
+        case .copying:
+            if isClose, putOff?.end ?? now <= now { draft.begin(.draining, of: topic) }
+        case .draining where isClose && current.allSatisfy(\.isQuiet):
+            draft.begin(.closed, of: topic)
+        case .closed
+        where isClose && current.allSatisfy({ $0.isSettled && $0.committedEnd >= $0.sourceEnd }):
+            var ends: [Int64] = Array(repeating: .max, count: Int(attempt.children.lowerBound))
+            // Only markers can follow in a settled parent, so the lowest end that was seen is behind all its records.
+            for report in current {
+                let parent: Int = Int(report.index) % ends.count
+                ends[parent] = min(ends[parent], report.sourceEnd)
+            }
+            draft.switchPartitions(of: topic, at: ends, now: wallTime)
+            self = TableProgress()
+            return "a rescaling has switched to its new partitions"
+        case .draining, .closed:
+            let limitMs: Int64 = attempt.phase == .closed ? Self.maxClosedMs : Self.maxDrainingMs
+            guard now.milliseconds(since: since) >= limitMs else { return nil }
+            let count: Int = (putOff?.count ?? 0) + 1
+            putOff = (now.advanced(byMilliseconds: min(Int64(count) * Self.pauseMs, 60_000)), count)
+            draft.begin(.copying, of: topic)
+            return
+                "the switch of a rescaling is put off, because a transaction is open or a partition is behind"
+        }
+        return nil
+    }
+
+    /// Resumes each stopped partition of a merged table whose end is final.
+    mutating func resume(_ derivation: Derivation, in draft: inout Draft, now: Instant) {
+        for partition in derivation.partitions where draft.room > 0 {
+            guard let report = report(of: partition, now: now), report.isStopped, report.isSettled
+            else { continue }
+            reports[partition.index] = nil
+            draft.resume(
+                partition.index, of: derivation.source,
+                by: MergeInput.Resumption(
+                    lossCount: partition.source.lossCount,
+                    offset: max(report.committedEnd, report.sourceEnd)))
+        }
+    }
+
+    /// Lists all children of a rescaling, or the partitions of a merged table that do not advance.
+    func description(of id: Uuid, in image: MetadataImage, now: Instant) -> ControlTableResponse {
+        var response: ControlTableResponse = ControlTableResponse()
+        response.partitionCount = Int32(image.topics[id]?.shownCount ?? 0)
+        response.isRescaled = image.topics[id]?.isRescaled ?? false
+        guard let derivation = Derivation(id, in: image) else { return response }
+        response.targetCount = derivation.attempt?.children.upperBound ?? 0
+        response.phase = derivation.attempt?.phase.rawValue ?? ""
+        response.isPutOff = putOff != nil
+        response.partitions = derivation.partitions.compactMap { partition in
+            let known: Report? = report(of: partition, now: now)
+            var entry: ControlTableResponse.Partitions = ControlTableResponse.Partitions()
+            entry.index = partition.index
+            entry.committedEnd = known?.committedEnd ?? -1
+            entry.sourceEnd = known?.sourceEnd ?? -1
+            entry.isQuiet = known?.isQuiet ?? true
+            entry.isStopped = known?.isStopped ?? derivation.hasLoss(partition)
+            entry.problem = known?.problem
+            return derivation.attempt != nil || entry.isStopped || known != nil ? entry : nil
+        }
+        return response
+    }
+}

@@ -1,0 +1,68 @@
+import Bytes
+import ClusterMetadata
+import Configuration
+
+/// The derived partitions of a topic that have their sources on one broker.
+struct SourceLink: Hashable {
+    let topic: Uuid
+    let broker: Int32
+}
+
+/// What an image says of a topic's derived partitions and their sources.
+struct Derivation {
+    /// A derived partition.
+    struct Partition {
+        let index: Int32
+        let own: PartitionImage
+        let sourceIndex: Int32
+        let source: PartitionImage
+    }
+
+    let topic: TopicImage
+    /// The input of a merged table, or the topic itself.
+    let source: TopicImage
+    /// Nil for a merged table.
+    let attempt: TopicScaling.Attempt?
+    let overrides: [String: String]
+    /// Nil for a rescaling.
+    let input: MergeInput?
+
+    /// Nil unless the topic is a merged table that is no mirror, or is being rescaled.
+    init?(_ id: Uuid, in image: MetadataImage) {
+        guard let topic = image.topics[id] else { return nil }
+        self.topic = topic
+        attempt = topic.scaling?.attempt
+        overrides = image.overrides(of: .topic(topic.name))
+        guard let source = attempt == nil ? image.input(of: topic.name) : topic else { return nil }
+        let own: [String: String] = image.overrides(of: .topic(source.name))
+        guard ![overrides, own].contains(where: { $0["strom.mirror"]?.lowercased() == "true" })
+        else { return nil }
+        self.source = source
+        input = MergeInput(overrides: own)
+    }
+
+    var partitions: [Partition] {
+        (attempt?.children ?? 0..<Int32(topic.partitions.count)).compactMap(partition)
+    }
+
+    func partition(_ index: Int32) -> Partition? {
+        let sourceIndex: Int32 = attempt.map { index % $0.children.lowerBound } ?? index
+        guard attempt?.children.contains(index) ?? true, let own = topic.partition(index),
+            let source = source.partition(sourceIndex)
+        else { return nil }
+        return Partition(index: index, own: own, sourceIndex: sourceIndex, source: source)
+    }
+
+    func partitions(ledBy broker: Int32) -> [Partition] {
+        partitions.filter { $0.own.leader == broker }
+    }
+
+    /// The first leader epoch of the children, which tells this rescaling from earlier ones; -1 for a merged table.
+    var firstEpoch: Int32 { attempt == nil ? -1 : topic.scaling?.firstEpoch ?? -1 }
+
+    /// Whether the input of a partition has lost records since it was last resumed.
+    func hasLoss(_ partition: Partition) -> Bool {
+        input.map { $0.resumption(of: partition.index).lossCount != partition.source.lossCount }
+            ?? false
+    }
+}

@@ -1,0 +1,109 @@
+import Bytes
+import ClusterReplication
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import ServiceToolkit
+import Syscalls
+
+/// What the leader of a derived partition remembers between two steps.
+///
+/// It holds for one leader epoch, and only while nothing else appends. A new one needs nothing but a log whose records
+/// are all committed.
+final class DerivedLog {
+    let replica: Replica
+    let epoch: LeaderEpoch
+    private(set) var end: Offset
+    /// The rows of a merged table that may not be committed yet, so that its index may lack them.
+    private(set) var newRows: [[UInt8]: MergedRow] = [:]
+    /// The purges of the parent under which a child has copied so far.
+    var purge: PurgeMark = .none
+    /// The appends that may not be committed yet, oldest first.
+    private var appends: [(end: Offset, byteCount: Int)] = []
+
+    /// Nil while the log has records that are not committed.
+    init?(_ replica: Replica, _ ends: LeaderEnds) {
+        guard ends.highWatermark == ends.end else { return nil }
+        self.replica = replica
+        epoch = ends.epoch
+        end = ends.end
+    }
+
+    /// The size of what is not known to be committed.
+    var byteCount: Int { appends.reduce(0) { $0 + $1.byteCount } }
+
+    /// Forgets what is committed, and returns false if the log has changed otherwise than by ``append(_:_:now:)``.
+    func follow(_ replica: Replica, _ ends: LeaderEnds) -> Bool {
+        guard replica === self.replica, ends.epoch == epoch, ends.end == end else { return false }
+        guard let first = appends.first, first.end <= ends.highWatermark else { return true }
+        appends.removeAll { $0.end <= ends.highWatermark }
+        newRows = appends.isEmpty ? [:] : newRows.filter { $1.offset >= ends.highWatermark }
+        return true
+    }
+
+    /// Appends batches that have ended, with the rows that they contain.
+    func append(
+        _ batches: consuming DerivedBatches, _ rows: [[UInt8]: MergedRow] = [:], now: Timestamp
+    )
+        throws(ReplicaError) -> Bool
+    {
+        var batches: DerivedBatches = batches
+        guard batches.next > end, try batches.append(to: replica, in: epoch, now: now) else {
+            return false
+        }
+        end = batches.next
+        appends.append(
+            (end, rows.reduce(batches.byteCount) { $0 + $1.key.count + $1.value.byteCount }))
+        if newRows.isEmpty { newRows = rows } else { newRows.merge(rows) { _, new in new } }
+        return true
+    }
+}
+
+/// The committed records that a source has from a derived log's end on.
+struct SourcePage {
+    let log: DerivedLog
+    let answer: ReadSourceResponse.Partitions
+
+    var partition: Int32 { log.replica.partition.partition.rawValue }
+
+    /// Passes the records to `take` until it refuses one, and returns where to go on.
+    func read(_ take: (borrowing Record, RecordBatchHeader, Offset) -> Bool) throws(ReadError)
+        -> Offset
+    {
+        let start: Offset = log.end
+        let bytes: [UInt8] = answer.batches
+        var rest: RawSpan = unsafe bytes.span.bytes
+        var stop: Offset?
+        do throws(RecordBatchError) {
+            while stop == nil, rest.byteCount > 0 {
+                let batch: RecordBatch = try RecordBatch(atFrontOf: rest)
+                let header: RecordBatchHeader = batch.header
+                try batch.forEachRecord { record in
+                    let offset: Offset = header.baseOffset.advanced(by: record.offsetDelta)
+                    if offset >= start, !take(record, header, offset) { stop = offset }
+                    return stop == nil
+                }
+                rest = rest.extracting(droppingFirst: header.byteCount)
+            }
+        } catch {
+            throw .damaged(at: start, error)
+        }
+        return stop ?? Offset(rawValue: answer.nextOffset)
+    }
+
+    /// Returns the batches with the records whose keys belong in a child.
+    func copies(placedBy placement: KeyPlacement) throws(ReadError) -> DerivedBatches {
+        var batches: DerivedBatches = DerivedBatches(from: log.end)
+        let next: Offset = try read { record, header, offset in
+            guard let key = record.key, placement.has(key) else { return true }
+            batches.codec = header.attributes.compression ?? .none
+            batches.add(
+                like: record, at: offset,
+                timestamp: header.timestamp(ofDelta: record.timestampDelta),
+                value: record.value)
+            return true
+        }
+        batches.end(at: next)
+        return batches
+    }
+}

@@ -1,0 +1,74 @@
+import Bytes
+import ClusterBroker
+import Syscalls
+import Telemetry
+
+/// What the parts of the service share: the controller's part, the log, the alerts and the metrics.
+final class DerivingContext: Sendable {
+    private struct Figures {
+        var changeCount: Int64 = 0
+        var skippedCount: Int64 = 0
+        var lags: [SourceLink: (topic: String, offsets: Int64)] = [:]
+    }
+
+    let control: TableControl
+    let log: Log
+    let memory: ServiceAccount
+    private let alerts: NodeAlerts
+    private let figures: Lock<Figures> = Lock(Figures())
+
+    init(_ context: ServiceContext) {
+        control = TableControl(context.log)
+        log = context.log
+        memory = context.memory.openAccount("derived")
+        alerts = context.alerts
+    }
+
+    func count(changes: Int, skipped: Int) {
+        figures.withLock { figures in
+            figures.changeCount += Int64(changes)
+            figures.skippedCount += Int64(skipped)
+        }
+    }
+
+    /// Notes how many offsets of their sources the partitions of a link lack; nil when the link has ended.
+    func note(lag: (topic: String, offsets: Int64)?, of link: SourceLink) {
+        figures.withLock { $0.lags[link] = lag }
+    }
+
+    /// Raises the `new` alerts, and clears those of the `old` ones that are not among them.
+    func replace(_ old: [NodeAlert], by new: [NodeAlert]) {
+        for alert in old where !new.contains(where: { $0.subject == alert.subject }) {
+            alerts.clear(alert.kind, subject: alert.subject)
+        }
+        for alert in new where alerts.raise(alert) {
+            log.warning("\(alert.problem). \(alert.advice)")
+        }
+    }
+
+    func writeMetrics(to page: inout MetricsPage) {
+        let known: Figures = figures.withLock { $0 }
+        for (metric, value) in zip(Self.metrics, [known.changeCount, known.skippedCount]) {
+            page.begin(metric)
+            page.sample(value: value)
+        }
+        page.begin(Self.metrics[2])
+        let lags: [String: Int64] = Dictionary(
+            known.lags.values.map { ($0.topic, $0.offsets) }, uniquingKeysWith: +)
+        for topic in lags.keys.sorted() { page.sample(topic, value: lags[topic] ?? 0) }
+    }
+
+    static let metrics: [Metric] = [
+        Metric(
+            "strom_merge_changes_total", .counter,
+            help: "Changes that this broker has read for merged tables."),
+        Metric(
+            "strom_merge_skipped_changes_total", .counter,
+            help: "Those of them that it could not merge."),
+        Metric(
+            "strom_derived_lag_offsets", .gauge, by: "topic",
+            help:
+                "Stable offsets that this broker's leaders have yet to merge, or to copy for a rescaling."
+        ),
+    ]
+}

@@ -1,0 +1,201 @@
+import Avro
+import Bytes
+import Configuration
+import KafkaProtocol
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// The payload of an Avro record, cut into those of its fields.
+struct AvroRow {
+    let layout: AvroLayout
+    private(set) var values: [ArraySlice<UInt8>] = []
+
+    /// A row that only stands for its schema.
+    init(layout: AvroLayout) { self.layout = layout }
+
+    init(_ payload: ArraySlice<UInt8>, _ layout: AvroLayout) throws(DataError) {
+        self.layout = layout
+        values.reserveCapacity(layout.fields.count)
+        var reader: PayloadReader = PayloadReader(unsafe payload.span.bytes)
+        for field in layout.fields {
+            let start: Int = payload.startIndex + reader.position
+            try layout.schema.skip(field.type, in: &reader)
+            values.append(payload[start..<payload.startIndex + reader.position])
+        }
+        guard reader.remaining == 0 else { throw DataError("it has more bytes than its schema") }
+    }
+}
+
+/// A version of an Avro record, with what merging needs to know of each field.
+final class AvroLayout {
+    let compiled: CompiledSchema
+    let schema: AvroSchema
+    let fields: [AvroType.Field]
+    private let frame: [UInt8]
+    private let nulls: [ArraySlice<UInt8>?]
+    private let functions: [MergeEngine.Function?]
+    /// For other versions, where each of their fields is in this one.
+    private var places: [ObjectIdentifier: [Int?]] = [:]
+
+    init(_ compiled: CompiledSchema, _ functions: [String: MergeEngine.Function]) throws(DataError)
+    {
+        guard let schema = compiled.schema as? AvroSchema, schema.types[schema.root].kind == .record
+        else { throw DataError("its schema is no record") }
+        self.compiled = compiled
+        self.schema = schema
+        fields = schema.types[schema.root].fields
+        frame = SchemaFrame(.id(compiled.registered.id ?? 0)).bytes
+        nulls = fields.map { schema.null(of: $0.type)?[...] }
+        self.functions = fields.map { field in
+            functions[field.name] ?? field.aliases.lazy.compactMap { functions[$0] }.first
+        }
+    }
+
+    /// Returns a row of this version; without a change, the named fields become null.
+    func merge(_ change: AvroRow?, setting names: Set<String>?, into row: AvroRow?)
+        throws(DataError)
+        -> [UInt8]
+    {
+        let isNamed: [Bool]? = try names.map { names throws(DataError) in try flags(for: names) }
+        let new: [ArraySlice<UInt8>?]? = try values(of: change)
+        let old: [ArraySlice<UInt8>?]? = try values(of: row)
+        var bytes: [UInt8] = frame
+        bytes.reserveCapacity(256)
+        for place in fields.indices {
+            do throws(DataError) {
+                bytes += try merged(
+                    place, new?[place], isNamed: isNamed?[place], into: old?[place],
+                    retracts: new == nil)
+            } catch {
+                throw error.inside(field: fields[place].name)
+            }
+        }
+        return bytes
+    }
+
+    private func flags(for names: Set<String>) throws(DataError) -> [Bool] {
+        let flags: [Bool] = fields.map {
+            names.contains($0.name) || $0.aliases.contains(where: names.contains)
+        }
+        guard flags.count(where: { $0 }) < names.count,
+            let name = names.subtracting(fields.flatMap { [$0.name] + $0.aliases }).min()
+        else { return flags }
+        throw .lacking(name)
+    }
+
+    /// A value is nil where its version lacks the field.
+    private func merged(
+        _ place: Int, _ new: ArraySlice<UInt8>?, isNamed: Bool?, into old: ArraySlice<UInt8>?,
+        retracts: Bool
+    ) throws(DataError) -> ArraySlice<UInt8> {
+        let null: ArraySlice<UInt8>? = nulls[place]
+        if let new, new != null, isNamed != false {
+            guard let function = functions[place] else { return new }
+            if function != .first { _ = try quantity(new, at: place, for: function) }
+            guard let old, old != null else { return new }
+            return try function.apply(to: old, new) { value throws(DataError) in
+                try quantity(value, at: place, for: function)
+            } writing: { sum throws(DataError) in
+                try payload(of: sum, like: new, at: place)
+            }
+        }
+        if isNamed == true, retracts || functions[place] == nil {
+            guard let null else { throw DataError("it cannot be null") }
+            return null
+        }
+        guard
+            let kept = old ?? (new == nil ? nil : null ?? new)
+                ?? schema.absent(fields[place], of: schema.root)?[...]
+        else { throw DataError("it has neither a value nor a default") }
+        return kept
+    }
+
+    /// Returns the values of a row in the order and the types of this version.
+    private func values(of row: AvroRow?) throws(DataError) -> [ArraySlice<UInt8>?]? {
+        guard let row else { return nil }
+        let other: AvroLayout = row.layout
+        guard other !== self else { return row.values }
+        let known: [Int?] =
+            places[ObjectIdentifier(other)]
+            ?? other.fields.map { schema.position(of: $0, in: schema.root) }
+        places[ObjectIdentifier(other)] = known
+        var values: [ArraySlice<UInt8>?] = fields.map { _ in nil }
+        for (index, value) in row.values.enumerated() {
+            let field: AvroType.Field = other.fields[index]
+            guard let place = known[index] else {
+                guard value == other.nulls[index] else { throw .lacking(field.name) }
+                continue
+            }
+            // A null of the other version says that it has no value, even where this one needs one.
+            guard value != other.nulls[index] || nulls[place] != nil else { continue }
+            var reader: PayloadReader = PayloadReader(unsafe value.span.bytes)
+            var payload: [UInt8] = []
+            do throws(DataError) {
+                try schema.rewrite(
+                    &reader, from: field.type, of: other.schema, as: fields[place].type,
+                    into: &payload)
+            } catch {
+                throw error.inside(field: field.name)
+            }
+            values[place] = payload[...]
+        }
+        return values
+    }
+
+    // MARK: Aggregates
+
+    private func quantity(
+        _ value: ArraySlice<UInt8>, at place: Int, for function: MergeEngine.Function
+    )
+        throws(DataError) -> Quantity
+    {
+        var reader: PayloadReader = PayloadReader(unsafe value.span.bytes)
+        let index: Int = try schema.branch(of: fields[place].type, in: &reader)
+        switch (schema.types[index].kind, schema.types[index].logical) {
+        case (.int, _), (.long, _): return .exact(Int128(try reader.long()), scale: 0)
+        case (.float, _): return .floating(Double(Float(bitPattern: try reader.fixed(UInt32.self))))
+        case (.double, _): return .floating(Double(bitPattern: try reader.fixed(UInt64.self)))
+        case (let kind, .decimal(_, let scale)?):
+            let bytes: [UInt8] =
+                kind == .fixed
+                ? try reader.take(reader.remaining).array : try reader.counted().array
+            let sign: Int128 = bytes.first ?? 0 >= 0x80 ? -1 : 0
+            guard bytes.dropLast(16).allSatisfy({ $0 == UInt8(truncatingIfNeeded: sign) }) else {
+                break
+            }
+            return .exact(bytes.reduce(sign) { $0 << 8 | Int128($1) }, scale: Int(scale))
+        case (.string, _) where function != .sum: return Quantity(text: try reader.counted().array)
+        default: break
+        }
+        throw DataError("\(function) needs a number\(function == .sum ? "" : ", a time or a text")")
+    }
+
+    /// Encodes a sum in the branch that another value of the field has.
+    private func payload(of sum: Quantity, like value: ArraySlice<UInt8>, at place: Int)
+        throws(DataError) -> [UInt8]
+    {
+        var reader: PayloadReader = PayloadReader(unsafe value.span.bytes)
+        let index: Int = try schema.branch(of: fields[place].type, in: &reader)
+        var payload: [UInt8] = Array(value.prefix(reader.position))
+        switch (sum, schema.types[index].kind, schema.types[index].logical) {
+        case (.exact(let digits, 0), .int, _) where Int32(exactly: digits) != nil,
+            (.exact(let digits, 0), .long, _) where Int64(exactly: digits) != nil:
+            payload.append(long: digits)
+        case (.floating(let number), .float, _) where Float(number).isFinite:
+            payload.append(littleEndian: UInt64(Float(number).bitPattern), count: 4)
+        case (.floating(let number), .double, _):
+            payload.append(littleEndian: number.bitPattern, count: 8)
+        case (.exact(let digits, let own), let kind, .decimal(let precision, let scale)?)
+        where own == scale && String(digits.magnitude).utf8.count <= precision:
+            let bitCount: Int = 129 - (digits < 0 ? ~digits : digits).leadingZeroBitCount
+            let count: Int = kind == .fixed ? schema.types[index].size : (bitCount + 7) / 8
+            let bytes: [UInt8] = (0..<count).reversed().map {
+                UInt8(truncatingIfNeeded: digits >> (8 * $0))
+            }
+            if kind == .fixed { payload += bytes } else { payload.append(counted: bytes) }
+        default: throw Quantity.overflow
+        }
+        return payload
+    }
+}

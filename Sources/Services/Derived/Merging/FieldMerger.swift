@@ -1,0 +1,138 @@
+import Avro
+import Configuration
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// Merges the fields of a change into a row, for the engines `partial` and `aggregate`.
+///
+/// A change and a row may have different versions of a schema, as when two producers each know some columns. The new row
+/// gets the first version that loses no value: that of the old row, that of the change, or the newest other one.
+final class FieldMerger {
+    private enum Value {
+        case avro(AvroRow)
+        /// The schema is nil for JSON without one.
+        case json(JSONRow, CompiledSchema?)
+
+        var schema: CompiledSchema? {
+            switch self {
+            case .avro(let row): row.layout.compiled
+            case .json(_, let schema): schema
+            }
+        }
+    }
+
+    private let functions: [String: MergeEngine.Function]
+    private let schemas: ValueSchemas
+    private var layouts: [SchemaIdentifier: AvroLayout] = [:]
+    /// The last header of columns, which a producer repeats.
+    private var columns: (header: [UInt8], names: Set<String>) = ([], [])
+
+    init(_ functions: [String: MergeEngine.Function], _ schemas: ValueSchemas) {
+        self.functions = functions
+        self.schemas = schemas
+    }
+
+    /// Returns the value of the new row; nil if a change without a value finds no row.
+    ///
+    /// The change sets the fields that the header `strom.columns` names, or else those that are not null.
+    func merge(_ change: MergedRow, setting header: [UInt8]?, into row: MergedRow) throws
+        -> [UInt8]?
+    {
+        if let header, header != columns.header {
+            columns = (header, Set(listItems(String(decoding: header, as: UTF8.self))))
+        }
+        let names: Set<String>? = header == nil ? nil : columns.names
+        let new: Value? = try value(of: change)
+        let old: Value? = try value(of: row)
+        guard let first = old ?? new else { return nil }
+        var failure: DataError
+        do throws(DataError) {
+            return try merge(new, setting: names, into: old, as: first)
+        } catch {
+            failure = error
+        }
+        guard let id = (new?.schema ?? first.schema)?.registered.id else { throw failure }
+        for schema in try [new?.schema].compactMap({ $0 }) + schemas.versions(of: .id(id))
+        where schema !== first.schema {
+            let target: Value =
+                try schema.type == .avro
+                ? .avro(AvroRow(layout: layout(of: .id(schema.registered.id ?? 0))))
+                : .json(JSONRow(), schema)
+            do throws(DataError) {
+                return try merge(new, setting: names, into: old, as: target)
+            } catch {
+                if failure.isLacking { failure = error }
+            }
+        }
+        throw schemas.refusal(failure)
+    }
+
+    /// Merges two values into one with the schema of `target`.
+    private func merge(
+        _ new: Value?, setting names: Set<String>?, into old: Value?, as target: Value
+    )
+        throws(DataError) -> [UInt8]
+    {
+        var avro: [AvroRow?] = [nil, nil]
+        var json: [JSONRow?] = [nil, nil]
+        for case (let place, let value?) in [new, old].enumerated() {
+            switch (value, target) {
+            case (.avro(let row), .avro): avro[place] = row
+            case (.json(let row, _), .json): json[place] = row
+            default: throw DataError("one of the change and the row is Avro, and the other JSON")
+            }
+        }
+        if case .avro(let row) = target {
+            return try row.layout.merge(avro[0], setting: names, into: avro[1])
+        }
+        var merged: JSONRow = json[1] ?? JSONRow()
+        try merged.merge(json[0], setting: names, functions)
+        let declared: [CompiledSchema] = [new?.schema, old?.schema].compactMap { $0 }
+        guard let schema = target.schema else {
+            guard declared.isEmpty else { throw DataError("the row has no schema") }
+            return merged.bytes
+        }
+        for other in declared where other !== schema {
+            let lacking = Set(other.schema.outerFieldNames).subtracting(
+                schema.schema.outerFieldNames)
+            if let name = lacking.sorted().first(where: merged.hasValue) { throw .lacking(name) }
+        }
+        return SchemaFrame(.id(schema.registered.id ?? 0)).bytes + merged.bytes
+    }
+
+    private func value(of row: MergedRow) throws -> Value? {
+        guard let bytes = row.value else { return nil }
+        guard let identifier = try SchemaFrame.identifier(of: bytes, header: row.schemaHeader)
+        else {
+            return .json(try JSONRow(bytes[...]), nil)
+        }
+        let payload: ArraySlice<UInt8> = bytes.dropFirst(row.schemaHeader == nil ? 5 : 0)
+        if let known = layouts[identifier] { return .avro(try AvroRow(payload, known)) }
+        let schema: CompiledSchema = try schemas.compiled(identifier)
+        switch schema.type {
+        case .avro: return .avro(try AvroRow(payload, layout(of: identifier)))
+        case .json: return .json(try JSONRow(payload), schema)
+        case .protobuf:
+            throw DataError("it is Protobuf, and only Avro and JSON can be merged by fields")
+        }
+    }
+
+    private func layout(of identifier: SchemaIdentifier) throws -> AvroLayout {
+        let layout: AvroLayout =
+            try layouts[identifier] ?? AvroLayout(schemas.compiled(identifier), functions)
+        layouts[identifier] = layout
+        return layout
+    }
+}
+
+extension DataError {
+    private static let lackingText: String = "no version of the schema has the field"
+
+    static func lacking(_ field: String) -> DataError {
+        DataError("\(lackingText) \(field) together with the row's other fields")
+    }
+
+    /// Any other error says more about why a change cannot be merged.
+    fileprivate var isLacking: Bool { description.hasPrefix(Self.lackingText) }
+}

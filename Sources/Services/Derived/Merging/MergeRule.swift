@@ -1,0 +1,155 @@
+import Bytes
+import Configuration
+import Encoding
+import Fields
+import KafkaProtocol
+import SchemaCore
+import SchemaFormats
+import SchemaRegistry
+
+/// Applies one change to the old row of its key, as a table's `strom.merge` and `strom.deletes` say.
+///
+/// It throws a `DataError` for a change that cannot be merged, and another error if the registry must be asked first.
+final class MergeRule {
+    let schemas: ValueSchemas
+    private let engine: MergeEngine
+    private let ignoresDeletes: Bool
+    /// Whether the values are Debezium's events, of which some are deletes.
+    private let unwraps: Bool
+    private let maxRowBytes: Int
+    private var fields: FieldMerger
+    /// Reads the operation of an event, and the version.
+    private var reader: FieldReader
+
+    /// The header that lists the fields which a change sets.
+    private static let columnsHeader: [UInt8] = Array("strom.columns".utf8)
+
+    /// Nil if the engine is not known.
+    init?(of topic: String, _ overrides: [String: String], _ settings: TopicConfiguration) {
+        guard let engine = overrides[TopicSettings.mergeName].flatMap(MergeEngine.init) else {
+            return nil
+        }
+        self.engine = engine
+        schemas = ValueSchemas(of: topic, settings.validation.valueStrategy)
+        ignoresDeletes = settings.ignoresDeletes
+        unwraps = TableConfiguration(assuming: overrides).unwraps
+        maxRowBytes = settings.maxMessageBytes
+        (fields, reader) = Self.parts(for: engine, schemas)
+    }
+
+    private static func parts(for engine: MergeEngine, _ schemas: ValueSchemas)
+        -> (FieldMerger, FieldReader)
+    {
+        var paths: [[String]] = [["op"]]
+        var functions: [String: MergeEngine.Function] = [:]
+        if case .versioned(let path) = engine { paths.append(path) }
+        if case .fields(let named) = engine { functions = named }
+        let steps: [[PathStep]] = paths.map { $0.map { .member(Array($0.utf8)) } }
+        return (FieldMerger(functions, schemas), FieldReader(steps, of: .value, supplier: schemas))
+    }
+
+    var needsOldRows: Bool { engine != .last }
+
+    /// Takes the registry, which has caught up since the present round's changes were read.
+    func use(_ registry: RecordSchemas) {
+        schemas.use(registry)
+        (fields, reader) = Self.parts(for: engine, schemas)
+    }
+
+    /// Adds what follows from a change to `batches`, and returns the new row; nil if the old one stays.
+    func apply(
+        _ change: borrowing Record, to old: MergedRow, at offset: Offset, timestamp: Int64,
+        into batches: inout DerivedBatches
+    ) throws -> MergedRow? {
+        let header: [UInt8]? =
+            change.headerCount > 0 ? change.header(named: OldRows.schemaHeader) : nil
+        if ignoresDeletes, try isDelete(change) { return nil }
+        let new: MergedRow = MergedRow(
+            value: needsOldRows ? change.value?.array : nil, schemaHeader: header)
+        switch engine {
+        case .last: break
+        case .first: guard new.value == nil || old.value == nil else { return nil }
+        case .versioned:
+            guard new.value != nil else { break }
+            guard let version = try version(of: new) else { return nil }
+            // A row may be older than the choice of the field.
+            if let known = try? self.version(of: old), try version.isLess(than: known) {
+                return nil
+            }
+        case .fields:
+            let columns: [UInt8]? =
+                change.headerCount > 0 ? change.header(named: Self.columnsHeader) : nil
+            guard new.value != nil || columns != nil else { break }
+            guard let value = try fields.merge(new, setting: columns, into: old) else { return nil }
+            guard value.count <= max(maxRowBytes, new.value?.count ?? 0) else {
+                throw DataError("the merged row would be larger than max.message.bytes")
+            }
+            unsafe batches.add(
+                like: change, at: offset, timestamp: timestamp, value: value.span.bytes,
+                headers: header == nil && columns == nil ? nil : Self.otherHeaders(of: change))
+            return MergedRow(value: value)
+        }
+        batches.add(like: change, at: offset, timestamp: timestamp, value: change.value)
+        return new
+    }
+
+    /// A merged row has all columns, and names its schema in its first bytes.
+    private static func otherHeaders(of change: borrowing Record) -> [(
+        name: String, value: [UInt8]?
+    )] {
+        var headers: [(name: String, value: [UInt8]?)] = []
+        change.forEachHeader { header in
+            guard !header.name.equals(columnsHeader), !header.name.equals(OldRows.schemaHeader)
+            else { return }
+            headers.append(
+                (String(decoding: header.name.array, as: UTF8.self), header.value?.array))
+        }
+        return headers
+    }
+
+    private func isDelete(_ change: borrowing Record) throws -> Bool {
+        guard let value = change.value else { return true }
+        guard unwraps else { return false }
+        if case .bad(let error) = try reader.read(value, of: change) { throw error }
+        return reader.any(0, in: value) { operation in
+            reader.test(operation, as: .text) { $0.byteCount == 1 && $0.has("d", at: 0) }
+        }
+    }
+
+    /// Nil if the row's version is null.
+    private func version(of row: MergedRow) throws -> Quantity? {
+        guard let value = row.value else { return nil }
+        let header: [UInt8] = row.schemaHeader ?? []
+        let bytes: RawSpan = unsafe value.span.bytes
+        let outcome: FieldReader.Outcome =
+            header.isEmpty
+            ? try reader.read(bytes, header: nil)
+            : try unsafe reader.read(bytes, header: header.span.bytes)
+        switch outcome {
+        case .bad(let error), .unproven(let error): throw error
+        case .plain, .decoded: break
+        }
+        var version: Quantity?
+        var isNull: Bool = false
+        _ = reader.any(1, in: bytes) { found in
+            switch found.content {
+            case .null: isNull = true
+            case .integer(let number): version = .exact(Int128(number), scale: 0)
+            case .floating(let number): version = .floating(number)
+            case .instant(let time), .timeOfDay(let time): version = .exact(time, scale: 0)
+            case .number, .string:
+                let isText: Bool = found.content == .string
+                _ = reader.test(found, as: .typed) { text in
+                    version = isText ? Quantity(text: text.array) : Quantity(number: text.array)
+                    return true
+                }
+            case .binary, .boolean, .unfit, .container: break
+            }
+            return true
+        }
+        guard version != nil || isNull else {
+            throw DataError("it has no version that is a number, a time or a text")
+        }
+        return version
+    }
+}

@@ -1,0 +1,103 @@
+import Configuration
+import Fields
+import SchemaCore
+
+/// The value of a field that is compared or summed.
+enum Quantity {
+    /// The digits of a number, of which `scale` stand behind the point.
+    case exact(Int128, scale: Int)
+    case floating(Double)
+    case text([UInt8])
+
+    /// Reads a number of JSON; one with an exponent or too many digits is floating.
+    init?(number bytes: [UInt8]) {
+        let text: String = String(decoding: bytes, as: UTF8.self)
+        let point: Int? = bytes.firstIndex(of: UInt8(ascii: "."))
+        if let digits = Int128(point == nil ? text : text.filter { $0 != "." }) {
+            self = .exact(digits, scale: point.map { bytes.count - $0 - 1 } ?? 0)
+        } else if let number = Double(text), number.isFinite {
+            self = .floating(number)
+        } else {
+            return nil
+        }
+    }
+
+    /// A text that is a time by ISO 8601 counts as that time, whatever its zone.
+    init(text bytes: [UInt8]) {
+        self =
+            unsafe TimeText.instant(bytes.span.bytes).map { .exact($0, scale: 0) } ?? .text(bytes)
+    }
+
+    /// As a number of JSON.
+    var number: String {
+        guard case .exact(let digits, let scale) = self else { return "\(double ?? 0)" }
+        let text: String = String(digits.magnitude)
+        let padded: String = String(repeating: "0", count: max(0, scale + 1 - text.count)) + text
+        return (digits < 0 ? "-" : "") + padded.dropLast(scale)
+            + (scale > 0 ? "." + padded.suffix(scale) : "")
+    }
+
+    private var double: Double? {
+        switch self {
+        case .exact: Double(number)
+        case .floating(let number): number
+        case .text: nil
+        }
+    }
+
+    /// The digits of two exact numbers with one scale; nil if they have no room.
+    private func aligned(with other: Quantity) -> (Int128, Int128, scale: Int)? {
+        guard case .exact(var left, let own) = self, case .exact(var right, let scale) = other
+        else { return nil }
+        for _ in 0..<abs(own - scale) {
+            let (product, overflows) = (own < scale ? left : right).multipliedReportingOverflow(
+                by: 10)
+            guard !overflows else { return nil }
+            if own < scale { left = product } else { right = product }
+        }
+        return (left, right, max(own, scale))
+    }
+
+    func isLess(than other: Quantity) throws(DataError) -> Bool {
+        if let (left, right, _) = aligned(with: other) { return left < right }
+        if case .text(let left) = self, case .text(let right) = other {
+            return left.lexicographicallyPrecedes(right)
+        }
+        guard let left = double, let right = other.double else {
+            throw DataError("a text cannot be compared with a number or a time")
+        }
+        return left < right
+    }
+
+    func adding(_ other: Quantity) throws(DataError) -> Quantity {
+        if case .exact = self, case .exact = other {
+            guard let (left, right, scale) = aligned(with: other),
+                case (let sum, false) = left.addingReportingOverflow(right)
+            else { throw Self.overflow }
+            return .exact(sum, scale: scale)
+        }
+        guard let left = double, let right = other.double else {
+            throw DataError("a text cannot be summed")
+        }
+        guard (left + right).isFinite else { throw Self.overflow }
+        return .floating(left + right)
+    }
+
+    static let overflow: DataError = DataError("the sum does not fit the field")
+}
+
+extension MergeEngine.Function {
+    /// Returns the encoded value of a field from its old and its new one, of which neither is null.
+    func apply(
+        to old: ArraySlice<UInt8>, _ new: ArraySlice<UInt8>,
+        reading read: (ArraySlice<UInt8>) throws(DataError) -> Quantity,
+        writing write: (Quantity) throws(DataError) -> [UInt8]
+    ) throws(DataError) -> ArraySlice<UInt8> {
+        switch self {
+        case .first: old
+        case .min: try read(new).isLess(than: read(old)) ? new : old
+        case .max: try read(old).isLess(than: read(new)) ? new : old
+        case .sum: try write(read(old).adding(read(new)))[...]
+        }
+    }
+}

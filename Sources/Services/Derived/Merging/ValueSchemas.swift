@@ -1,0 +1,71 @@
+import Configuration
+import Fields
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+import SchemaRegistry
+
+/// The schemas of a merged table's values.
+///
+/// It answers from the registry as it was when last asked. That a schema is missing counts only if the registry has caught
+/// up since the change was read.
+final class ValueSchemas: SchemaSupplier {
+    /// The registry must catch up first.
+    struct Outdated: Error {}
+
+    private let topic: String
+    private let strategy: SchemaValidation.Strategy
+    private var known: PartSchemas?
+    private var isCurrent: Bool = false
+
+    init(of topic: String, _ strategy: SchemaValidation.Strategy) {
+        self.topic = topic
+        self.strategy = strategy
+    }
+
+    func use(_ registry: RecordSchemas) {
+        known = PartSchemas(.value, of: topic, strategy, registry.catalog)
+        isCurrent = true
+    }
+
+    /// Notes that further changes have been read.
+    func expire() { isCurrent = false }
+
+    /// Returns the error for something that the known schemas do not allow.
+    func refusal(_ error: DataError) -> any Error { isCurrent ? error : Outdated() }
+
+    private var schemas: PartSchemas {
+        get throws {
+            guard let known else { throw Outdated() }
+            return known
+        }
+    }
+
+    func compiled(_ identifier: SchemaIdentifier) throws -> CompiledSchema {
+        let schemas: PartSchemas = try schemas
+        do throws(RegistryError) { return try schemas.schema(identifier) } catch {
+            throw error.isUnusable ? refusal(DataError(error.description)) : Outdated()
+        }
+    }
+
+    /// The versions of a schema's subject, the newest first.
+    func versions(of identifier: SchemaIdentifier) throws -> [CompiledSchema] {
+        try schemas.lineage(of: identifier).reversed()
+    }
+
+    // MARK: SchemaSupplier
+
+    func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) throws -> SchemaLookup {
+        let found: SchemaLookup = try schemas.schema(identifier, mustBelong: mustBelong)
+        if case .missing = found, !isCurrent { throw Outdated() }
+        return found
+    }
+
+    func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) throws -> Bool {
+        try schemas.owns(identifier)
+    }
+
+    func lineage(of identifier: SchemaIdentifier, recordName: String?) throws -> Lineage? {
+        try schemas.lineage(of: identifier, recordName: recordName)
+    }
+}

@@ -1,0 +1,131 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import ServiceToolkit
+import Syscalls
+
+/// Answers a ReadSource request with the committed batches of partitions that this broker leads.
+///
+/// The request also tells an input how far its table has come, so that retention keeps the rest.
+struct SourceReader {
+    private typealias Asked = ReadSourceRequest.Partitions
+    private typealias Answer = ReadSourceResponse.Partitions
+
+    private let request: ReadSourceRequest
+    private let runner: ServiceRunner
+
+    /// An answer ends after the batch that brings it to this size.
+    private static let usualBytes: Int = 1 << 20
+
+    init(_ request: ReadSourceRequest, _ runner: ServiceRunner) {
+        self.request = request
+        self.runner = runner
+    }
+
+    /// Waits until a partition has something to tell, or the request's time is up.
+    func answer() async throws -> ReadSourceResponse {
+        let replicas: [Replica?] = request.partitions.map {
+            runner.broker.replica(of: request.topicId, $0.index)
+        }
+        for case (let replica?, let asked) in zip(replicas, request.partitions) {
+            prepare(replica, for: asked)
+        }
+        try await runner.wait(during: runner.next(Int64(min(request.maxWaitMs, 10_000)))) {
+            zip(replicas, request.partitions).contains { replica, asked in
+                replica?.leaderEnds?.lastStableOffset.rawValue ?? 0 > asked.offset
+            }
+        }
+        var response: ReadSourceResponse = ReadSourceResponse()
+        var room: Int = Self.usualBytes
+        response.partitions = zip(replicas, request.partitions).map { replica, asked in
+            let answer: Answer = read(replica, for: asked, maxBytes: room)
+            room -= answer.batches.count
+            return answer
+        }
+        return response
+    }
+
+    /// Renews the hold of an input, and brings one that was resumed to the offset at which its table goes on.
+    private func prepare(_ replica: Replica, for asked: Asked) {
+        guard request.firstEpoch < 0, let input = replica.configuration.mergeInput,
+            let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch
+        else { return }
+        replica.hold(.changes(from: Offset(rawValue: asked.committedEnd)))
+        let resumed: Offset = Offset(rawValue: input.resumption(of: asked.index).offset)
+        guard ends.end < resumed else { return }
+        var batches: DerivedBatches = DerivedBatches(from: ends.end)
+        batches.end(at: resumed)
+        // The next request tries again.
+        _ = try? batches.append(to: replica, in: ends.epoch, now: runner.broker.wallTime)
+    }
+
+    private func read(_ replica: Replica?, for asked: Asked, maxBytes: Int) -> Answer {
+        var answer: Answer = Answer()
+        answer.nextOffset = asked.offset
+        guard let replica, let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch,
+            request.firstEpoch < 0
+                ? !ends.isPaused
+                : ends.scaling?.attempt != nil && ends.scaling?.firstEpoch == request.firstEpoch
+        else {
+            answer.errorCode = ErrorCode.notLeaderOrFollower.rawValue
+            return answer
+        }
+        answer.startOffset = ends.start.rawValue
+        answer.stableEnd = ends.lastStableOffset.rawValue
+        answer.round = ends.scaling?.attempt?.round ?? 0
+        answer.isQuiet = ends.isQuiet
+        answer.isSettled = ends.isPaused && ends.isSettled
+        let start: Offset = Offset(rawValue: asked.offset)
+        guard start <= ends.end else {
+            let resumed: Int64? = replica.configuration.mergeInput?.resumption(of: asked.index)
+                .offset
+            let code: ErrorCode =
+                asked.offset <= resumed ?? 0 ? .notLeaderOrFollower : .offsetOutOfRange
+            answer.errorCode = code.rawValue
+            return answer
+        }
+        guard maxBytes > 0, start >= ends.start, start < ends.lastStableOffset else {
+            return answer
+        }
+        do throws(ReadError) {
+            try add(
+                replica.readCommitted(at: start, in: ends.epoch, maxBytes: maxBytes), to: &answer)
+        } catch {
+            answer.errorCode = ErrorCode.kafkaStorageError.rawValue
+            answer.problem = error.isRetriable ? nil : error.cause
+        }
+        return answer
+    }
+
+    private func add(_ result: ReadResult, to answer: inout Answer) throws(ReadError) {
+        if case .log(.outOfRange)? = result.error { throw .transient("its start has moved") }
+        if let error = result.error { throw ReadError(error) }
+        answer.purgeEnd = result.purge.end.rawValue
+        answer.purgeDigest = result.purge.digest
+        guard let slice = result.slice else {
+            if !result.awaitsTier, !result.hasMore { answer.nextOffset = answer.stableEnd }
+            return
+        }
+        let page: CommittedPage
+        do throws(Errno) { page = try CommittedPage(result) } catch { throw .unreadable(error) }
+        guard page.bytes.count == slice.count else { throw .transient("its log has changed") }
+        var position: Int = 0
+        do throws(RecordBatchError) {
+            try page.forEachBatch { batch, isVisible in
+                let end: Int = position + batch.header.byteCount
+                if isVisible { answer.batches += page.bytes[position..<end] }
+                answer.nextOffset = batch.header.nextOffset.rawValue
+                position = end
+                return true
+            }
+        } catch {
+            // The batches before a damaged one count, and the next read reports the damage.
+            if position == 0 { throw .damaged(at: Offset(rawValue: answer.nextOffset), error) }
+        }
+    }
+}

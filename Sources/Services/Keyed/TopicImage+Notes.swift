@@ -1,0 +1,10 @@
+package import ClusterMetadata
+package import Fields
+
+extension TopicImage {
+    /// Returns empty notes for the keys of a partition; nil for a child that is still hidden.
+    package func newNotes(_ partition: Int32) -> KeyNotes? {
+        guard partition < shownCount else { return nil }
+        return KeyNotes(partition: partition, of: shownCount, only: placement(of: partition))
+    }
+}
