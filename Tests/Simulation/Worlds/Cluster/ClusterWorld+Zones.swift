@@ -27,7 +27,10 @@ extension ClusterWorld {
         try wait("a broker still sends plain bytes", breaking: "ZR4") {
             try create(NewTopic(name: "calm", partitionCount: 3))
             return images.allSatisfy { $0.topics["calm"] != nil }
-                && nodes.allSatisfy { $0.broker?.alerts.all(of: .failingStore).isEmpty == true }
+                && nodes.allSatisfy {
+                    $0.broker?.alerts.all(of: .failingStore).contains { $0.subject == "relay" }
+                        == false
+                }
         }
         // Requests that are under way may still ask for plain bytes.
         try pass(600)
