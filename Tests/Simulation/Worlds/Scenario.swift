@@ -72,6 +72,9 @@ package struct Scenario: Sendable, CustomStringConvertible {
                 hasZones: true)
         },
         Scenario("keyed", seeds: 25, steps: 20) { try KeyedWorld(seed: $0) },
+        Scenario("derived", seeds: 30, steps: 16, minEventsPerSeed: ["rows": 5]) {
+            try DerivedWorld(seed: $0)
+        },
         Scenario("mirror", seeds: 30, steps: 16) { try MirrorWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },
         Scenario("tier", seeds: 300, steps: 250) { try TierWorld(seed: $0) },

@@ -22,7 +22,8 @@ extension ClusterWorld {
 
     /// Checks the three tables against each partition's newest committed records, once nothing more is written.
     func settleUpserts(
-        of topic: SharedTopic, rows: [[String: (offset: Offset, value: String)]]
+        of topic: SharedTopic, rows: [[String: (offset: Offset, value: String)]],
+        home: (([UInt8]) -> Int32)? = nil
     ) throws {
         guard let lake, let life = random.pick(nodes).life else { return }
         let flush = Lock<(isAsked: Bool, isDone: Bool)>((false, false))
@@ -38,7 +39,8 @@ extension ClusterWorld {
         guard let table = newestImage?.lakeTables[topic: topic.id] else {
             return try hold("LK2", false, "\(topic.name) has no table")
         }
-        let stored = try StoredUpserts(table, in: lake, under: store == nil ? "" : "lake/")
+        let stored = try StoredUpserts(
+            table, in: lake, under: store == nil ? "" : "lake/", home: home)
         note("\(stored.sizes), version \(table.pointer.version)")
         for (index, newest) in rows.enumerated() {
             let losses = electionLosses.isEmpty ? nil : electionLosses[index]

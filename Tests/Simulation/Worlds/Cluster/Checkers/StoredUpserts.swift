@@ -12,8 +12,8 @@ internal import StorageSimulation
 struct StoredUpserts {
     /// A committed record; a tombstone has no value.
     struct Record: Hashable {
-        let partition: Int32
-        let epoch: Int32
+        var partition: Int32
+        var epoch: Int32
         let offset: Int64
         let key: [UInt8]
         var value: [UInt8]?
@@ -33,7 +33,12 @@ struct StoredUpserts {
     private let binlog: [Row]
 
     /// Reads a copy of the store's objects, so that no fault of the store gets in the way.
-    init(_ stored: LakeTable, in store: SimulatedStore, under root: String = "") throws {
+    ///
+    /// After a rescaling, `home` gives the partition of each key. Its histories then count as those of that partition.
+    init(
+        _ stored: LakeTable, in store: SimulatedStore, under root: String = "",
+        home: (([UInt8]) -> Int32)? = nil
+    ) throws {
         let copy = SimulatedStore()
         copy.objects = store.objects
         let key = stored.pointer.metadataKey
@@ -42,9 +47,11 @@ struct StoredUpserts {
         func history(_ name: String) throws -> [Row] {
             let own = TableFolder(copy, prefix: folder.prefix + name)
             let file = metadata.properties["strom.history." + name] ?? ""
-            return try Self.rows(of: own.load(own.prefix + file), in: own)
+            return try Self.rows(of: own.load(own.prefix + file), in: own, home: home)
         }
-        table = try Self.rows(of: metadata, in: folder)
+        var rows: [Row] = try Self.rows(of: metadata, in: folder, home: nil)
+        for index in rows.indices where home != nil { rows[index].record.epoch = 0 }
+        table = rows
         changelog = try history("changelog")
         binlog = try history("binlog")
     }
@@ -111,7 +118,9 @@ struct StoredUpserts {
     }
 
     /// In the order of a replay, and without those that position deletes name.
-    private static func rows(of metadata: TableMetadata, in folder: TableFolder) throws -> [Row] {
+    private static func rows(
+        of metadata: TableMetadata, in folder: TableFolder, home: (([UInt8]) -> Int32)?
+    ) throws -> [Row] {
         let deletes = try folder.deleteFiles(of: metadata)
         var files: [DataFile] = []
         try folder.forEachFile(of: metadata) { files.append($0) }
@@ -134,7 +143,8 @@ struct StoredUpserts {
             let after = group.values("after", "__value")
             for row in offsets.indices where !gone.contains(Int64(row)) {
                 let record = Record(
-                    partition: Int32(partitions[row]), epoch: Int32(epochs[row]),
+                    partition: home?(keys[row] ?? []) ?? Int32(partitions[row]),
+                    epoch: home == nil ? Int32(epochs[row]) : 0,
                     offset: offsets[row], key: keys[row] ?? [],
                     value: values[row] ?? after[row])
                 let change = String(decoding: changes[row] ?? [], as: UTF8.self)

@@ -21,9 +21,11 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     private let hasHeaders: Bool
     private let coordinators: SharedTopic
     private let stage: ClusterStage
+    /// Nil unless it places its keys by their hash; `partition` then only tells it from other writers.
+    private let hashed: HashedKeys?
     /// Nil while it must ask for a new epoch, which aborts what it has left open.
     private var identity: ProducerIdentity?
-    private var routes: [String: PartitionRoute] = [:]
+    private var routes: [TopicPartition: PartitionRoute] = [:]
     private var recordCount = 0
     private var isStopping = false
     private(set) var isDone = false
@@ -40,8 +42,9 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     /// With `hasHeaders` each record has a `tag` from 0 to 2, and some are too large for a copy in an index.
     init(
         of topic: SharedTopic, partition: Int32 = 0, coordinators: SharedTopic,
-        hasHeaders: Bool = false, on stage: ClusterStage
+        hasHeaders: Bool = false, hashed: HashedKeys? = nil, on stage: ClusterStage
     ) {
+        self.hashed = hashed
         self.partition = partition
         self.hasHeaders = hasHeaders
         self.topic = topic
@@ -96,8 +99,11 @@ final class SimulatedKeyWriter: @unchecked Sendable {
         } done: { [self] answer in
             if case .identity(let next)? = answer {
                 identity = next
+                if case .end(commits: true) = request, let (key, value) = commits[producer] {
+                    hashed?.acknowledge(value, of: key)
+                }
             } else {
-                routes[coordinators.name] = nil
+                routes[TopicPartition(coordinators.name, partition)] = nil
             }
             proceed()
         }
@@ -109,9 +115,15 @@ final class SimulatedKeyWriter: @unchecked Sendable {
         by producer: ProducerIdentity?, isAborted: Bool, _ done: @escaping @Sendable (Bool) -> Void
     ) {
         recordCount += 1
-        let key = "\(recordCount / 3 + stage.draw { $0.number(in: 0..<4) })"
+        let number: Int = recordCount / 3 + stage.draw { $0.number(in: 0..<4) }
+        let key = hashed == nil ? "\(number)" : "\(partition):\(number)"
         let isTombstone = stage.draw { $0.happens(0.4) }
-        let value = isTombstone ? nil : isAborted ? Self.abortedValue : "\(recordCount)"
+        let text: String =
+            hashed?.value(recordCount, on: stage)
+            ?? (isAborted ? Self.abortedValue : "\(recordCount)")
+        let value = isTombstone ? nil : text
+        let partition: Int32 = hashed?.partition(of: key) ?? partition
+        if !isAborted { hashed?.send(value, of: key) }
         if let producer, !isAborted { commits[producer] = (key, value) }
         let filling = [UInt8](repeating: 0, count: recordCount % 11 == 0 ? 1100 : 0)
         let headers: [(name: String, value: [UInt8]?)] =
@@ -132,7 +144,12 @@ final class SimulatedKeyWriter: @unchecked Sendable {
                 transactionalID: producer == nil ? nil : transactionalID)
             return EncodedRequest(request) { ProduceAnswer($0.response).error == .none }
         } done: { [self] isWritten in
-            if isWritten != true { routes[topic.name] = nil }
+            if isWritten != true {
+                routes[TopicPartition(topic.name, partition)] = nil
+                hashed?.refresh()
+            } else if producer == nil {
+                hashed?.acknowledge(value, of: key)
+            }
             done(isWritten == true)
         }
     }
@@ -143,9 +160,9 @@ final class SimulatedKeyWriter: @unchecked Sendable {
         _ make: @escaping @Sendable (Timestamp) -> EncodedRequest<Answer>,
         done: @escaping @Sendable (Answer?) -> Void
     ) {
-        guard let address = routes[topic.name]?.address else {
+        guard let address = routes[TopicPartition(topic.name, partition)]?.address else {
             return stage.findLeader(of: partition, of: topic) { [self] found in
-                routes[topic.name] = found
+                routes[TopicPartition(topic.name, partition)] = found
                 found == nil ? done(nil) : send(to: partition, of: topic, make, done: done)
             }
         }

@@ -25,6 +25,8 @@ struct NewestRecords {
     }
 
     private(set) var byKey: [String: Newest] = [:]
+    /// All committed records, in their order.
+    private(set) var all: [(key: String, record: Newest)] = []
     /// A record that its writer has aborted, and that the replica serves as committed.
     private(set) var aborted: Offset?
 
@@ -60,7 +62,8 @@ struct NewestRecords {
             guard let key = record.key else { return true }
             let newest = Newest(record, at: base.advanced(by: record.offsetDelta))
             if newest.value == SimulatedKeyWriter.abortedValue { aborted = newest.offset }
-            byKey[String(decoding: key.array, as: UTF8.self)] = newest
+            all.append((String(decoding: key.array, as: UTF8.self), newest))
+            byKey[all[all.count - 1].key] = newest
             return true
         }
     }
