@@ -1,0 +1,250 @@
+"""Merged tables: the engines of `strom.merge`, and what their two topics share."""
+
+import collections
+import json
+import random
+import shutil
+from decimal import Decimal
+
+import pyarrow
+import pytest
+from api.record_cases import create, read_all, served, stored, write
+from api.row_cases import EAGER, Topic, lake_of, logical, record, tuples
+from confluent_kafka import Producer
+from engines.shells import brokers
+from lib.api import Api
+from lib.cluster import until
+from lib.commands import run, said, strom
+
+from . import rows
+
+OPTIONAL = ["null", "long"]
+FIELDS = {"id": "long", "v": OPTIONAL, "n": OPTIONAL, "m": OPTIONAL}
+
+
+def combined(function, old, new):
+    return old if new is None else new if old is None else function(old, new)
+
+
+#: The new row, from an old one and a change; each is (v, n, m).
+ENGINES = {
+    "last": lambda old, new: new,
+    "first": lambda old, new: old,
+    "versioned:v": lambda old, new: new if new[0] >= old[0] else old,
+    "partial": lambda old, new: tuple(map(combined, [lambda _, later: later] * 3, old, new)),
+    "aggregate:max(v),sum(n),first(m)": lambda old, new: tuple(map(combined, [max, int.__add__, lambda first, _: first], old, new)),
+}
+
+
+def caught_up(api, name):
+    return until(lambda: (merging := api.get(f"/topics/{name}")["merging"])["lag"] == 0 and merging, "the merging", 120)
+
+
+def status(api):
+    return run(api.broker, "cluster", "status").stdout
+
+
+class MergedTable(Topic):
+    def __init__(self, api, name, engine, dice, *settings):
+        super().__init__(api, name, FIELDS, f"strom.merge={engine}", "strom.changes=true", "strom.lake=iceberg", *settings, key=["id"], partitions=3)
+        self.rule, self.dice, self.model = ENGINES[engine], dice, {}
+
+    def change(self, count, aborts=False):
+        producer = Producer({"bootstrap.servers": self.api.broker.bootstrap, "partitioner": "murmur2_random", "transactional.id": self.name, "log_level": 0})
+        producer.init_transactions(120)
+        producer.begin_transaction()
+        model = dict(self.model)
+        for _ in range(count):
+            k, new = self.dice.randrange(30), (self.dice.randrange(20), *(self.dice.choice([None, self.dice.randrange(100)]) for _ in "nm"))
+            deletes = self.dice.random() < 0.1
+            producer.produce(f"{self.name}__in", key=self.key({"id": k}), value=None if deletes else self.value(dict(zip(FIELDS, (k, *new)))))
+            model[k] = None if deletes else new if model.get(k) is None else self.rule(model[k], new)
+        producer.flush(120)
+        (producer.abort_transaction if aborts else producer.commit_transaction)(120)
+        self.model = self.model if aborts else model
+
+    def check(self):
+        wanted = sorted(((k, *row) for k, row in self.model.items() if row), key=repr)
+        until(lambda: rows(self.api, self.name, *FIELDS) == (wanted, ""), "the model's rows", 120)
+        caught_up(self.api, self.name)
+        assert rows(self.api, self.name, *FIELDS) == (wanted, "")
+        assert self.look_up(["__key_decoded.id"], [[k] for k in range(30)], columns="id,v") == sorted(row[:2] for row in wanted)
+        counts = collections.Counter()
+        for partition in range(3):
+            start = 0
+            while start < self.describe()["partitions"][partition]["endOffset"]:
+                page, start = self.page(partition=partition, changes="true", columns="__change,id,v,n,m", **{"from": start})
+                for change, *row in tuples(page):
+                    counts[tuple(row)] += 1 if change[0] == "+" else -1
+        assert sorted(counts.elements(), key=repr) == wanted, "the old rows"
+        until(lambda: run(self.api.broker, "lake", "flush", self.name).returncode == 0, "a flush")
+        assert sorted(tuples(pyarrow.table(lake_of(self.api).sql(f"SELECT id, v, n, m FROM lake.strom.{self.name}"))), key=repr) == wanted, "the lake"
+
+    def live(self, restart):
+        self.change(200)
+        self.change(50, aborts=True)
+        self.check()
+        self.change(200)
+        restart()
+        self.change(100)
+        self.check()
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_an_engine_equals_its_model_through_an_abort_a_kill_and_a_lost_index(api, seed, engine):
+    def restart():
+        api.broker.end()
+        shutil.rmtree(f"{api.broker.data}/key-index")
+        api.broker.start()
+
+    MergedTable(api, engine.split(":")[0], engine, random.Random(seed)).live(restart)
+
+
+def test_a_diskless_table_does_too(seed, tmp_path):
+    with served(*EAGER, f"strom.tier=file://{tmp_path}") as api:
+        MergedTable(api, "sums", list(ENGINES)[-1], random.Random(seed), "diskless.enable=true").live(api.broker.restart)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("engine", ENGINES)
+def test_and_one_on_three_brokers_that_are_killed(seed, engine):
+    with brokers(3) as cluster:
+        def restart():
+            for node in cluster.nodes:
+                node.end()
+                node.start()
+
+        MergedTable(Api(cluster.nodes[0]), "table_", engine, random.Random(seed)).live(restart)
+
+
+def send(api, table, *changes):
+    """A change is a key, a value, and perhaps the columns that it names."""
+    write(api, f"{table}__in", [
+        {"key": key, "value": json.dumps(value) if isinstance(value, dict) else value, "headers": [("strom.columns", each) for each in columns]}
+        for key, value, *columns in changes], partitioner="murmur2_random", enable_idempotence=True)
+    caught_up(api, table)
+    return [value and (json.loads(value) if value[0] else value) for _, _, _, value, _ in stored(api, table)]
+
+
+def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):
+    create(api, "wide", 1, "strom.merge=partial")
+    assert send(api, "wide", ("k", {"name": "Ada"}), ("k", {"city": "Oslo", "name": None}), ("k", {"name": "ignored", "city": None}, "city"),
+                ("k", None, "name"), ("k", None), ("other", None, "name")) == [
+        {"name": "Ada"}, {"name": "Ada", "city": "Oslo"}, {"name": "Ada", "city": None}, {"name": None, "city": None}, None]
+
+
+def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
+    price = logical("bytes", "decimal", precision=6, scale=2)
+    topic = Topic(api, "versions", {"id": "long", "total": price}, "strom.merge=aggregate:sum(total)")
+    newer = record("Row", id="long", total=price)
+    newer["fields"].append({"name": "city", "type": ["null", "string"], "default": None})
+    later = topic.encoder("value", newer)
+    send(api, "versions", ("k", topic.value({"id": 1, "total": Decimal("1.25")})), ("k", later({"id": 1, "total": Decimal("-3.50"), "city": "Oslo"})),
+         ("k", topic.value({"id": 1, "total": Decimal("0.05")})), ("k", topic.value({"id": 1, "total": Decimal("-9999.99")})))
+    assert rows(api, "versions", "total", "city")[0] == [(Decimal("-2.20"), "Oslo")]
+    assert "the sum does not fit" in status(api)
+
+
+def test_a_change_that_cannot_be_merged_is_skipped_with_an_alert(api):
+    create(api, "counted", 1, "strom.merge=aggregate:sum(n)")
+    assert send(api, "counted", ("k", {"n": 1}), ("k", "no JSON"), ("k", {"n": "text"}), ("k", {"n": 0.5})) == [{"n": 1}, {"n": 1.5}]
+    assert "the change at offset 2 of counted-0 was skipped" in status(api)
+
+
+def test_deletes_can_be_ignored(api):
+    create(api, "kept", 1, "strom.merge=last", "strom.deletes=ignore")
+    assert send(api, "kept", ("k", {"n": 1}), ("k", None), ("k", {"n": 2})) == [{"n": 1}, {"n": 2}]
+    assert api.get("/topics/kept/table")["deletes"] is False
+
+
+def test_commands_and_the_api_show_and_write_one_table(api):
+    create(api, "shown", 2, "strom.merge=partial")
+    assert "shown__in" not in strom(api.broker, "topic", "list") + str(api.get("/topics")) and "shown__in" in strom(api.broker, "topic", "list", "--internal")
+    api.post("/topics/shown/records", {"records": [{"key": "k", "value": {"a": 1}}]})
+    strom(api.broker, "produce", "shown", "--key", "k", text='{"b":2}\n')
+    caught_up(api, "shown")
+    assert rows(api, "shown", "__value")[0] == [(b'{"a":1,"b":2}',)]
+    assert "from shown__in, 0 offsets behind" in strom(api.broker, "topic", "describe", "shown")
+    assert api.get("/topics/shown/table")["writeTo"] == "shown__in"
+    api.patch("/topics/shown/configs", {"configs": {"max.message.bytes": "5000"}})
+    assert api.get("/topics/shown__in")["configs"]["max.message.bytes"] == "5000"
+    api.delete("/topics/shown")
+    api.get("/topics/shown__in", status=404)
+
+
+def test_what_cannot_work_is_refused_with_the_reason(api):
+    create(api, "taken__in")
+    create(api, "fixed", 2, "strom.merge=last")
+    for words, command in [
+        ("needs the name taken__in", "create taken --config strom.merge=last"), ("versioned:FIELD", "create new --config strom.merge=newest"),
+        ("cleanup.policy=compact", "create new --config strom.merge=last --config cleanup.policy=delete"),
+        ("created with strom.merge", "create new --config strom.deletes=ignore"), ("only to a new topic", "alter taken__in --config strom.merge=last"),
+        ("cannot change", "alter fixed --config strom.keys.partitioner=crc32"), ("Change them there", "alter fixed__in --config retention.ms=1"),
+        ("keep their number", "alter fixed --partitions 4"), ("keep their number", "rescale fixed --partitions 4"), ("is deleted with it", "delete fixed__in"),
+    ]:
+        assert words in said(api.broker, "topic", *command.split(), succeeds=False), command
+    for topic, partitioner, key, error in ("fixed", "murmur2_random", "k", "POLICY"), ("fixed__in", "murmur2_random", None, "INVALID_RECORD"), ("fixed__in", "random", "k", "INVALID_RECORD"):
+        with pytest.raises(AssertionError, match=error):
+            write(api, topic, [{"key": key, "value": "v"}] * 50, partitioner=partitioner, sticky_partitioning_linger_ms=0)
+
+
+def test_a_mask_of_the_table_covers_its_input():
+    with served("strom.api.masked.fields=people:value.pin") as api:
+        create(api, "people", 1, "strom.merge=partial")
+        send(api, "people", ("k", {"pin": 4711, "name": "Ada"}))
+        for topic in "people", "people__in":
+            assert "Ada" in (text := str(read_all(api, f"/topics/{topic}/records"))) and "4711" not in text
+
+
+def test_the_rights_of_the_table_decide_about_its_input():
+    def may_write(table):
+        return run(api.broker, "produce", f"{table}__in", "--key", "k", text="{}\n").returncode == 0
+
+    def add(permission, user, topic):
+        strom(api.broker, "acl", "add", f"--{permission}-principal", f"User:{user}", "--operation", "write", "--topic", topic)
+
+    with served("allow.everyone.if.no.acl.found=true", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as api:
+        for table in "allowed", "closed", "denied":
+            create(api, table, 1, "strom.merge=partial")
+            add("allow", "ann" if table == "closed" else "ANONYMOUS", table)
+        add("allow", "ANONYMOUS", "closed__in")
+        add("deny", "ANONYMOUS", "denied__in")
+        assert [may_write(table) for table in ("allowed", "closed", "denied")] == [True, False, False]
+
+
+def test_retention_trims_the_input_but_keeps_what_is_not_merged(api):
+    create(api, "trimmed", 1, "strom.merge=aggregate:sum(n)", "retention.ms=1", "segment.ms=1")
+    for _ in range(4):
+        send(api, "trimmed", *[("k", {"n": 1})] * 250)
+    until(lambda: api.get("/topics/trimmed__in")["partitions"][0]["first"] > 0, "retention")
+    assert rows(api, "trimmed", "__value")[0] == [(b'{"n":1000}',)]
+
+
+def test_a_mirror_copies_both_topics_and_merges_when_it_is_finished(api):
+    create(api, "moved", 1, "strom.merge=aggregate:sum(n)")
+    send(api, "moved", ("k", {"n": 1}), ("k", {"n": 2}))
+    with served() as target:
+        origin = ("--from", api.broker.bootstrap, "moved", "moved__in")
+        assert "only together" in said(target.broker, "mirror", *origin[:-1], "--until-caught-up", succeeds=False)
+        strom(target.broker, "mirror", *origin, "--until-caught-up")
+        strom(target.broker, "mirror", "finish", *origin)
+        assert send(target, "moved", ("k", {"n": 4})) == [{"n": 1}, {"n": 3}, {"n": 7}]
+
+
+def test_a_table_stops_when_its_input_loses_records_and_goes_on_when_it_is_resumed():
+    with brokers(1) as cluster:
+        first, second, third = cluster.nodes[0], cluster.join(), cluster.join()
+        api = Api(first)
+        strom(first, "topic", "create", "sums", "--partitions", "1", "--config", "strom.merge=aggregate:sum(n)", "--config", "min.insync.replicas=1")
+        for topic, nodes in ("sums", [first]), ("sums__in", [second, third]):
+            strom(first, "topic", "reassign", topic, "--to", ",".join(str(each.node) for each in nodes))
+            until(lambda topic=topic, nodes=nodes: sorted(api.get(f"/topics/{topic}")["partitions"][0]["inSync"]) == [each.node for each in nodes], "the move")
+        third.end()
+        assert send(api, "sums", ("k", {"n": 1}), ("k", {"n": 2})) == [{"n": 1}, {"n": 3}]
+        second.end()
+        third.start()
+        until(lambda: run(first, "topic", "elect", "sums__in", "--unclean") and "strom topic resume sums" in status(api), "the alert", 60, 0.2)
+        assert "has stopped" in strom(third, "topic", "describe", "sums")
+        assert "1 partition resumed" in strom(third, "topic", "resume", "sums")
+        assert send(api, "sums", ("k", {"n": 4})) == [{"n": 1}, {"n": 3}, {"n": 7}]
+        until(lambda: "resume" not in status(api), "the end of the alert")

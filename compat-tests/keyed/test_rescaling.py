@@ -1,0 +1,197 @@
+"""`strom topic rescale`, with producers and consumers that know nothing of it."""
+
+import contextlib
+import json
+import random
+import threading
+from types import SimpleNamespace
+
+import pytest
+from api.record_cases import create, served, write
+from api.row_cases import EAGER
+from confluent_kafka import AcknowledgeType, Consumer, Producer, TopicPartition
+from engines.shells import brokers
+from lib.api import Api
+from lib.cluster import until
+from lib.commands import run, said, strom
+from queues.crew import Crew
+
+from . import rows, write_as_java
+from .model import KeyedTopic
+
+HASHED = ("cleanup.policy=compact", "strom.keys.partitioner=murmur2")
+
+
+def rescale(api, topic, count, *options):
+    return json.loads(strom(api.broker, "topic", "rescale", topic, "--partitions", str(count), "--registry", api.url, "--json", *options, seconds=180))
+
+
+def producer_of(api, **settings):
+    return Producer({"bootstrap.servers": api.broker.bootstrap, "partitioner": "murmur2_random", "enable.idempotence": True, "log_level": 0} | settings)
+
+
+def fill(api, topic, count, value="old"):
+    write_as_java(api, topic, [{"key": f"key {n}", "value": value} for n in range(count)])
+
+
+def grow(topic, restart):
+    """The model knows a key's row only by its last write, as a reader does after a rescaling."""
+    def write_and_check(count):
+        topic.write_at_random(count, 0)
+        topic.write_at_random(10, 0, aborts=True)
+        topic.last = {(None, k): (0, n) for k, n in topic.newest.items()}
+        topic.check()
+
+    topic.configure({"strom.keys.partitioner": "murmur2"})
+    write_and_check(100)
+    for count in 4, 12:
+        rescale(topic.api, topic.name, count, "--no-wait")
+        restart()
+        assert rescale(topic.api, topic.name, count)["partitions"] == count
+        topic.check()
+        write_and_check(15)
+    if "strom.lake" in topic.settings:
+        strom(topic.api.broker, "lake", "verify", topic.name)
+    topic.configure({"delete.retention.ms": "0"})
+    topic.forget_history()
+    topic.check()
+
+
+@pytest.mark.parametrize("settings", ["compacted", "indexed", "changes"])
+def test_every_reader_gives_each_key_once_after_two_rescalings_and_kills(api, seed, settings):
+    def restart():
+        api.broker.end()
+        api.broker.start()
+
+    grow(KeyedTopic(api, f"grown_{settings}", settings, "avro", 2, random.Random(seed)), restart)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("settings", ["compacted", "indexed", "changes"])
+def test_it_also_does_on_three_brokers(seed, settings):
+    with brokers(3) as cluster:
+        dice = random.Random(seed)
+
+        def restart():
+            (node := dice.choice(cluster.nodes)).end()
+            node.start()
+
+        grow(KeyedTopic(Api(cluster.nodes[0]), "grown", settings, "avro", 2, dice), restart)
+
+
+def test_a_diskless_topic_is_rescaled(tmp_path):
+    with served(*EAGER, f"strom.tier=file://{tmp_path}") as api:
+        create(api, "diskless", 1, *HASHED, "diskless.enable=true")
+        fill(api, "diskless", 50)
+        rescale(api, "diskless", 3)
+        fill(api, "diskless", 20, "new")
+        api.broker.restart()
+        assert until(lambda: rows(api, "diskless", "__value"), "the rows") == ([(b"new",)] * 20 + [(b"old",)] * 30, "")
+
+
+def test_a_producer_that_goes_on_loses_nothing_and_readers_see_each_key_once_meanwhile(api):
+    create(api, "busy", 2, *HASHED)
+    fill(api, "busy", 200, "0")
+    producer, acknowledged, is_over = producer_of(api), {}, threading.Event()
+
+    def produce():
+        number = 0
+        while not is_over.is_set():
+            number += 1
+            for n in range(200):
+                producer.produce("busy", key=f"key {n}", value=str(number), on_delivery=lambda error, sent: error or acknowledged.update({sent.key(): sent.value()}))
+            producer.flush(60)
+
+    (thread := threading.Thread(target=produce)).start()
+    try:
+        rescale(api, "busy", 6, "--no-wait")
+        while len(api.get("/topics/busy")["partitions"]) < 6:
+            with contextlib.suppress(Exception):
+                found = None
+                found = rows(api, "busy", "__key")[0]
+            assert found is None or len(found) == len(set(found)) == 200
+        until(lambda: all(each["end"] > 200 + max(api.get("/topics/busy/table")["rescalings"][0]["endOffsets"]) for each in api.get("/topics/busy")["partitions"]), "records in the new places")
+    finally:
+        is_over.set()
+        thread.join()
+    assert rows(api, "busy", "__key", "__value") == (sorted(acknowledged.items(), key=repr), "")
+
+
+def test_a_group_that_begins_at_the_end_skips_nothing(api):
+    create(api, "followed", 1, *HASHED)
+    fill(api, "followed", 40, "read")
+    settings = {"bootstrap.servers": api.broker.bootstrap, "group.id": "followers", "auto.offset.reset": "latest"}
+    with contextlib.closing(Consumer(settings)) as consumer:
+        consumer.commit(offsets=[TopicPartition("followed", 0, 40)], asynchronous=False)
+    fill(api, "followed", 40, "before")
+    rescale(api, "followed", 3)
+    fill(api, "followed", 40, "after")
+    assert api.get("/groups/followers")["lag"] == 3 * 40 + 40
+    seen = set()
+    with contextlib.closing(Consumer(settings)) as consumer:
+        consumer.subscribe(["followed"])
+        until(lambda: seen.update((each.key(), each.value()) for each in consumer.consume(100, 0.1)) or len(seen) >= 80, "all records")
+    assert seen == {(f"key {n}".encode(), value) for n in range(40) for value in (b"before", b"after")}
+
+
+def test_a_share_group_skips_nothing_either(api):
+    create(api, "queue", 1, *HASHED)
+    strom(api.broker, "config", "set", "--group", "workers", "share.auto.offset.reset=earliest")
+    queue = SimpleNamespace(to=api.broker.bootstrap, group="workers", topic="queue")
+    fill(api, "queue", 20, "done")
+    with Crew(queue) as crew:
+        crew.await_accepted(20)
+    fill(api, "queue", 20, "before")
+    rescale(api, "queue", 2)
+    wanted = {(f"key {n}".encode(), b"before") for n in range(20)}
+    with Crew(queue, work=lambda _: AcknowledgeType.REJECT) as crew:
+        until(lambda: any(each.partition() == 1 for each in crew.messages) and {(each.key(), each.value()) for each in crew.messages} == wanted, "the records", 60)
+
+
+def test_a_key_that_has_left_is_refused_even_as_a_tombstone_and_an_old_plan_is_gone(api):
+    create(api, "left", 1, *HASHED)
+    fill(api, "left", 20)
+    plan = api.get("/topics/left/table")["topicId"]
+    rescale(api, "left", 2)
+    moved = next(key for partition, key in rows(api, "left", "__partition", "__key")[0] if partition == 1)
+    for value in "late", None:
+        with pytest.raises(AssertionError, match="INVALID_RECORD"):
+            write(api, "left", [{"key": moved, "value": value, "partition": 0}])
+    assert rows(api, "left", "__value")[0] == [(b"old",)] * 20
+    assert "rescaled to 2" in api.get("/topics/left/partitions/0/rows", status=410, topicId=plan)["message"]
+
+
+def test_an_open_transaction_puts_the_switch_off_and_the_rescaling_can_be_cancelled(api):
+    create(api, "held", 1, *HASHED)
+    producer = producer_of(api, **{"transactional.id": "holder"})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    for n in range(20):
+        producer.produce("held", key=f"key {n}", value="v")
+    producer.flush(60)
+    for count in 2, 3:
+        rescale(api, "held", count, "--no-wait")
+        until(lambda: "waiting for open transactions" in strom(api.broker, "topic", "describe", "held"), "the wait")
+        assert len(api.get("/topics/held")["partitions"]) == 1
+        if count == 2:
+            assert "cancelled; it has 1 partition" in strom(api.broker, "topic", "rescale", "held", "--cancel")
+    producer.commit_transaction(60)
+    assert rescale(api, "held", 3)["partitions"] == 3
+    assert len(found := rows(api, "held", "__partition")[0]) == 20 and len(set(found)) == 3
+
+
+def test_a_dry_run_changes_nothing_and_what_cannot_work_is_refused(api):
+    create(api, "planned", 2, *HASHED)
+    fill(api, "planned", 100)
+    assert rescale(api, "planned", 8, "--dry-run")["copiedRecords"] == 75 and "rescaling" not in api.get("/topics/planned")
+    create(api, "guessed", 2, HASHED[0])
+    create(api, "expiring", 2, HASHED[1])
+    create(api, "misplaced", 2, HASHED[0])
+    write(api, "misplaced", [{"key": f"key {n}", "value": "v", "partition": 0} for n in range(20)])
+    run(api.broker, "topic", "alter", "misplaced", "--config", HASHED[1], code=0)
+    for words, command in [
+        ("another multiple", "rescale planned --partitions 3"), ("strom.keys.partitioner", "rescale guessed --partitions 4"),
+        ("cleanup.policy=compact", "rescale expiring --partitions 4"), ("repair-keys", "rescale misplaced --partitions 4"),
+        ("not being rescaled", "rescale planned --cancel"), ("topic rescale", "alter planned --partitions 4"),
+    ]:
+        assert words in said(api.broker, "topic", *command.split(), succeeds=False), command
