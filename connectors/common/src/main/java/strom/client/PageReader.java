@@ -10,6 +10,7 @@ public final class PageReader {
      *
      * @param end that of the partition, or 0 if the broker is older than 0.4.0
      * @param missedOffsets how many it has passed over because they are gone
+     * @param children the ranges to which keys have moved in a rescaling; the reader must take them
      */
     public record Page(
             List<Object[]> rows,
@@ -17,7 +18,8 @@ public final class PageReader {
             long end,
             long skippedRows,
             long missedOffsets,
-            int byteCount) {}
+            int byteCount,
+            List<RowRange> children) {}
 
     private final RowScan scan;
     private final Api api;
@@ -47,6 +49,19 @@ public final class PageReader {
      * given time.
      */
     public Page next(int maxWaitMs) {
+        try {
+            return read(maxWaitMs);
+        } catch (StromException error) {
+            List<RowRange> ranges = error.status() == 410 ? scan.follow(range) : List.of();
+            if (ranges.size() < 2) {
+                throw error;
+            }
+            range = ranges.get(0);
+            return new Page(List.of(), range, 0, 0, 0, 0, ranges.subList(1, ranges.size()));
+        }
+    }
+
+    private Page read(int maxWaitMs) {
         Api.Answer answer = api.send("GET", path(maxWaitMs), null, leader);
         UnaryOperator<String> header =
                 name ->
@@ -70,7 +85,8 @@ public final class PageReader {
                 answer.headers().firstValueAsLong("Strom-End-Offset").orElse(0),
                 Long.parseLong(header.apply("Strom-Skipped-Rows")),
                 answer.headers().firstValueAsLong("Strom-Missed-Offsets").orElse(0),
-                answer.body().length);
+                answer.body().length,
+                List.of());
     }
 
     private String path(int maxWaitMs) {
@@ -82,7 +98,7 @@ public final class PageReader {
                 + "/partitions/"
                 + range.partition()
                 + "/rows"
-                + scan.query(scan.fields(), scan.condition())
+                + scan.query(scan.fields(), scan.condition(), range.planId())
                 + "&to="
                 + to
                 + "&maxWaitMs="

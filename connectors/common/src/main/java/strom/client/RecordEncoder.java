@@ -1,10 +1,15 @@
 package strom.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Takes rows apart for a topic's records. It encodes their values, but only finds their keys: the
@@ -27,6 +32,16 @@ public final class RecordEncoder implements Serializable {
     private final TopicTable table;
     private final ArrayList<TableField> fields;
 
+    /** The name and the id of the topic that takes the records. */
+    private final String topic;
+
+    private final String topicId;
+
+    /** The values of the header strom.columns for a row and for a delete; null for none. */
+    private byte[] setColumns;
+
+    private byte[] clearedColumns;
+
     /** The positions of the key's fields in a row of a keyed topic. */
     private final int[] keyPositions;
 
@@ -42,6 +57,9 @@ public final class RecordEncoder implements Serializable {
     public RecordEncoder(TopicTable table, List<TableField> fields, Statement statement) {
         statement.check(table);
         this.table = table;
+        TopicTable written = table.written();
+        topic = written.topic();
+        topicId = written.id();
         this.fields = new ArrayList<>(fields);
         hasPlaces = fields.contains(TableField.PARTITION);
         List<TableField> key = table.key();
@@ -60,6 +78,54 @@ public final class RecordEncoder implements Serializable {
             }
         }
         values = statement == Statement.DELETE ? null : new ValueEncoder(table, fields);
+    }
+
+    /**
+     * Lets each row change only these columns, if the table merges columns. Without this call it
+     * changes those that are not null.
+     *
+     * @param isPartial whether a delete only clears them, so that other writers keep their columns
+     */
+    public RecordEncoder changing(List<TableField> columns, boolean isPartial) {
+        if (table.mergesColumns()) {
+            setColumns = header(columns.stream());
+            clearedColumns =
+                    isPartial
+                            ? header(columns.stream().filter(each -> !table.key().contains(each)))
+                            : null;
+        }
+        return this;
+    }
+
+    private byte[] header(Stream<TableField> columns) {
+        List<Column> known =
+                table.columns("value").isEmpty() ? table.declared() : table.columns("value");
+        return columns.mapToInt(each -> Column.find(known, each.name()))
+                .filter(position -> position >= 0)
+                .mapToObj(known::get)
+                .map(each -> each.sourceNames().stream().reduce(each.name(), (old, name) -> name))
+                .collect(Collectors.joining(","))
+                .getBytes(UTF_8);
+    }
+
+    /** Returns a record with the header that names its columns, if it needs one. */
+    RecordWriter.Outgoing namingColumns(RecordWriter.Outgoing record) {
+        byte[] names = record.value() == null ? clearedColumns : setColumns;
+        if (names == null) {
+            return record;
+        }
+        List<Map.Entry<String, byte[]>> headers = new ArrayList<>(record.headers());
+        headers.add(Map.entry("strom.columns", names));
+        return new RecordWriter.Outgoing(
+                record.partition(), record.timestamp(), record.key(), record.value(), headers);
+    }
+
+    String topic() {
+        return topic;
+    }
+
+    String topicId() {
+        return topicId;
     }
 
     public TopicTable table() {

@@ -67,7 +67,7 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
                             Api.topicPath(stage.topic()) + "/configs/preview",
                             Map.of("configs", Map.of(LAKE, lake)));
         }
-        new PageReader(scan(stage), new RowRange(0, 0, 0, -1, "")).next(0);
+        new PageReader(scan(stage), new RowRange(0, 0, 0, -1, "", stage.planId())).next(0);
     }
 
     private static RowScan scan(TopicTable source) {

@@ -52,8 +52,8 @@ public final class RowProducer implements AutoCloseable {
     /** Begins a transaction, unless its id is null. The thread's class loader has the plug-ins. */
     public RowProducer(RecordEncoder encoder, String transactionalId, Listener listener) {
         TopicTable table = encoder.table();
-        topic = table.topic();
-        topicId = table.id();
+        topic = encoder.topic();
+        topicId = encoder.topicId();
         this.encoder = encoder;
         this.listener = listener;
         values = encoder.values();
@@ -120,7 +120,7 @@ public final class RowProducer implements AutoCloseable {
     }
 
     private void produce(RecordWriter.Outgoing record) {
-        writer.send(topic, record, receipt);
+        writer.send(topic, encoder.namingColumns(record), receipt);
         listener.sent(length(record.key()) + length(record.value()));
     }
 

@@ -136,7 +136,39 @@ public record RowScan(
                             from,
                             condition.admits(each.index()) ? to : from,
                             snapshot,
-                            ""));
+                            "",
+                            located.planId()));
+        }
+        return ranges;
+    }
+
+    /**
+     * Returns the ranges of a stream for the partitions that were added behind the known ones. The
+     * children of a rescaling are not among them, because the readers of their parents take them.
+     */
+    public List<RowRange> planAdded(int knownCount) {
+        TopicTable now = locate(EARLIEST);
+        List<Rescaling> steps = now.rescalingsSince(now.id());
+        return plan(now, EARLIEST, false).stream()
+                .limit(steps.isEmpty() ? Integer.MAX_VALUE : steps.get(0).from())
+                .skip(knownCount)
+                .map(
+                        each ->
+                                new RowRange(
+                                        each.partition(),
+                                        each.from(),
+                                        each.to(),
+                                        each.snapshot(),
+                                        "",
+                                        now.id()))
+                .toList();
+    }
+
+    /** Returns what has become of a range in the rescalings since its plan; itself comes first. */
+    List<RowRange> follow(RowRange range) {
+        List<RowRange> ranges = List.of(range);
+        for (Rescaling step : table.reload(0).rescalingsSince(range.planId())) {
+            ranges = ranges.stream().flatMap(each -> each.split(step).stream()).toList();
         }
         return ranges;
     }
@@ -155,6 +187,10 @@ public record RowScan(
      * the columns include those of the filter.
      */
     String query(List<TableField> columns, Condition filter) {
+        return query(columns, filter, table.id());
+    }
+
+    String query(List<TableField> columns, Condition filter, String planId) {
         String names =
                 columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
         if (Api.escape(names).length() > MAX_NAMES) {
@@ -174,7 +210,7 @@ public record RowScan(
                         : "";
         String twins = new TableKey(table).twinsAmong(columns);
         return "?topicId="
-                + table.id()
+                + planId
                 + "&badRecords="
                 + (options.skipsBadRecords() ? "skip" : "fail")
                 + (twins.isEmpty() ? "" : "&twins=" + Api.escape(twins))

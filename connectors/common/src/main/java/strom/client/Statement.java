@@ -22,11 +22,19 @@ public enum Statement {
                             + " has besides the declared ones. `strom schema infer` gives the topic"
                             + " a schema.");
         }
+        if (this == UPDATE && !table.mergeEngine().matches("|last|partial")) {
+            throw new StromException(
+                    "UPDATE needs strom.merge=last or partial, and "
+                            + table
+                            + " has "
+                            + table.mergeEngine()
+                            + ". Use INSERT.");
+        }
         if (this == DELETE && !table.hasDeletes()) {
             throw new StromException(
                     "Rows of "
                             + table
-                            + " cannot be deleted, because it has strom.deletes=refuse.");
+                            + " cannot be deleted, because it has strom.deletes=refuse or ignore.");
         }
     }
 

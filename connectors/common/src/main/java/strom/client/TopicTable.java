@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -122,7 +123,7 @@ public final class TopicTable implements Serializable {
 
     /** Refuses the state of a reader that has read an earlier topic of this name. */
     public void requireId(String id) {
-        if (!id.equals(id())) {
+        if (!topicIdOf(id).equals(id())) {
             throw new StromException(
                     "The topic "
                             + topic()
@@ -174,7 +175,52 @@ public final class TopicTable implements Serializable {
     }
 
     public String id() {
+        return topicIdOf(planId());
+    }
+
+    /** The topic's id, followed by the number of its partitions once it has been rescaled. */
+    public String planId() {
         return get("topicId").text();
+    }
+
+    static String topicIdOf(String planId) {
+        return planId.replaceFirst("\\..*", "");
+    }
+
+    /** The rescalings that a reader with this plan has not followed, the oldest first. */
+    public List<Rescaling> rescalingsSince(String planId) {
+        int count = planId.contains(".") ? Integer.parseInt(planId.replaceFirst(".*\\.", "")) : 0;
+        return get("rescalings").items().stream()
+                .map(
+                        each ->
+                                new Rescaling(
+                                        (int) each.get("from").number(),
+                                        (int) each.get("to").number(),
+                                        each.get("endOffsets").items().stream()
+                                                .map(Json::number)
+                                                .toList(),
+                                        id() + "." + each.get("to").number()))
+                .filter(step -> step.to() > count)
+                .toList();
+    }
+
+    /** The engine of strom.merge without its arguments; empty unless it is a merged table. */
+    public String mergeEngine() {
+        return get("merge").text().replaceFirst(":.*", "").strip().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether a record changes only some columns of its row. */
+    public boolean mergesColumns() {
+        return mergeEngine().matches("partial|aggregate");
+    }
+
+    /** The topic to which its rows are written. */
+    TopicTable written() {
+        String input = get("writeTo").text();
+        return input.isEmpty()
+                ? this
+                : find(connection, input)
+                        .orElseThrow(() -> new StromException("There is no topic " + input + "."));
     }
 
     /** Whether a record replaces the row of its key. */

@@ -90,7 +90,7 @@ public final class Transactions {
         }
         String path = Api.topicPath(witness.topic());
         Json table = api.find("GET", path + "/table").orElse(new Json(null));
-        if (!table.get("topicId").text().equals(witness.topicId())) {
+        if (!TopicTable.topicIdOf(table.get("topicId").text()).equals(witness.topicId())) {
             return Fate.LOST;
         }
         Json partition = table.get("partitions").items().get(witness.partition());

@@ -7,7 +7,6 @@ import org.apache.flink.api.connector.source.SplitsAssignment;
 
 import strom.client.Json;
 import strom.client.RowRange;
-import strom.client.RowScan;
 import strom.client.StromException;
 
 import java.util.ArrayList;
@@ -67,8 +66,9 @@ final class PartitionEnumerator
     }
 
     private List<RowRange> plan() {
-        return source.scan()
-                .plan(partitionCount == 0 ? source.start() : RowScan.EARLIEST, source.isBounded());
+        return partitionCount == 0
+                ? source.scan().plan(source.start(), source.isBounded())
+                : source.scan().planAdded(partitionCount);
     }
 
     private void take(List<RowRange> ranges, Throwable error) {
@@ -80,17 +80,14 @@ final class PartitionEnumerator
                             + error.getMessage(),
                     error);
         }
-        if (ranges.size() <= partitionCount) {
+        int count = ranges.isEmpty() ? 0 : ranges.get(ranges.size() - 1).partition() + 1;
+        if (count <= partitionCount) {
             return;
         }
         ranges.stream()
-                .skip(partitionCount)
-                .filter(range -> !range.isDone())
-                .forEach(
-                        range ->
-                                unassigned.add(
-                                        new PartitionSplit(source.scan().table().id(), range)));
-        partitionCount = ranges.size();
+                .filter(range -> range.partition() >= partitionCount && !range.isDone())
+                .forEach(range -> unassigned.add(new PartitionSplit(range)));
+        partitionCount = count;
         context.registeredReaders().keySet().forEach(this::addReader);
     }
 

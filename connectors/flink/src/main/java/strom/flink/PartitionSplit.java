@@ -7,8 +7,8 @@ import strom.client.RowRange;
 
 import java.util.Map;
 
-/** What is left to read of a partition of the topic with this id. */
-record PartitionSplit(String topicId, RowRange range) implements SourceSplit {
+/** What is left to read of a partition. */
+record PartitionSplit(RowRange range) implements SourceSplit {
     @Override
     public String splitId() {
         return Integer.toString(range.partition());
@@ -17,7 +17,7 @@ record PartitionSplit(String topicId, RowRange range) implements SourceSplit {
     Object json() {
         return Map.of(
                 "topicId",
-                topicId,
+                range.planId(),
                 "partition",
                 range.partition(),
                 "from",
@@ -32,12 +32,12 @@ record PartitionSplit(String topicId, RowRange range) implements SourceSplit {
 
     static PartitionSplit of(Json json) {
         return new PartitionSplit(
-                json.get("topicId").text(),
                 new RowRange(
                         (int) json.get("partition").number(),
                         json.get("from").number(),
                         json.get("to").number(),
                         json.get("snapshot").number(),
-                        json.get("logVersion").text()));
+                        json.get("logVersion").text(),
+                        json.get("topicId").text()));
     }
 }

@@ -196,6 +196,8 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         split.nextRow = 0;
         emitting = null;
         splits.remove(split);
+        // In this task, the later changes of a key that has moved stay behind its earlier ones.
+        page.children().stream().filter(child -> !child.isDone()).forEach(this::add);
         if (split.range.isDone()) {
             output.releaseOutputForSplit(split.id());
         } else {
@@ -222,13 +224,17 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     @Override
     public void addSplits(List<PartitionSplit> added) {
         for (PartitionSplit each : added) {
-            scan.table().requireId(each.topicId());
-            Progress split = new Progress();
-            split.reader = new PageReader(scan, each.range());
-            split.range = each.range();
-            splits.add(split);
+            scan.table().requireId(each.range().planId());
+            add(each.range());
         }
         wake();
+    }
+
+    private void add(RowRange range) {
+        Progress split = new Progress();
+        split.reader = new PageReader(scan, range);
+        split.range = range;
+        splits.add(split);
     }
 
     @Override
@@ -257,9 +263,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     public List<PartitionSplit> snapshotState(long checkpoint) {
         splits.forEach(split -> note(split.range));
         uncommitted.put(checkpoint, Map.copyOf(offsets));
-        return splits.stream()
-                .map(split -> new PartitionSplit(scan.table().id(), split.range))
-                .toList();
+        return splits.stream().map(split -> new PartitionSplit(split.range)).toList();
     }
 
     @Override

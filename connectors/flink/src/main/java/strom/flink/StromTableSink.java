@@ -37,7 +37,6 @@ import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +56,9 @@ final class StromTableSink
     private final ResolvedSchema schema;
     private final Configuration options;
     private SinkColumns columns;
+
+    /** The columns that the statement names; null if it writes whole rows. */
+    private List<String> named;
 
     StromTableSink(OpenedTable opened) {
         this.opened = opened;
@@ -89,6 +91,7 @@ final class StromTableSink
                 throw Statement.changedKey(table, column.getName());
             }
         }
+        named = updated.stream().map(Column::getName).toList();
         columns.requireAllFields(table);
         return columns;
     }
@@ -105,7 +108,8 @@ final class StromTableSink
         // does.
         ChangelogMode.Builder upserts = ChangelogMode.newBuilder();
         ChangelogMode.upsert().getContainedKinds().forEach(upserts::addContainedKind);
-        return table.isKeyed()
+        // An aggregate would count the new row of an update on top of the old one.
+        return table.isKeyed() && !table.mergeEngine().equals("aggregate")
                 ? FlinkLine.RUNNING.withBareDeletes(upserts, takesBareKeys())
                 : ChangelogMode.insertOnly();
     }
@@ -142,7 +146,15 @@ final class StromTableSink
     @Override
     public DataStreamSinkProvider getSinkRuntimeProvider(Context context) {
         RowProducer.check(table, prefix() != null, opened.loader());
-        context.getTargetColumns().ifPresent(this::warnOfOtherColumns);
+        if (columns.statement() == Statement.INSERT) {
+            context.getTargetColumns().ifPresent(this::noteNamedColumns);
+        }
+        if (table.mergeEngine().equals("aggregate") && prefix() == null) {
+            LOG.warn(
+                    "After a failure, the sums of {} count some rows twice. Set"
+                            + " 'sink.delivery-guarantee' to exactly-once.",
+                    table);
+        }
         return new DataStreamSinkProvider() {
             @Override
             public DataStreamSink<?> consumeDataStream(
@@ -166,16 +178,20 @@ final class StromTableSink
     }
 
     /** Those who know Fluss expect the other columns to keep their values. */
-    private void warnOfOtherColumns(int[][] named) {
-        List<String> others = new ArrayList<>(schema.getColumnNames());
-        for (int[] path : named) {
-            others.remove(schema.getColumnNames().get(path[0]));
+    private void noteNamedColumns(int[][] paths) {
+        List<String> physical = Definitions.physicalType(schema).getFieldNames();
+        List<String> given =
+                Arrays.stream(paths).map(path -> schema.getColumnNames().get(path[0])).toList();
+        List<String> others = physical.stream().filter(name -> !given.contains(name)).toList();
+        if (given.isEmpty() || others.isEmpty()) {
+            return;
         }
-        others.retainAll(Definitions.physicalType(schema).getFieldNames());
-        if (columns.statement() == Statement.INSERT && table.isKeyed() && !others.isEmpty()) {
+        named = physical.stream().filter(given::contains).toList();
+        if (table.isKeyed() && !table.mergesColumns()) {
             LOG.warn(
                     "The INSERT into {} names only some columns. It replaces whole rows, so {}"
-                            + " become null. UPDATE keeps them.",
+                            + " become null. UPDATE keeps them, and so does a table with"
+                            + " 'strom.merge' = 'partial'.",
                     table,
                     others);
         }
@@ -192,7 +208,10 @@ final class StromTableSink
                         : ReplacingOperator.replaceAtOnce(replacement, input);
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(target, columns.fields(), columns.statement()),
+                        new RecordEncoder(target, columns.fields(), columns.statement())
+                                .changing(
+                                        named == null ? columns.fields() : target.fields(named),
+                                        named != null),
                         columns.converter(),
                         prefix,
                         options.get(StromOptions.IGNORES_LOST));
@@ -237,6 +256,7 @@ final class StromTableSink
     public DynamicTableSink copy() {
         StromTableSink copy = new StromTableSink(opened);
         copy.columns = columns;
+        copy.named = named;
         return copy;
     }
 

@@ -3,8 +3,10 @@ package strom.spark;
 import org.apache.spark.sql.connector.read.streaming.Offset;
 
 import strom.client.Json;
+import strom.client.Rescaling;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,12 +21,12 @@ import java.util.stream.IntStream;
  * none, since a later origin would say that the stream began later.
  */
 final class Position extends Offset {
-    private final String topicId;
+    private final String planId;
     private final List<Long> offsets;
     private final List<String> origins;
 
-    private Position(String topicId, List<Long> offsets, List<String> origins) {
-        this.topicId = topicId;
+    private Position(String planId, List<Long> offsets, List<String> origins) {
+        this.planId = planId;
         this.offsets = offsets;
         this.origins = origins;
     }
@@ -33,7 +35,7 @@ final class Position extends Offset {
     static Position endOf(TopicTable table) {
         List<TopicTable.Partition> partitions = table.partitions();
         return new Position(
-                table.id(),
+                table.planId(),
                 partitions.stream().map(TopicTable.Partition::end).toList(),
                 partitions.stream().map(TopicTable.Partition::origin).toList());
     }
@@ -42,7 +44,7 @@ final class Position extends Offset {
         Json json = Json.parse(text);
         table.requireId(json.get("topicId").text());
         return new Position(
-                table.id(),
+                json.get("topicId").text(),
                 json.get("offsets").items().stream().map(Json::number).toList(),
                 json.get("origins").texts());
     }
@@ -50,11 +52,38 @@ final class Position extends Offset {
     /** A position with other offsets. New partitions take their origins from a newer one. */
     Position at(List<Long> next, Position newer) {
         return new Position(
-                topicId,
+                planId,
                 next,
                 IntStream.range(0, next.size())
                         .mapToObj(index -> (index < partitionCount() ? this : newer).origin(index))
                         .toList());
+    }
+
+    /** The same position in the partitions of a newer one, if the topic was rescaled in between. */
+    Position like(Position newer, TopicTable table) {
+        if (planId.equals(newer.planId) || newer.partitionCount() <= partitionCount()) {
+            return this;
+        }
+        Position moved = this;
+        for (Rescaling step : table.reload(0).rescalingsSince(planId)) {
+            if (step.to() <= newer.partitionCount()) {
+                moved = moved.after(step);
+            }
+        }
+        return moved;
+    }
+
+    private Position after(Rescaling step) {
+        List<Long> next = new ArrayList<>();
+        for (int index = 0; index < step.to(); index++) {
+            int parent = index % step.from();
+            next.add(index == parent ? of(index) : Math.min(of(parent), step.ends().get(parent)));
+        }
+        return new Position(step.planId(), next, origins);
+    }
+
+    String planId() {
+        return planId;
     }
 
     int partitionCount() {
@@ -72,7 +101,7 @@ final class Position extends Offset {
     /** Spark compares positions by this text. */
     @Override
     public String json() {
-        Map<String, Object> members = new TreeMap<>(Map.of("topicId", topicId, "offsets", offsets));
+        Map<String, Object> members = new TreeMap<>(Map.of("topicId", planId, "offsets", offsets));
         if (!origins.stream().allMatch(String::isEmpty)) {
             members.put("origins", origins);
         }

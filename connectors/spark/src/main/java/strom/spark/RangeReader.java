@@ -14,7 +14,9 @@ import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.stream.Stream;
 
@@ -32,7 +34,11 @@ final class RangeReader implements PartitionReader<InternalRow> {
 
     private record Count(String name, long value) implements CustomTaskMetric {}
 
-    private final PageReader pages;
+    private final RowScan scan;
+
+    /** The range, and behind it those to which its keys have moved in a rescaling. */
+    private final Deque<PageReader> readers = new ArrayDeque<>();
+
     private final boolean skipsBadRecords;
     private final TopicTable table;
     private final Column type;
@@ -44,7 +50,6 @@ final class RangeReader implements PartitionReader<InternalRow> {
     private final boolean failsAtDelete;
 
     private Iterator<Object[]> rows = Collections.emptyIterator();
-    private boolean isLastPage;
     private InternalRow current;
     private long skippedRows;
     private long missedOffsets;
@@ -56,11 +61,8 @@ final class RangeReader implements PartitionReader<InternalRow> {
                 table.isKeyed()
                         && scan.mode() == RowScan.Mode.RECORDS
                         && !scan.fields().contains(TableField.CHANGE);
-        pages =
-                new PageReader(
-                        failsAtDelete ? scan.and(TableField.CHANGE) : scan,
-                        input.range(),
-                        input.origin());
+        this.scan = failsAtDelete ? scan.and(TableField.CHANGE) : scan;
+        readers.add(new PageReader(this.scan, input.range(), input.origin()));
         type = SparkTypes.row(scan.fields());
     }
 
@@ -71,14 +73,19 @@ final class RangeReader implements PartitionReader<InternalRow> {
     @Override
     public boolean next() {
         current = null;
-        while (current == null && (rows.hasNext() || !isLastPage)) {
+        while (current == null && (rows.hasNext() || !readers.isEmpty())) {
             if (rows.hasNext()) {
                 current = convert(checked(rows.next()));
                 continue;
             }
-            PageReader.Page page = pages.next(500);
+            PageReader.Page page = readers.getFirst().next(500);
             rows = page.rows().iterator();
-            isLastPage = page.rest().isDone();
+            if (page.rest().isDone()) {
+                readers.removeFirst();
+            }
+            page.children().stream()
+                    .filter(child -> !child.isDone())
+                    .forEach(child -> readers.add(new PageReader(scan, child)));
             skippedRows += page.skippedRows();
             missedOffsets += page.missedOffsets();
         }

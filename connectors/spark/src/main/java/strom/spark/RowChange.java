@@ -80,9 +80,11 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
         RowProducer.check(table, false, Thread.currentThread().getContextClassLoader());
         return new ChangeWrite(
                 new RecordEncoder(
-                        table,
-                        Stream.concat(fields.stream(), RecordEncoder.PLACE.stream()).toList(),
-                        statement(command)),
+                                table,
+                                Stream.concat(fields.stream(), RecordEncoder.PLACE.stream())
+                                        .toList(),
+                                statement(command))
+                        .changing(fields, false),
                 info.schema(),
                 info.metadataSchema().orElseThrow(),
                 table.key().stream().map(TableField::name).toList());

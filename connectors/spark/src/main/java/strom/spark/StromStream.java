@@ -112,9 +112,13 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     /** Each partition gets its share of the limit, and at least one offset. */
     @Override
     public Offset latestOffset(Offset after, ReadLimit limit) {
-        Position from = (Position) after;
-        commitToGroup(from);
+        commitToGroup((Position) after);
         Position end = (Position) latestOffset();
+        Position from = ((Position) after).like(end, scan.table());
+        if (!from.planId().equals(end.planId())) {
+            // The broker that has told the ends has not seen the rescaling yet.
+            return after;
+        }
         int count = Math.max(from.partitionCount(), end.partitionCount());
         long total =
                 IntStream.range(0, count)
@@ -154,21 +158,23 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
      * refuses the offset, or with scan.lost-offsets names the one at which to go on.
      */
     private long beyondEnd(int partition, Position from) {
-        RowRange none = new RowRange(partition, from.of(partition), from.of(partition), -1, "");
+        long offset = from.of(partition);
+        RowRange none = new RowRange(partition, offset, offset, -1, "", from.planId());
         return new PageReader(scan, none, from.origin(partition)).next(0).rest().from();
     }
 
     @Override
     public InputPartition[] planInputPartitions(Offset from, Offset to) {
         Position end = (Position) to;
+        Position begin = ((Position) from).like(end, scan.table());
         return RangeReader.partitions(
                 IntStream.range(0, end.partitionCount())
-                        .mapToObj(index -> input(index, (Position) from, end)));
+                        .mapToObj(index -> input(index, begin, end)));
     }
 
     private static RangeReader.Input input(int partition, Position from, Position to) {
         return new RangeReader.Input(
-                new RowRange(partition, from.of(partition), to.of(partition), -1, ""),
+                new RowRange(partition, from.of(partition), to.of(partition), -1, "", to.planId()),
                 to.origin(partition));
     }
 
