@@ -2,6 +2,7 @@ internal import Bytes
 internal import ClusterBroker
 internal import ClusterMetadata
 internal import ClusterReplication
+internal import Configuration
 internal import KafkaProtocol
 internal import LogEngine
 internal import LogTier
@@ -42,6 +43,7 @@ final class WalChecker {
             guard status.isLeader, status.isOnline else { continue }
             let key = PartitionKey(replica)
             var (known, epoch) = committed[key] ?? (WalPosition(), .none)
+            if isGivenUp(key, in: epoch) { known = WalPosition() }
             try hold(
                 "ZD1",
                 status.leaderEpoch < epoch
@@ -57,6 +59,11 @@ final class WalChecker {
         }
     }
 
+    /// Whether an epoch is that of a child whose rescaling has ended without its switch.
+    private func isGivenUp(_ key: PartitionKey, in epoch: LeaderEpoch) -> Bool {
+        epoch.rawValue < image.topics[key.topic]?.scaling?.firstEpoch(of: key.partition) ?? .min
+    }
+
     /// Deletes the objects that the sweep would delete after its day, and returns the indexes of the others.
     @discardableResult
     func sweep(_ store: SimulatedStore) throws(Breach) -> [Uuid: [Int64: WalIndex]] {
@@ -69,7 +76,7 @@ final class WalChecker {
             return true
         }
         try hold("ZD4", store.misuse == nil, store.misuse ?? "")
-        for (key, known) in committed {
+        for (key, known) in committed where !isGivenUp(key, in: known.epoch) {
             guard let topic = image.topics[key.topic],
                 let partition = topic.partition(key.partition)
             else { continue }
