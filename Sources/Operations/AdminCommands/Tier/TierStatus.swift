@@ -13,7 +13,7 @@ struct TierStatus: ParsableCommand {
         discussion: """
             TIERED are the offsets in the object store. LOCAL is the first offset on the
             disk of the leader. WAITING counts records that are not in the object store
-            yet. The newest segment is never copied, so some always wait.
+            yet. A segment is copied only when it is closed, so some usually wait.
 
             Partitions without tiered storage are left out. With --metrics, the command
             shows the requests and bytes of brokers instead. It takes the certificate

@@ -28,8 +28,8 @@ struct ClusterRestore: ParsableCommand {
 
             Share groups begin at their oldest unfinished record.
 
-            Schemas return as they were at the last catalog. The ids of new ones begin a
-            million higher, so that no id of a lost schema is given again.
+            Schemas return as they were at the last catalog. The ids of new ones begin at
+            least a million higher, so that no id of a lost schema is given again.
 
             It changes no object of the old cluster, so you can try it while that one runs.
             It reads no segment; `strom tier verify` checks them.

@@ -16,7 +16,7 @@ struct LogDumpCommand: ParsableCommand {
         discussion: """
             Takes a data directory, the directory of a partition, or a file. It changes
             nothing and needs no broker. If something is damaged it continues as far as
-            it can, and fails at the end. docs/reference/log-dump.md explains each line.
+            it can, and fails at the end. docs/reference/log-dump.md has an example.
 
             EXAMPLES
               strom log dump strom-data
