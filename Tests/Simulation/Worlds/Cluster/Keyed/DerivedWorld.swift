@@ -127,7 +127,7 @@ package final class DerivedWorld: SeededWorld {
         wantedCount = Int32(
             topic.shownCount * (topic.shownCount == 2 ? world.random.number(in: 2..<4) : 2))
         ask(.rescale)
-        if world.diskless == nil, world.random.happens(0.4) { try stallChild() }
+        if world.diskless == nil, world.random.happens(0.4) { try stallChildren() }
     }
 
     private func ask(_ action: TableAction) {
@@ -137,15 +137,21 @@ package final class DerivedWorld: SeededWorld {
         world.stage.request(request) { _ in }
     }
 
-    /// Leaves a child that has begun to copy without a leader, while its parent goes on and compacts.
-    private func stallChild() throws {
+    /// Leaves the children without a leader when they have begun to copy, while their parents go on and compact.
+    private func stallChildren() throws {
         for _ in 0..<20 where topic?.scaling?.attempt == nil { try world.pass(5) }
-        guard let child = topic?.scaling?.attempt?.children.lowerBound,
-            let node = topic?.partition(child).flatMap({ world.node(withID: $0.leader) })
+        guard let children = topic?.scaling?.attempt?.children,
+            let node = topic?.partition(children.lowerBound).flatMap({
+                world.node(withID: $0.leader)
+            })
         else { return }
-        try move(TopicPartition(Self.name, child), to: [node.id])
-        try world.pass(world.random.number(in: 10..<120))
-        world.note("\(node.name) stays away with partition \(child)")
+        for child in children { try move(TopicPartition(Self.name, child), to: [node.id]) }
+        func hasCopies(_ child: Int32) -> Bool {
+            topic.flatMap { node.broker?.replica(of: $0.id, child) }?.status.endOffset ?? .zero
+                > .zero
+        }
+        for _ in 0..<40 where !children.allSatisfy(hasCopies) { try world.pass(5) }
+        world.note("\(node.name) stays away with the partitions \(children)")
         node.isKeptOff = true
         world.crash(node, .kill)
         for _ in 0..<world.random.number(in: 2..<16) {
@@ -161,6 +167,16 @@ package final class DerivedWorld: SeededWorld {
     private func settle() throws {
         world.note("all faults end")
         try world.recover()
+        // Only in a calm cluster does the lake follow soon enough for tombstones to be purged.
+        if model == nil, world.diskless == nil, let topic, topic.scaling?.attempt == nil,
+            topic.shownCount < 8, world.random.happens(0.5)
+        {
+            try world.pass(1000)
+            wantedCount = 2 * Int32(topic.shownCount)
+            ask(.rescale)
+            try stallChildren()
+            try world.recover()
+        }
         // The writers go on, so that the last switch has them too.
         var round: Int = 0
         try world.wait("the rescaling does not end", breaking: "RS3") {
