@@ -41,7 +41,8 @@ struct IndexChanges {
     /// With a `looseIdentity`, the record may replace a row whose key has other bytes.
     mutating func add(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
-        terms: [[UInt8]], hasFields: Bool, history: ChangeLog? = nil, looseIdentity: [UInt8]? = nil
+        terms: [[UInt8]], hasFields: Bool, isMerged: Bool = false, history: ChangeLog? = nil,
+        looseIdentity: [UInt8]? = nil
     ) {
         guard moveToKey(of: record) else {
             history?.add(
@@ -54,7 +55,12 @@ struct IndexChanges {
         if hasFields || history != nil {
             for entry in IndexEntry.all(in: slot) { enter(entry, history, looseIdentity) }
         } else {
-            batch.merge(place, slot: slot)
+            // A merged table has a key in one partition, and reads its row again with the next change.
+            if isMerged {
+                batch.put(place, slot, isWanted: true)
+            } else {
+                batch.merge(place, slot: slot)
+            }
             if !terms.isEmpty { movePostings(at: place, from: [], to: terms) }
         }
     }

@@ -201,6 +201,7 @@ final class TopicIndexer {
                     firstChange = max(
                         firstChange, replica.compactedEndOfSources(now: broker.wallTime))
                 }
+                let isMerged: Bool = replica.configuration.isMerged
                 var notes: KeyNotes? =
                     replica.configuration.cleanupPolicy.contains(.compact)
                     ? broker.image.topics[topic]?.newNotes(partition) : nil
@@ -214,6 +215,7 @@ final class TopicIndexer {
                     guard changes.hasRoom else { return false }
                     changes.add(
                         record, of: header, mark, terms: terms, hasFields: hasFields,
+                        isMerged: isMerged,
                         history: history, looseIdentity: finder.looseIdentity)
                     if let key = record.key {
                         notes?.add(
