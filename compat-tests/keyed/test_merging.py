@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import pyarrow
 import pytest
-from api.record_cases import create, read_all, served, stored, write
+from api.record_cases import create, read_all, register, request, served, stored, write
 from api.row_cases import EAGER, Topic, lake_of, logical, record, tuples
 from confluent_kafka import Producer
 from engines.shells import brokers
@@ -145,6 +145,43 @@ def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
     assert "the sum does not fit" in status(api)
 
 
+def test_a_row_of_json_takes_a_schema_that_it_fits(api):
+    create(api, "typed", 1, "strom.merge=partial")
+    old, new = (register(api, "typed__in-value", {"type": "object", "properties": {"n": {"type": kind}, "city": {"type": "string"}}}, "JSON")[1] for kind in ("integer", "number"))
+    assert send(api, "typed", ("k", old + b'{"n":1,"city":"Oslo"}'), ("k", new + b'{"n":0.5}'), ("k", None, "city"))[1:] == [new + b'{"n":0.5,"city":"Oslo"}', new + b'{"n":0.5}']
+    with request(api, "/subjects/typed__in-value", method="DELETE") as answer:
+        assert answer.status == 404
+
+
+def test_a_function_of_a_field_that_no_schema_has_raises_the_alert(api):
+    topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)")
+    assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == [] and "the field vists" in status(api)
+
+
+def test_debeziums_delete_ends_the_first_row_of_a_key(api):
+    create(api, "earliest", 1, "strom.merge=first", "strom.lake.unwrap=debezium")
+    assert [each["n"] for each in send(api, "earliest", *[("k", {"op": op, "n": n}) for n, op in enumerate("cudcu")])] == [0, 2, 3]
+
+
+def test_the_commands_and_the_api_write_with_the_declared_hash(api):
+    create(api, "hashed", 5, "strom.merge=last", "strom.keys.partitioner=crc32")
+    strom(api.broker, "produce", "hashed", "-K", ":", text="".join(f"{n}:v\n" for n in range(10)))
+    api.post("/topics/hashed/records", {"records": [{"key": f"{n}", "value": "v"} for n in range(10, 20)]})
+    until(lambda: len(rows(api, "hashed", "__key")[0]) == 20, "all rows")
+
+
+def test_an_input_keeps_the_changes_that_are_not_merged(api):
+    create(api, "waiting", 1, "strom.merge=last")
+    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": "waiting", "log_level": 0})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("waiting__in", key="k", value="v")
+    producer.flush(60)
+    assert "not merged" in said(api.broker, "topic", "delete-records", "waiting__in", "--before", "end", succeeds=False)
+    producer.commit_transaction(60)
+    until(lambda: rows(api, "waiting", "__value")[0] == [(b"v",)], "the row")
+
+
 def test_a_change_that_cannot_be_merged_is_skipped_with_an_alert(api):
     create(api, "counted", 1, "strom.merge=aggregate:sum(n)")
     assert send(api, "counted", ("k", {"n": 1}), ("k", "no JSON"), ("k", {"n": "text"}), ("k", {"n": 0.5})) == [{"n": 1}, {"n": 1.5}]
@@ -155,6 +192,8 @@ def test_deletes_can_be_ignored(api):
     create(api, "kept", 1, "strom.merge=last", "strom.deletes=ignore")
     assert send(api, "kept", ("k", {"n": 1}), ("k", None), ("k", {"n": 2})) == [{"n": 1}, {"n": 2}]
     assert api.get("/topics/kept/table")["deletes"] is False
+    strom(api.broker, "produce", "kept", "-K", ":", "--empty-is-null", "--header", "strom.erase=", text="k:\n")
+    assert send(api, "kept")[-1] is None
 
 
 def test_commands_and_the_api_show_and_write_one_table(api):
@@ -238,10 +277,11 @@ def test_a_table_stops_when_its_input_loses_records_and_goes_on_when_it_is_resum
         strom(first, "topic", "create", "sums", "--partitions", "1", "--config", "strom.merge=aggregate:sum(n)", "--config", "min.insync.replicas=1")
         for topic, nodes in ("sums", [first]), ("sums__in", [second, third]):
             strom(first, "topic", "reassign", topic, "--to", ",".join(str(each.node) for each in nodes))
-            until(lambda topic=topic, nodes=nodes: sorted(api.get(f"/topics/{topic}")["partitions"][0]["inSync"]) == [each.node for each in nodes], "the move")
+            until(lambda nodes=nodes: sorted(api.get("/topics/sums__in")["partitions"][0]["inSync"]) == [each.node for each in nodes], "the move")
         third.end()
         assert send(api, "sums", ("k", {"n": 1}), ("k", {"n": 2})) == [{"n": 1}, {"n": 3}]
         second.end()
+        until(lambda: "partition 0 of sums__in is offline" in strom(first, "topic", "describe", "sums"), "the notice")
         third.start()
         until(lambda: run(first, "topic", "elect", "sums__in", "--unclean") and "strom topic resume sums" in status(api), "the alert", 60, 0.2)
         assert "has stopped" in strom(third, "topic", "describe", "sums")

@@ -121,6 +121,8 @@ extension Replica.State {
             throw .log(.outOfRange(goal, available: startOffset..<highWatermark))
         }
         guard let log, goal > startOffset else { return }
+        // An input keeps the changes that its table lacks.
+        guard configuration.mergeInput == nil || goal <= mergedEnd else { throw .policyViolation }
         recordedStart = max(recordedStart, goal)
         try deleteRecords(before: goal, of: log)
     }

@@ -24,7 +24,15 @@ extension KafkaClient {
                 throw .malformedAnswer(address: broker.address.description, api: .deleteRecords)
             }
             guard result.errorCode != ErrorCode.policyViolation.rawValue else {
-                throw .keptByCompaction(partition.topic)
+                let found: MetadataResponse.Topics = try self.topic(partition.topic)
+                guard found.isMerged || found.isMergeInput else {
+                    throw .keptByCompaction(partition.topic)
+                }
+                throw .refused(
+                    .policyViolation, subject: "topic \(partition.topic)",
+                    message:
+                        "only tombstones delete the rows of a merged table, and its input keeps the changes that are not merged"
+                )
             }
             try check(
                 result.errorCode, "partition \(partition.index) of \(partition.topic)", nil)

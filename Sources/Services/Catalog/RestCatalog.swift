@@ -175,7 +175,9 @@ struct RestCatalog: Sendable {
     }
 
     private func isMasked(_ table: LakeTable) -> Bool {
-        masks.contains { $0.applies(to: table.topicName) }
+        let names: [String] = [table.topicName, broker.image.input(of: table.topicName)?.name]
+            .compactMap { $0 }
+        return masks.contains { names.contains(where: $0.applies) }
     }
 
     /// Returns the topic to flush before a table is loaded; nil for a table that has outlived its topic.

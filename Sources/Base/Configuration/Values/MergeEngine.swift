@@ -14,7 +14,7 @@ package enum MergeEngine: Sendable, Equatable {
 
     /// The forms of the setting, for messages.
     package static let forms: String =
-        "last, first, versioned:FIELD, partial, or aggregate: with a list such as sum(visits),max(seen); the functions are sum, min, max and first"
+        "last, first, versioned:FIELD, partial, or aggregate: with a list such as sum(visits),max(seen); the functions are sum, min, max and first, of fields that are not nested"
 
     /// Nil for a text that names no engine.
     package init?(_ text: String) {
@@ -42,7 +42,7 @@ package enum MergeEngine: Sendable, Equatable {
             guard let open = call.firstIndex(of: "("), call.last == ")",
                 let function = Function(rawValue: trimmed(call[..<open]).lowercased()),
                 case let field = trimmed(call[open...].dropFirst().dropLast()), isName(field[...]),
-                functions.updateValue(function, forKey: field) == nil
+                !field.contains("."), functions.updateValue(function, forKey: field) == nil
             else { return nil }
         }
         return functions.isEmpty ? nil : functions

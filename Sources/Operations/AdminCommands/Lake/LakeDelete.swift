@@ -103,6 +103,11 @@ struct LakeDelete: ParsableCommand {
         let partitions: [PartitionName] = topic.partitions.map {
             PartitionName(topic.writtenName, $0.partitionIndex)
         }
+        if topic.isMerged {
+            Notice.print(
+                "warning: a later change of a key brings its row back, unless a tombstone has deleted it; "
+                    + "with strom.deletes=ignore, that needs the header strom.erase")
+        }
         let starts = try client.offsets(.beginning, of: partitions)
         let ends = try client.offsets(.end, of: partitions)
         func lags(_ positions: [Int64]) -> Bool {

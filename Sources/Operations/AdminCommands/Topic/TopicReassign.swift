@@ -6,6 +6,7 @@ internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import ServiceMessages
 import Syscalls
 
 /// `strom topic reassign`.
@@ -16,7 +17,8 @@ struct TopicReassign: ParsableCommand {
         discussion: """
             Without partitions it shows the moves in progress. The first broker of --to
             is the preferred leader; `strom topic elect` makes it the leader. --replicas
-            chooses the brokers: in other racks, and with the emptiest disks.
+            chooses the brokers: in other racks, and with the emptiest disks. A merged
+            table takes its input with it.
 
             EXAMPLES
               strom topic reassign
@@ -132,7 +134,22 @@ struct TopicReassign: ParsableCommand {
     private func targets(of entries: [PartitionsFile.Entry], by client: KafkaClient) throws
         -> [PartitionName: [Int32]?]
     {
-        let named = try partitions.flatMap { try $0.places(by: client) }
+        var named = try partitions.flatMap { try $0.places(by: client) }
+        for name in Set(named.map(\.topic)).sorted() {
+            let topic: MetadataResponse.Topics = try client.topic(name)
+            if topic.isMerged {
+                let inputs = named.filter { $0.topic == name }.map {
+                    PartitionName(topic.writtenName, $0.index)
+                }
+                named += Set(inputs).subtracting(named).sorted()
+            } else if !topic.partitioner.isEmpty, !cancel,
+                (try? client.control(.describe, topic: name))?.targetCount ?? 0 > 0
+            {
+                Notice.print(
+                    "warning: topic \(name) is being rescaled; repeat this afterwards for its new partitions"
+                )
+            }
+        }
         if let count = self.replicas {
             let diskless: [PartitionName] = try client.disklessPartitions(
                 on: client.cluster().brokers.map(\.brokerId))

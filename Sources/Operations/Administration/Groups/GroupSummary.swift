@@ -39,6 +39,12 @@ package struct GroupSummary {
         return found.sorted { $0.listing.id < $1.listing.id }
     }
 
+    /// Whether a member owns a partition of a topic in which the group has no offset.
+    package func readsWithoutOffset(_ topic: String) -> Bool {
+        offsets.map { assigned.subtracting($0.map(\.place)).contains { $0.topic == topic } }
+            ?? false
+    }
+
     /// The groups as JSON; `poll` must know the leaders of their topics.
     package static func json(of groups: [GroupSummary], by poll: BrokerPoll) throws(ClientError)
         -> [JSON]

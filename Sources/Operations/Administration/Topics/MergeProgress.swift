@@ -25,10 +25,20 @@ package struct MergeProgress {
                 else { return nil }
                 return max(0, end - own.upperBound)
             }.total
+        let stopped: [String]? = (try? client.control(.describe, topic: table.name))?.partitions.map
+        {
+            "partition \($0.index) has stopped: \($0.problem ?? "its input has lost records")"
+        }
+        let inputs = (try? client.topic(input, fresh: true))?.partitions ?? []
         problems =
-            (try? client.control(.describe, topic: table.name))?.partitions.map {
-                "partition \($0.index) has stopped: \($0.problem ?? "its input has lost records")"
-            } ?? []
+            (stopped ?? [])
+            + inputs.compactMap { partition in
+                let own = table.partitions.first { $0.partitionIndex == partition.partitionIndex }
+                let name: String = "partition \(partition.partitionIndex) of \(input)"
+                guard partition.leaderId >= 0 else { return "\(name) is offline" }
+                return partition.isrNodes.count < own?.isrNodes.count ?? 0
+                    ? "\(name) has fewer replicas in sync than the table" : nil
+            }
     }
 
     package var json: JSON {

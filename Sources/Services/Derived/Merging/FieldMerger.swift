@@ -1,5 +1,6 @@
 import Avro
 import Configuration
+import Encoding
 import SchemaClient
 import SchemaCore
 import SchemaFormats
@@ -98,7 +99,18 @@ final class FieldMerger {
                 schema.schema.outerFieldNames)
             if let name = lacking.sorted().first(where: merged.hasValue) { throw .lacking(name) }
         }
-        return SchemaFrame(.id(schema.registered.id ?? 0)).bytes + merged.bytes
+        // A schema may let a member be absent, but not null.
+        do throws(DataError) { return try value(of: merged, in: schema) } catch {
+            return try value(of: merged.withoutNulls, in: schema)
+        }
+    }
+
+    /// Throws unless the row fits the schema.
+    private func value(of row: JSONRow, in schema: CompiledSchema) throws(DataError) -> [UInt8] {
+        let bytes: [UInt8] = row.bytes
+        var writer: JSONWriter = JSONWriter()
+        try unsafe schema.decode(bytes.span.bytes, message: [], into: &writer)
+        return SchemaFrame(.id(schema.registered.id ?? 0)).bytes + bytes
     }
 
     private func value(of row: MergedRow) throws -> Value? {
@@ -110,12 +122,22 @@ final class FieldMerger {
         let payload: ArraySlice<UInt8> = bytes.dropFirst(row.schemaHeader == nil ? 5 : 0)
         if let known = layouts[identifier] { return .avro(try AvroRow(payload, known)) }
         let schema: CompiledSchema = try schemas.compiled(identifier)
+        if schema.type == .avro { try checkFunctions(for: identifier, schema) }
         switch schema.type {
         case .avro: return .avro(try AvroRow(payload, layout(of: identifier)))
         case .json: return .json(try JSONRow(payload), schema)
         case .protobuf:
             throw DataError("it is Protobuf, and only Avro and JSON can be merged by fields")
         }
+    }
+
+    /// A function of a misspelt field would leave the right one with its last value.
+    private func checkFunctions(for identifier: SchemaIdentifier, _ schema: CompiledSchema) throws {
+        let names: [String] = try ([schema] + schemas.versions(of: identifier)).flatMap(
+            \.schema.outerFieldNames)
+        guard let name = Set(functions.keys).subtracting(names).min() else { return }
+        throw schemas.refusal(
+            DataError("strom.merge names the field \(name), which no version of the schema has"))
     }
 
     private func layout(of identifier: SchemaIdentifier) throws -> AvroLayout {

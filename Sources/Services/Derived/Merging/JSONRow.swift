@@ -66,6 +66,12 @@ struct JSONRow {
         return bytes
     }
 
+    var withoutNulls: JSONRow {
+        var row: JSONRow = self
+        row.members.removeAll(where: \.isNull)
+        return row
+    }
+
     func hasValue(_ name: String) -> Bool { members.contains { $0.name == name && !$0.isNull } }
 
     /// Takes the named members of a change, or those that are not null; without a change, the named ones become null.

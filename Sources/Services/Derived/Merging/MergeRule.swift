@@ -23,6 +23,8 @@ final class MergeRule {
 
     /// The header that lists the fields which a change sets.
     private static let columnsHeader: [UInt8] = Array("strom.columns".utf8)
+    /// The header of a delete that counts even where deletes are ignored.
+    private static let eraseHeader: [UInt8] = Array("strom.erase".utf8)
 
     /// Nil if the engine is not known.
     init?(of topic: String, _ overrides: [String: String], _ settings: TopicConfiguration) {
@@ -63,12 +65,14 @@ final class MergeRule {
     ) throws -> MergedRow? {
         let header: [UInt8]? =
             change.headerCount > 0 ? change.header(named: OldRows.schemaHeader) : nil
-        if ignoresDeletes, try isDelete(change) { return nil }
         let new: MergedRow = MergedRow(
-            value: needsOldRows ? change.value?.array : nil, schemaHeader: header)
+            value: needsOldRows || ignoresDeletes ? change.value?.array : nil, schemaHeader: header)
+        if ignoresDeletes, try isDelete(new), change.header(named: Self.eraseHeader) == nil {
+            return nil
+        }
         switch engine {
         case .last: break
-        case .first: guard new.value == nil || old.value == nil else { return nil }
+        case .first: guard try isDelete(new) || isDelete(old) else { return nil }
         case .versioned:
             guard new.value != nil else { break }
             guard let version = try version(of: new) else { return nil }
@@ -107,28 +111,33 @@ final class MergeRule {
         return headers
     }
 
-    private func isDelete(_ change: borrowing Record) throws -> Bool {
-        guard let value = change.value else { return true }
-        guard unwraps else { return false }
-        if case .bad(let error) = try reader.read(value, of: change) { throw error }
-        return reader.any(0, in: value) { operation in
+    private func isDelete(_ row: MergedRow) throws -> Bool {
+        guard unwraps, let value = row.value else { return row.value == nil }
+        let bytes: RawSpan = unsafe value.span.bytes
+        try read(bytes, of: row)
+        return reader.any(0, in: bytes) { operation in
             reader.test(operation, as: .text) { $0.byteCount == 1 && $0.has("d", at: 0) }
+        }
+    }
+
+    /// Lets the reader find its fields in the value of a row.
+    private func read(_ value: RawSpan, of row: MergedRow) throws {
+        let header: [UInt8] = row.schemaHeader ?? []
+        let outcome: FieldReader.Outcome =
+            header.isEmpty
+            ? try reader.read(value, header: nil)
+            : try unsafe reader.read(value, header: header.span.bytes)
+        switch outcome {
+        case .bad(let error), .unproven(let error): throw error
+        case .plain, .decoded: break
         }
     }
 
     /// Nil if the row's version is null.
     private func version(of row: MergedRow) throws -> Quantity? {
         guard let value = row.value else { return nil }
-        let header: [UInt8] = row.schemaHeader ?? []
         let bytes: RawSpan = unsafe value.span.bytes
-        let outcome: FieldReader.Outcome =
-            header.isEmpty
-            ? try reader.read(bytes, header: nil)
-            : try unsafe reader.read(bytes, header: header.span.bytes)
-        switch outcome {
-        case .bad(let error), .unproven(let error): throw error
-        case .plain, .decoded: break
-        }
+        try read(bytes, of: row)
         var version: Quantity?
         var isNull: Bool = false
         _ = reader.any(1, in: bytes) { found in
