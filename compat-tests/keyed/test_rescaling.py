@@ -3,17 +3,21 @@
 import contextlib
 import json
 import random
+import signal
+import subprocess
 import threading
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from api.record_cases import create, served, write
+from api.record_cases import create, served, stored, write
 from api.row_cases import EAGER
 from confluent_kafka import AcknowledgeType, Consumer, Producer, TopicPartition
 from engines.shells import brokers
 from lib.api import Api
 from lib.cluster import until
 from lib.commands import run, said, strom
+from lib.strom import binary
 from queues.crew import Crew
 
 from . import rows, write_as_java
@@ -178,6 +182,87 @@ def test_an_open_transaction_puts_the_switch_off_and_the_rescaling_can_be_cancel
     producer.commit_transaction(60)
     assert rescale(api, "held", 3)["partitions"] == 3
     assert len(found := rows(api, "held", "__partition")[0]) == 20 and len(set(found)) == 3
+
+
+def test_a_misplaced_key_in_an_open_transaction_and_a_group_without_offsets_prevent_it(api):
+    create(api, "unsure", 2, HASHED[0])
+    producer = producer_of(api, **{"transactional.id": "unsure"})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    for n in range(20):
+        producer.produce("unsure", key=f"key {n}", value="v", partition=0)
+    producer.flush(60)
+    strom(api.broker, "topic", "alter", "unsure", "--config", HASHED[1])
+    command = (api.broker, "topic", "rescale", "unsure", "--partitions", "4", "--dry-run")
+    assert "an open transaction" in said(*command, succeeds=False)
+    producer.abort_transaction(60)
+    with contextlib.closing(Consumer({"bootstrap.servers": api.broker.bootstrap, "group.id": "idle"})) as consumer:
+        consumer.subscribe(["unsure"])
+        until(lambda: consumer.poll(0.1) or consumer.assignment(), "an assignment")
+        assert "group idle reads" in said(*command, succeeds=False)
+        said(*command, "--force")
+
+
+def test_the_command_that_produces_goes_on_behind_the_switch(api):
+    create(api, "piped", 2, *HASHED)
+    with subprocess.Popen([binary(), "produce", "piped", "-K", ":", "-b", api.broker.bootstrap], stdin=subprocess.PIPE, text=True) as process:
+        for value in "old", "new":
+            print(*(f"key {n}:{value}" for n in range(50)), sep="\n", file=process.stdin, flush=True)
+            until(lambda value=value: rows(api, "piped", "__value")[0] == [(value.encode(),)] * 50, "the rows")
+            rescale(api, "piped", 6)
+    assert process.returncode == 0
+
+
+def test_a_quiet_parent_loses_its_leftovers_within_the_lag_of_compaction(api):
+    create(api, "quiet", 1, *HASHED, "max.compaction.lag.ms=200")
+    fill(api, "quiet", 40)
+    until(lambda: api.get("/topics/quiet/table")["partitions"][0]["compactedOffset"] >= 40, "the first compaction")
+    rescale(api, "quiet", 2)
+    own = sum(partition == 0 for (partition,) in rows(api, "quiet", "__partition")[0])
+    until(lambda: len(stored(api, "quiet")) == own < 40, "the removal")
+
+
+def test_the_tier_has_of_a_child_what_it_had_of_its_parent(tmp_path):
+    with served(f"strom.tier=file://{tmp_path}", "remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=0") as api:
+        def tiered():
+            return [each["waitingRecords"] for each in json.loads(strom(api.broker, "tier", "status", "tiered", "--json"))]
+
+        create(api, "tiered", 1, *HASHED, "remote.storage.enable=true", "local.retention.ms=100")
+        fill(api, "tiered", 40)
+        until(lambda: tiered() == [0], "the upload", 60)
+        api.patch("/topics/tiered/configs", {"configs": {"local.retention.ms": None}})
+        rescale(api, "tiered", 2)
+        assert tiered() == [0, 0]
+
+
+def test_a_child_that_has_lost_its_copies_gives_their_offsets_to_no_record():
+    with served() as api:
+        create(api, "cut", 1, *HASHED)
+        fill(api, "cut", 40)
+        rescale(api, "cut", 2)
+        api.broker.end(signal.SIGTERM)
+        for path in Path(api.broker.data, "cut-1").glob("*.log"):
+            path.write_bytes(b"damaged")
+        strom("log", "truncate", "cut:1", "--data-dir", api.broker.data)
+        api.broker.start()
+        fill(api, "cut", 40, "new")
+        assert min(rows(api, "cut", "__offset")[0]) == (40,)
+
+
+def test_children_leave_a_broker_that_is_decommissioned():
+    with brokers(1) as cluster:
+        api, leaving = Api(cluster.nodes[0]), cluster.join()
+        create(api, "moved", 1, *HASHED)
+        producer = producer_of(api, **{"transactional.id": "holder"})
+        producer.init_transactions(60)
+        producer.begin_transaction()
+        producer.produce("moved", key="k", value="v")
+        producer.flush(60)
+        rescale(api, "moved", 6, "--no-wait")
+        strom(api.broker, "cluster", "decommission", str(leaving.node), seconds=120)
+        producer.commit_transaction(60)
+        rescale(api, "moved", 6)
+        assert [each["replicas"] for each in api.get("/topics/moved")["partitions"]] == [[1]] * 6
 
 
 def test_a_dry_run_changes_nothing_and_what_cannot_work_is_refused(api):

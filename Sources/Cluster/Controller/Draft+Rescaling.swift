@@ -47,7 +47,7 @@ extension Draft {
         } else if [.auto, .custom].contains(settings.keyPartitioning) {
             "Rescaling must know where each key belongs. Set \(TopicSettings.partitionerName) to the producers' hash: murmur2, crc32 or fnv1a."
         } else if !settings.divergedKeys.isEmpty {
-            "The \(settings.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys` first."
+            "The \(settings.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys \(topic.name)` first."
         } else if count <= present || !count.isMultiple(of: present) {
             "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
         } else if present > Self.maxParents {

@@ -28,7 +28,7 @@ extension Replica: LogHolder {
 
     /// How much compaction has to do; nil where it has nothing to do with this log.
     package func dirtiness(now: Timestamp) -> Dirtiness? {
-        let (cleanedTo, stableEnd) = compactionBounds
+        let (cleanedTo, stableEnd) = compactionBounds(now: now)
         guard let stableEnd else { return nil }
         // A disk error is ignored here; it surfaces when a client reads the log.
         return (try? dirtiness(cleanedTo: cleanedTo, stableEnd: stableEnd, now: now)) ?? nil
@@ -44,7 +44,8 @@ extension Replica: LogHolder {
         progress: @escaping (Int) -> Bool
     ) -> Bool {
         let truncations = state.withLock { $0.log?.truncations }
-        let (cleanedTo, stableEnd) = compactionBounds
+        let sweptCount: Int? = countWithoutLeftovers(now: now)
+        let (cleanedTo, stableEnd) = compactionBounds(now: now)
         guard let stableEnd else { return false }
         do throws(LogError) {
             let work = try takeCompaction(cleanedTo: cleanedTo, stableEnd: stableEnd, now: now)
@@ -58,7 +59,11 @@ extension Replica: LogHolder {
                     on: self, purgeLimit: purgeLimit(), partition: partition.partition.rawValue)
             else { return false }
             state.withLock { state in
-                if state.log?.truncations == truncations { state.cleanedTo = compaction.end }
+                if state.log?.truncations == truncations {
+                    state.cleanedTo = max(
+                        compaction.end, cleanedTo == nil ? state.cleanedTo ?? .zero : .zero)
+                }
+                state.sweptCount = sweptCount
                 state.compactionFailure = nil
             }
             return true
@@ -76,13 +81,23 @@ extension Replica: LogHolder {
     ///
     /// A corrupt batch stops compaction until it is repaired or the broker restarts, whereas a full disk is retried. A
     /// tiered topic is compacted in the object store.
-    private var compactionBounds: (cleanedTo: Offset?, stableEnd: Offset?) {
-        state.withLock { state in
+    private func compactionBounds(now: Timestamp) -> (cleanedTo: Offset?, stableEnd: Offset?) {
+        let count: Int? = countWithoutLeftovers(now: now)
+        return state.withLock { state in
             if case .corruptBatch? = state.compactionFailure { return (nil, nil) }
             guard state.isOnline, !state.isTiered, state.heldStart >= state.cleanedTo ?? .zero
             else { return (nil, nil) }
-            return (state.cleanedTo, min(state.lastStableOffset, state.heldStart))
+            // No new record need come to make a parent dirty, so all of it counts as that once.
+            return (
+                count == state.sweptCount ? state.cleanedTo : nil,
+                min(state.lastStableOffset, state.heldStart)
+            )
         }
+    }
+
+    /// The number of partitions after the last rescaling whose leftovers are due.
+    private func countWithoutLeftovers(now: Timestamp) -> Int? {
+        configuration.removalOfLeftovers(in: partition.partition.rawValue, now: now)?.partitionCount
     }
 
     /// The offsets from which on compaction has removed no record, and no tombstone, here or in the object store.

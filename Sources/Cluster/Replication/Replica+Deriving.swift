@@ -15,8 +15,8 @@ enum Intake: Equatable {
     case paused
     /// Any producer's, once this input has reached the offset up to which its table was merged.
     case from(Offset)
-    /// Those of producers whose keys were checked for this number of partitions.
-    case placed(among: Int)
+    /// Those of producers whose keys were checked for this number of partitions, from where a child's copies end.
+    case placed(among: Int, from: Offset)
 
     init(_ configuration: TopicConfiguration, of index: Int32, _ partition: PartitionImage) {
         let attempt: TopicScaling.Attempt? = configuration.scaling?.attempt
@@ -29,7 +29,8 @@ enum Intake: Equatable {
                 resumed.lossCount == partition.lossCount
                 ? .from(Offset(rawValue: resumed.offset)) : .paused
         } else if let step = configuration.scaling?.steps.last {
-            self = .placed(among: Int(step.children.upperBound))
+            let copiedEnd: Int64 = configuration.scaling?.origin(of: index)?.copiedEnd ?? 0
+            self = .placed(among: Int(step.children.upperBound), from: Offset(rawValue: copiedEnd))
         } else {
             self = .open
         }
@@ -98,6 +99,16 @@ extension Replica {
         return isDone
     }
 
+    /// Closes the active segment if it has the record before an offset, so that the tier takes that.
+    package func closeSegment(reaching offset: Offset) {
+        let isClosed: Bool? = try? withLog { log throws(LogError) in
+            guard log.closedEnd < offset, offset <= log.endOffset else { return false }
+            try log.roll()
+            return true
+        }
+        if isClosed == true { requestSync() }
+    }
+
     /// Whether the log has a producer's batch already.
     package func has(_ header: RecordBatchHeader) -> Bool {
         state.withLock { $0.log?.producers.repeated(header) != nil }
@@ -106,15 +117,28 @@ extension Replica {
 
 extension Replica.State {
     /// Refuses a client's batch unless the ``intake`` takes it; after a retriable error, the client asks for metadata.
-    func checkIntake(placedAmong count: Int?) throws(ReplicaError) {
+    mutating func checkIntake(placedAmong count: Int?, now: Timestamp) throws(ReplicaError) {
+        if case .placed(_, let copiedEnd) = intake { try skip(to: copiedEnd, now: now) }
         let isTaken: Bool =
             switch intake {
             case .open: true
             case .derived, .paused: false
             case .from(let offset): log?.endOffset ?? .zero >= offset
-            case .placed(let present): count ?? present == present
+            case .placed(let present, _): count ?? present == present
             }
         guard !isTaken else { return }
         throw configuration.isMerged ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
+    }
+
+    /// A child that has lost copies must not give their offsets to new records, which readers would pass over.
+    private mutating func skip(to offset: Offset, now: Timestamp) throws(ReplicaError) {
+        guard let end = log?.endOffset, end < offset else { return }
+        var batch: RecordBatchBuilder = RecordBatchBuilder()
+        batch.header.baseOffset =
+            end.distance(to: offset) < Int32.max ? end : offset.advanced(by: -1)
+        batch.header.lastOffsetDelta = Int32(batch.header.baseOffset.distance(to: offset) - 1)
+        var buffer: ByteBuffer = batch.finish()
+        var bytes: MutableRawSpan = buffer.mutableBytes
+        try append(copies: &bytes, at: 0..<bytes.byteCount, from: end, now: now)
     }
 }

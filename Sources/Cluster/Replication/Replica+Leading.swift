@@ -125,7 +125,7 @@ extension Replica.State {
         if configuration.isMirror { return try leadMirror(origin) }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
-            try checkIntake(placedAmong: placedAmong)
+            try checkIntake(placedAmong: placedAmong, now: now)
         } else if case .derived = intake {
             return try leadMirror(origin)
         }

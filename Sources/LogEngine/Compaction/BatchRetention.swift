@@ -32,11 +32,7 @@ package struct BatchRetention {
         let hasCopies: Bool =
             !configuration.divergedKeys.isEmpty || configuration.scaling?.attempt != nil
         self.purgeLimit = hasCopies ? .zero : purgeLimit
-        // A consumer that has not noticed the children gets as much time as one that lacks a tombstone.
-        let latestMs: Int64 = now.rawValue.subtractingSaturated(configuration.deleteRetentionMs)
-        placement = configuration.scaling.flatMap {
-            $0.placement(of: partition, afterSteps: $0.steps.count { $0.timeMs <= latestMs })
-        }
+        placement = configuration.removalOfLeftovers(in: partition, now: now)
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue

@@ -1,5 +1,6 @@
 package import Configuration
 package import KafkaProtocol
+package import Syscalls
 
 /// After a rescaling, a record is a row only in the partition to which its key hashes.
 ///
@@ -13,5 +14,19 @@ extension TopicScaling {
             let hash = KeyPartitioner(rawValue: partitioner)
         else { return nil }
         return KeyPlacement(hash, partition: partition, of: Int(step.children.upperBound))
+    }
+}
+
+extension TopicConfiguration {
+    /// Says which records of a partition compaction keeps by now; nil if it removes no leftovers.
+    ///
+    /// A consumer that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
+    /// delay an erasure.
+    package func removalOfLeftovers(in partition: Int32, now: Timestamp) -> KeyPlacement? {
+        guard let scaling else { return nil }
+        let latestMs: Int64 = now.rawValue.subtractingSaturated(
+            min(deleteRetentionMs, maxCompactionLagMs))
+        return scaling.placement(
+            of: partition, afterSteps: scaling.steps.count { $0.timeMs <= latestMs })
     }
 }

@@ -30,6 +30,13 @@ final class PendingBatch {
         numbers.append(number)
     }
 
+    func append(_ record: NumberedBatch.Entry, compression: Compression) {
+        var builder = self.builder.take() ?? RecordBatchBuilder(compression: compression)
+        record.append(to: &builder)
+        self.builder = consume builder
+        numbers.append(record.number)
+    }
+
     /// Completes and returns the batch; the next record begins a new one.
     func finish() -> NumberedBatch {
         guard var builder = builder.take() else { preconditionFailure("no record was appended") }
@@ -64,6 +71,19 @@ final class PendingBatch {
 
 /// A batch with the sender's number of each record.
 struct NumberedBatch: ~Copyable {
+    /// A copy of one of its records.
+    struct Entry {
+        let number: Int
+        let timestamp: Int64
+        let key: [UInt8]?
+        let value: [UInt8]?
+        var headers: [(name: String, value: [UInt8]?)] = []
+
+        func append(to builder: inout RecordBatchBuilder) {
+            builder.append(timestamp: timestamp, key: key, value: value, headers: headers)
+        }
+    }
+
     let bytes: ByteBuffer
     let numbers: [Int]
 
@@ -79,26 +99,31 @@ struct NumberedBatch: ~Copyable {
             bytes: builder(of: range, compression).finish(), numbers: Array(numbers[range]))
     }
 
+    var records: [Entry] {
+        guard let batch = try? RecordBatch(atFrontOf: bytes.bytes) else { return [] }
+        var records: [Entry] = []
+        _ = try? batch.forEachRecord { record in
+            var entry: Entry = Entry(
+                number: numbers[records.count],
+                timestamp: batch.header.timestamp(ofDelta: record.timestampDelta),
+                key: record.key?.array, value: record.value?.array)
+            record.forEachHeader { header in
+                entry.headers.append(
+                    (String(decoding: header.name.array, as: UTF8.self), header.value?.array))
+            }
+            records.append(entry)
+            return true
+        }
+        return records
+    }
+
     /// Copies the records in `range` to a builder, keeping their producer and sequence numbers.
     func builder(of range: Range<Int>, _ compression: Compression) -> RecordBatchBuilder {
         var builder = RecordBatchBuilder(compression: compression)
         guard let batch = try? RecordBatch(atFrontOf: bytes.bytes) else {
             preconditionFailure("a batch of our own")
         }
-        var index = 0
-        _ = try? batch.forEachRecord { record in
-            defer { index += 1 }
-            guard range.contains(index) else { return index < range.upperBound }
-            var headers: [(name: String, value: [UInt8]?)] = []
-            record.forEachHeader { header in
-                headers.append(
-                    (String(decoding: header.name.array, as: UTF8.self), header.value?.array))
-            }
-            builder.append(
-                timestamp: batch.header.timestamp(ofDelta: record.timestampDelta),
-                key: record.key, value: record.value, headers: headers)
-            return true
-        }
+        for record in records[range] { record.append(to: &builder) }
         builder.header.producerID = batch.header.producerID
         builder.header.producerEpoch = batch.header.producerEpoch
         if batch.header.hasProducerID {

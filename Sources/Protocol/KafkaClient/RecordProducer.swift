@@ -5,11 +5,12 @@ package import Syscalls
 
 /// Sends records to a topic, in batches.
 ///
-/// A record with a key goes to the partition that Java's producer would choose; others change the partition from batch
+/// A record with a key goes to the partition that the topic's hash gives, by default Java's; others change the partition from batch
 /// to batch. The producer is idempotent (KIP-98), unless acks is 0 or the broker gives it no producer ID.
 package final class RecordProducer {
     private let client: KafkaClient
     private let topic: String
+    private let partitioner: KeyPartitioner
     private let compression: Compression
     private let acknowledged: Acknowledgement
     private let batchBytes: Int
@@ -31,6 +32,7 @@ package final class RecordProducer {
         self.client = client
         let found: MetadataResponse.Topics = try client.topic(topic, creating: true)
         self.topic = found.writtenName
+        partitioner = found.hash
         self.compression = compression
         self.acknowledged = acknowledged
         self.batchBytes = batchBytes
@@ -89,7 +91,7 @@ package final class RecordProducer {
             if let partition {
                 Int(partition)
             } else if let key {
-                Int(KeyPartitioner.murmur2.partition(of: key, count: batches.count))
+                Int(partitioner.partition(of: key, count: batches.count))
             } else {
                 nextWithoutKey
             }
@@ -108,7 +110,24 @@ package final class RecordProducer {
         try send(batch.finish(), to: batch.partition)
         guard Instant.now().milliseconds(since: lastRefresh) >= refreshMs else { return }
         lastRefresh = .now()
-        grow(to: try client.topic(topic, fresh: true).partitions.count)
+        let now: MetadataResponse.Topics = try client.topic(topic, fresh: true)
+        // After a rescaling, the first refusal moves the records that wait.
+        if !now.isRescaled { grow(to: now.partitions.count) }
+    }
+
+    /// Sends refused records, and all that wait, to the partitions that their keys have after a rescaling.
+    private func place(_ refused: [NumberedBatch.Entry], among count: Int) throws(ClientError) {
+        var records: [NumberedBatch.Entry] = refused
+        for batch in batches where batch.byteCount > 0 { records += batch.finish().records }
+        // These batches have used up sequence numbers.
+        if producer != nil { producer = try client.producerID() }
+        batches = []
+        grow(to: count)
+        for record in records {
+            batches[Int(partitioner.partition(of: record.key ?? [], count: count))].append(
+                record, compression: compression)
+        }
+        try flush()
     }
 
     /// Sends a batch, and recovers from the errors that allow it.
@@ -130,6 +149,12 @@ package final class RecordProducer {
             return
         } catch {
             refusal = error
+        }
+        if case .refusedRecord(.invalidRecord, _, _, _) = refusal,
+            let now = try? client.topic(topic, fresh: true), now.isRescaled,
+            now.partitions.count > batches.count
+        {
+            return try place(batch.records, among: now.partitions.count)
         }
         switch refusal {
         case .refused(.outOfOrderSequenceNumber, _, _), .refused(.unknownProducerId, _, _):

@@ -12,6 +12,7 @@ package final class TopicLeaders {
     package let id: Uuid
     /// Whether a parent may still have records of keys that have left it.
     package let isRescaled: Bool
+    private let partitioner: KeyPartitioner
     /// The leader's broker id for each partition; negative if there is no leader.
     package private(set) var leaders: [Int32]
     /// The leader epoch and loss count of each partition, from the metadata.
@@ -30,6 +31,7 @@ package final class TopicLeaders {
         self.name = name
         id = topic.topicId
         isRescaled = topic.isRescaled
+        partitioner = topic.hash
         leaders = topic.partitions.map { _ in -1 }
         versions = topic.partitions.map { _ in .unknown }
         note(topic)
@@ -43,9 +45,9 @@ package final class TopicLeaders {
 
     package var partitions: Range<Int32> { 0..<Int32(leaders.count) }
 
-    /// The partition that Java's producer chooses for a key.
+    /// The partition to which a key is written.
     package func partition(ofKey key: [UInt8]) -> Int32 {
-        KeyPartitioner.murmur2.partition(of: key, count: max(1, leaders.count))
+        partitioner.partition(of: key, count: max(1, leaders.count))
     }
 
     /// Any partition, and one with a leader if there is one.
@@ -147,6 +149,9 @@ package final class TopicLeaders {
 }
 
 extension MetadataResponse.Topics {
+    /// The hash of its `strom.keys.partitioner`, or else that of Java's producer.
+    package var hash: KeyPartitioner { KeyPartitioner(rawValue: partitioner) ?? .murmur2 }
+
     /// The topic to which its producers write: the input of a merged table, or else itself.
     package var writtenName: String { (name ?? "") + (isMerged ? "__in" : "") }
 }

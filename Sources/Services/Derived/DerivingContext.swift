@@ -15,6 +15,7 @@ final class DerivingContext: Sendable {
     let log: Log
     let memory: ServiceAccount
     private let alerts: NodeAlerts
+    private let controlAlerts: Lock<[NodeAlert]> = Lock([])
     private let figures: Lock<Figures> = Lock(Figures())
 
     init(_ context: ServiceContext) {
@@ -22,6 +23,12 @@ final class DerivingContext: Sendable {
         log = context.log
         memory = context.memory.openAccount("derived")
         alerts = context.alerts
+    }
+
+    /// Does the controller's periodic work.
+    func proceed(on broker: BrokerCore) {
+        let raised: [NodeAlert] = control.proceed(on: broker)
+        replace(controlAlerts.withLock { exchange(&$0, with: raised) }, by: raised)
     }
 
     func count(changes: Int, skipped: Int) {

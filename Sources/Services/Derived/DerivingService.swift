@@ -114,7 +114,7 @@ package final class DerivingService: Service {
         [
             PeriodicTask { [self] _ in
                 followSources(on: broker)
-                context.control.proceed(on: broker)
+                context.proceed(on: broker)
             }
         ]
     }

@@ -252,10 +252,23 @@ final class SourceFollower {
             let isIndexed: Bool =
                 runner.broker.service(IndexService.self)?.isReady(
                     partitions.map(\.index), of: derivation.topic, on: runner.broker) ?? true
-            send(turns, of: derivation) { report, _ in report.isReady = isIndexed }
+            let isReady: Bool = turns.map(isTiered).allSatisfy { $0 } && isIndexed
+            send(turns, of: derivation) { report, _ in report.isReady = isReady }
         } else if reportedAt.map({ runner.now.milliseconds(since: $0) >= 200 }) ?? true {
             send(troubled, of: derivation) { report, ends in report.isSettled = ends.isSettled }
         }
+    }
+
+    /// Has the tier take what it has of a child's parent, because a restore hides the parent's records of the child's keys.
+    private func isTiered(_ turn: Turn) -> Bool {
+        let settings: TopicConfiguration = turn.log.replica.configuration
+        let goal: Offset = turn.log.tieredEnd ?? turn.partition.source.tier?.endOffset ?? .zero
+        turn.log.tieredEnd = goal
+        guard settings.copiesToTier, !settings.isDiskless,
+            turn.partition.own.tier?.endOffset ?? .zero < goal
+        else { return true }
+        turn.log.replica.closeSegment(reaching: goal)
+        return false
     }
 
     private func send(

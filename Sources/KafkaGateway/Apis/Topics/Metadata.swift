@@ -83,6 +83,8 @@ package enum Metadata: Api {
             guard let topic = image.topics[entries[index].topicId] else { continue }
             entries[index].isMerged = image.input(of: topic.name) != nil
             entries[index].isMergeInput = image.mergedTable(of: topic.name) != nil
+            entries[index].partitioner =
+                image.overrides(of: .topic(topic.name))[TopicSettings.partitionerName] ?? ""
             entries[index].isRescaled = topic.isRescaled
             for (number, partition) in topic.shown.partitions.enumerated() {
                 entries[index].partitions[number].lossCount = partition.lossCount

@@ -41,6 +41,9 @@ struct TopicRescale: ParsableCommand {
     @Flag(help: "End when the brokers have begun.")
     var noWait: Bool = false
 
+    @Flag(help: "Go on although a running group has no committed offset in a partition.")
+    var force: Bool = false
+
     @OptionGroup var registry: RegistryOption
 
     @OptionGroup var options: ClientOptions
@@ -52,6 +55,7 @@ struct TopicRescale: ParsableCommand {
         guard (partitions == nil) == cancel, !cancel || !dryRun else {
             throw ValidationError("Use either --partitions or --cancel.")
         }
+        guard partitions ?? 1 > 0 else { throw ValidationError("--partitions must be at least 1.") }
     }
 
     func run() throws {
@@ -67,7 +71,8 @@ struct TopicRescale: ParsableCommand {
         if state.targetCount != count || dryRun {
             _ = try client.control(
                 .rescale, topic: topic, partitionCount: count, onlyValidating: true)
-            let census: KeyCensus = try checkedCensus(by: client)
+            let census: KeyCensus = try RescalingCheck(of: topic, by: client, registry, options)
+                .run(isForced: force)
             guard !dryRun else {
                 return try reportPlan(from: state.partitionCount, to: count, census)
             }
@@ -79,21 +84,6 @@ struct TopicRescale: ParsableCommand {
             throw Failure("the rescaling of \(topic) was cancelled")
         }
         try report("rescaled", state)
-    }
-
-    /// A key that is not where its hash says would be a row in no partition afterwards.
-    private func checkedCensus(by client: KafkaClient) throws -> KeyCensus {
-        let keys: CommandCensus = try CommandCensus(of: topic, by: client, registry, options)
-        let census: KeyCensus = try keys.begin()
-        try census.run()
-        guard census.diverged.isEmpty, census.misplacedCount == 0 else {
-            throw Failure(
-                census.diverged.isEmpty
-                    ? "topic \(topic) has \(Count.of(census.misplacedCount, "key")) in another partition than \(keys.configuration.keyPartitioning) gives"
-                    : census.diverged.problem(of: topic),
-                advice: "Run `\(commandLine("topic repair-keys", topic))` first.")
-        }
-        return census
     }
 
     /// Returns the state when the rescaling has ended.

@@ -117,6 +117,8 @@ package struct MetadataResponse: ResponseMessage {
         package var isMergeInput: Bool = false
         /// In versions 9+.
         package var isRescaled: Bool = false
+        /// In versions 9+.
+        package var partitioner: String = ""
 
         package init() {}
 
@@ -141,6 +143,7 @@ package struct MetadataResponse: ResponseMessage {
                     case 10000: isMerged = reader.bool()
                     case 10001: isMergeInput = reader.bool()
                     case 10002: isRescaled = reader.bool()
+                    case 10003: partitioner = reader.string(true)
                     default: break
                     }
                 }
@@ -176,6 +179,11 @@ package struct MetadataResponse: ResponseMessage {
                 if isRescaled {
                     writer.begin(10002, &tags)
                     writer.bool(isRescaled)
+                    writer.end(&tags)
+                }
+                if !partitioner.isEmpty {
+                    writer.begin(10003, &tags)
+                    writer.string(partitioner, true)
                     writer.end(&tags)
                 }
             }

@@ -40,20 +40,27 @@ final class TableControl: Sendable {
         }
     }
 
-    /// Ends the phases that have taken too long, for which no report need come.
-    func proceed(on broker: BrokerCore) {
-        guard broker.controller.isActive else { return tables.withLock { $0 = [:] } }
+    /// Ends the phases that have taken too long, for which no report need come, and returns the alerts of switches that are put off.
+    func proceed(on broker: BrokerCore) -> [NodeAlert] {
         let image: MetadataImage = broker.image
-        let topics: [TopicImage] = image.derivedTopics.sorted().compactMap { image.topics[$0] }
+        let topics: [TopicImage] =
+            broker.controller.isActive
+            ? image.derivedTopics.sorted().compactMap { image.topics[$0] } : []
         tables.withLock { tables in
             if tables.count > topics.count {
                 tables = tables.filter { id, _ in topics.contains { $0.id == id } }
             }
         }
-        for topic in topics where topic.scaling?.attempt != nil {
+        return topics.filter { $0.scaling?.attempt != nil }.compactMap { topic in
             var request: ControlTableRequest = ControlTableRequest(.report, topic: topic.name)
             request.topicId = topic.id
             _ = answer(request, on: broker)
+            guard tables.withLock({ $0[topic.id]?.putOff != nil }) else { return nil }
+            return NodeAlert(
+                .failingRescaling, subject: topic.name,
+                problem:
+                    "the rescaling of \(topic.name) has put its switch off, and each try holds new transactions back",
+                advice: "`strom topic describe \(topic.name)` says what it waits for.")
         }
     }
 
@@ -77,6 +84,7 @@ final class TableControl: Sendable {
                     "The topic is not being rescaled; it has \(topic.shownCount) partition(s).")
             }
             draft.cancelRescaling(of: topic)
+            progress = TableProgress()
         case .resume:
             guard let derivation, derivation.input != nil else {
                 throw .invalidRequest("The topic is no merged table, or is still a mirror.")

@@ -17,8 +17,8 @@ struct TableProgress: Sendable {
     private var reports: [Int32: (report: Report, time: Instant)] = [:]
     /// Since when this controller has seen the present phase.
     private var phase: (round: Int64, since: Instant)?
-    /// Until when the switch is put off, and how often it has been.
-    private var putOff: (end: Instant, count: Int)?
+    /// When the switch was last put off, and how often it has been.
+    private(set) var putOff: (time: Instant, count: Int)?
 
     /// An older report is of a leader that is cut off, or of a problem that has ended.
     private static let maxAgeMs: Int64 = 2000
@@ -27,8 +27,8 @@ struct TableProgress: Sendable {
     /// How long new transactions wait for the open ones, and how long the parents stay closed.
     private static let maxDrainingMs: Int64 = 10_000
     private static let maxClosedMs: Int64 = 3000
-    /// The pause after the first switch that was put off; each further one is longer by as much, up to a minute.
-    private static let pauseMs: Int64 = 3000
+    /// The pause after a switch that was put off, and the least one while a transaction is open.
+    private static let pauseMs: (quiet: Int64, open: Int64) = (3000, 40_000)
 
     mutating func note(_ new: [Report], at now: Instant) {
         for report in new { reports[report.index] = (report, now) }
@@ -51,7 +51,13 @@ struct TableProgress: Sendable {
         guard let attempt = derivation.attempt else { return nil }
         let topic: TopicImage = derivation.topic
         let all: [Report?] = derivation.partitions.map { report(of: $0, now: now) }
-        if topic.lossCount != attempt.lossCount || all.contains(where: { $0?.isStopped == true }) {
+        // The commands that empty a broker do not see the children.
+        let isStranded: Bool = derivation.partitions.flatMap(\.own.replicas).contains {
+            draft.image.brokers[$0] == nil || draft.image.mode(of: $0) == .leaving
+        }
+        if isStranded || topic.lossCount != attempt.lossCount
+            || all.contains(where: { $0?.isStopped == true })
+        {
             var trial: Draft = draft
             trial.cancelRescaling(of: topic)
             // While brokers are missing, the children stay as they are, and nothing switches.
@@ -61,7 +67,8 @@ struct TableProgress: Sendable {
             }
             draft = trial
             self = TableProgress()
-            return "a rescaling begins again, because its copies may differ from their parents"
+            return
+                "a rescaling begins again, because a broker leaves or its copies may differ from their parents"
         }
         let since: Instant = phase.flatMap { $0.round == attempt.round ? $0.since : nil } ?? now
         phase = (attempt.round, since)
@@ -71,7 +78,13 @@ struct TableProgress: Sendable {
             && current.allSatisfy { $0.isReady && $0.sourceEnd - $0.committedEnd < Self.maxLag }
         switch attempt.phase {
         case .copying:
-            if isClose, putOff?.end ?? now <= now { draft.begin(.draining, of: topic) }
+            // The pauses differ, so that they do not keep step with a job's checkpoints.
+            let pauseMs: Int64 =
+                Int64(putOff?.count ?? 0) % 20 * 1000
+                + (current.allSatisfy(\.isQuiet) ? Self.pauseMs.quiet : Self.pauseMs.open)
+            guard isClose, putOff.map({ now.milliseconds(since: $0.time) >= pauseMs }) ?? true
+            else { break }
+            draft.begin(.draining, of: topic)
         case .draining where isClose && current.allSatisfy(\.isQuiet):
             draft.begin(.closed, of: topic)
         case .closed
@@ -88,8 +101,7 @@ struct TableProgress: Sendable {
         case .draining, .closed:
             let limitMs: Int64 = attempt.phase == .closed ? Self.maxClosedMs : Self.maxDrainingMs
             guard now.milliseconds(since: since) >= limitMs else { return nil }
-            let count: Int = (putOff?.count ?? 0) + 1
-            putOff = (now.advanced(byMilliseconds: min(Int64(count) * Self.pauseMs, 60_000)), count)
+            putOff = (now, (putOff?.count ?? 0) + 1)
             draft.begin(.copying, of: topic)
             return
                 "the switch of a rescaling is put off, because a transaction is open or a partition is behind"
