@@ -21,6 +21,10 @@ final class FieldMerger {
             case .json(_, let schema): schema
             }
         }
+
+        var avro: AvroRow? { if case .avro(let row) = self { row } else { nil } }
+        var json: JSONRow? { if case .json(let row, _) = self { row } else { nil } }
+        var isAvro: Bool { if case .avro = self { true } else { false } }
     }
 
     private let functions: [String: MergeEngine.Function]
@@ -75,26 +79,21 @@ final class FieldMerger {
     )
         throws(DataError) -> [UInt8]
     {
-        var avro: [AvroRow?] = [nil, nil]
-        var json: [JSONRow?] = [nil, nil]
-        for case (let place, let value?) in [new, old].enumerated() {
-            switch (value, target) {
-            case (.avro(let row), .avro): avro[place] = row
-            case (.json(let row, _), .json): json[place] = row
-            default: throw DataError("one of the change and the row is Avro, and the other JSON")
-            }
+        guard new?.isAvro != !target.isAvro, old?.isAvro != !target.isAvro else {
+            throw DataError("one of the change and the row is Avro, and the other JSON")
         }
         if case .avro(let row) = target {
-            return try row.layout.merge(avro[0], setting: names, into: avro[1])
+            return try row.layout.merge(new?.avro, setting: names, into: old?.avro)
         }
-        var merged: JSONRow = json[1] ?? JSONRow()
-        try merged.merge(json[0], setting: names, functions)
-        let declared: [CompiledSchema] = [new?.schema, old?.schema].compactMap { $0 }
+        var merged: JSONRow = old?.json ?? JSONRow()
+        try merged.merge(new?.json, setting: names, functions)
         guard let schema = target.schema else {
-            guard declared.isEmpty else { throw DataError("the row has no schema") }
+            guard new?.schema == nil, old?.schema == nil else {
+                throw DataError("the row has no schema")
+            }
             return merged.bytes
         }
-        for other in declared where other !== schema {
+        for case let other? in [new?.schema, old?.schema] where other !== schema {
             let lacking = Set(other.schema.outerFieldNames).subtracting(
                 schema.schema.outerFieldNames)
             if let name = lacking.sorted().first(where: merged.hasValue) { throw .lacking(name) }
@@ -117,7 +116,7 @@ final class FieldMerger {
         guard let bytes = row.value else { return nil }
         guard let identifier = try SchemaFrame.identifier(of: bytes, header: row.schemaHeader)
         else {
-            return .json(try JSONRow(bytes[...]), nil)
+            return .json(try JSONRow(bytes), nil)
         }
         let payload: ArraySlice<UInt8> = bytes.dropFirst(row.schemaHeader == nil ? 5 : 0)
         if let known = layouts[identifier] { return .avro(try AvroRow(payload, known)) }
@@ -125,7 +124,7 @@ final class FieldMerger {
         if schema.type == .avro { try checkFunctions(for: identifier, schema) }
         switch schema.type {
         case .avro: return .avro(try AvroRow(payload, layout(of: identifier)))
-        case .json: return .json(try JSONRow(payload), schema)
+        case .json: return .json(try JSONRow(Array(payload)), schema)
         case .protobuf:
             throw DataError("it is Protobuf, and only Avro and JSON can be merged by fields")
         }

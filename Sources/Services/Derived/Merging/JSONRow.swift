@@ -4,25 +4,27 @@ import SchemaCore
 
 /// The members of a JSON object, whose values stay the bytes that they were.
 struct JSONRow {
+    /// Its ranges are in `text`: unlike slices, they are copied without counting references.
     private struct Member {
         let name: String
         /// The name with its quotation marks.
-        let spelling: ArraySlice<UInt8>
-        var value: ArraySlice<UInt8>
-
-        var isNull: Bool { value.first == UInt8(ascii: "n") }
+        let spelling: Range<Int>
+        /// Nil for null.
+        var value: Range<Int>?
     }
 
+    /// The object as it was read, followed by what has been merged into it.
+    private var text: [UInt8] = []
     private var members: [Member] = []
 
-    private static let null: ArraySlice<UInt8> = ArraySlice("null".utf8)
     /// With more members, a dictionary finds a name.
     private static let fewMembers: Int = 32
 
     init() {}
 
-    init(_ text: ArraySlice<UInt8>) throws(DataError) {
-        let start: Int = text.startIndex
+    init(_ text: [UInt8]) throws(DataError) {
+        self.text = text
+        members.reserveCapacity(8)
         var scanner: JSONScanner = JSONScanner(unsafe text.span.bytes)
         let isObject: Bool = scanner.peek() == "{"
         var hasMore: Bool = scanner.enter("{")
@@ -30,12 +32,12 @@ struct JSONRow {
             let name: Range<Int> = scanner.name()
             let value: Range<Int> = scanner.value()
             guard scanner.failure == nil else { break }
-            let spelling = text[(start + name.lowerBound - 1)...(start + name.upperBound)]
+            let spelling: Range<Int> = (name.lowerBound - 1)..<(name.upperBound + 1)
             members.append(
                 Member(
-                    name: String(decoding: Self.characters(of: spelling), as: UTF8.self),
+                    name: String(decoding: Self.characters(of: text[spelling]), as: UTF8.self),
                     spelling: spelling,
-                    value: text[(start + value.lowerBound)..<(start + value.upperBound)]))
+                    value: text[value.lowerBound] == UInt8(ascii: "n") ? nil : value))
             hasMore = scanner.hasMore(before: "}")
         }
         guard isObject, scanner.finish() else {
@@ -54,13 +56,15 @@ struct JSONRow {
     }
 
     var bytes: [UInt8] {
-        var bytes: [UInt8] = [UInt8(ascii: "{")]
-        bytes.reserveCapacity(members.reduce(2) { $0 + 2 + $1.spelling.count + $1.value.count })
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(
+            members.reduce(2) { $0 + 2 + $1.spelling.count + ($1.value?.count ?? 4) })
+        bytes.append(UInt8(ascii: "{"))
         for member in members {
             if bytes.count > 1 { bytes.append(UInt8(ascii: ",")) }
-            bytes += member.spelling
+            bytes += text[member.spelling]
             bytes.append(UInt8(ascii: ":"))
-            bytes += member.value
+            if let value = member.value { bytes += text[value] } else { bytes += "null".utf8 }
         }
         bytes.append(UInt8(ascii: "}"))
         return bytes
@@ -68,11 +72,13 @@ struct JSONRow {
 
     var withoutNulls: JSONRow {
         var row: JSONRow = self
-        row.members.removeAll(where: \.isNull)
+        row.members.removeAll { $0.value == nil }
         return row
     }
 
-    func hasValue(_ name: String) -> Bool { members.contains { $0.name == name && !$0.isNull } }
+    func hasValue(_ name: String) -> Bool {
+        members.contains { $0.name == name && $0.value != nil }
+    }
 
     /// Takes the named members of a change, or those that are not null; without a change, the named ones become null.
     mutating func merge(
@@ -82,13 +88,18 @@ struct JSONRow {
         where names?.contains(members[place].name) == true
             && (change == nil || functions[members[place].name] == nil)
         {
-            members[place].value = Self.null
+            members[place].value = nil
         }
-        let new: [Member] = change?.members ?? []
+        guard let change else { return }
+        let start: Int = append(change.text[...]).lowerBound
+        func moved(_ range: Range<Int>) -> Range<Int> {
+            (start + range.lowerBound)..<(start + range.upperBound)
+        }
         var places: [String: Int]? =
-            members.count + new.count <= Self.fewMembers
+            members.count + change.members.count <= Self.fewMembers
             ? nil : Dictionary(zip(members.map(\.name), 0...)) { _, later in later }
-        for member in new where !member.isNull && names?.contains(member.name) != false {
+        for member in change.members where names?.contains(member.name) != false {
+            guard let value = member.value.map(moved) else { continue }
             let known: Int? =
                 if let places { places[member.name] } else {
                     members.lastIndex { $0.name == member.name }
@@ -96,27 +107,34 @@ struct JSONRow {
             let function: MergeEngine.Function? = functions.isEmpty ? nil : functions[member.name]
             do throws(DataError) {
                 if let function, function != .first {
-                    _ = try Self.quantity(member.value, for: function)
+                    _ = try Self.quantity(text[value], for: function)
                 }
                 guard let place = known else {
                     places?[member.name] = members.count
-                    members.append(member)
+                    members.append(
+                        Member(name: member.name, spelling: moved(member.spelling), value: value))
                     continue
                 }
-                guard let function, !members[place].isNull else {
-                    members[place].value = member.value
+                guard let function, let old = members[place].value else {
+                    members[place].value = value
                     continue
                 }
-                members[place].value = try function.apply(to: members[place].value, member.value) {
+                let result: ArraySlice<UInt8> = try function.apply(to: text[old], text[value]) {
                     value throws(DataError) in
                     try Self.quantity(value, for: function)
                 } writing: {
                     Array($0.number.utf8)
                 }
+                members[place].value = append(result)
             } catch {
                 throw error.inside(field: member.name)
             }
         }
+    }
+
+    private mutating func append(_ bytes: ArraySlice<UInt8>) -> Range<Int> {
+        text += bytes
+        return (text.count - bytes.count)..<text.count
     }
 
     private static func quantity(_ value: ArraySlice<UInt8>, for function: MergeEngine.Function)
