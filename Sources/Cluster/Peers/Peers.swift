@@ -61,7 +61,7 @@ package final class Peers: Sendable {
         }
     }
 
-    /// Closes a connection, if there is one; its requests fail. Any thread may call this.
+    /// Closes a connection from any thread, if there is one; its requests fail.
     package func close(_ key: ConnectionKey) { inbox.postIfRunning(.close(key)) }
 
     /// Sets the timer to this time, unless an earlier call is due; nil changes nothing.

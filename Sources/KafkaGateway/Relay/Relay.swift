@@ -82,7 +82,7 @@ final class RelayedClient {
     /// A reply with plain records, which the relay takes piece by piece when it has the memory.
     var held: Reply?
 
-    /// The largest such piece. A connection between brokers keeps a buffer of that size.
+    /// The largest such piece, for which a connection between brokers keeps a buffer.
     static let maxPieceBytes: Int = 128 << 10
 
     /// Returns nil if the address is malformed.

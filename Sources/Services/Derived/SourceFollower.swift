@@ -41,7 +41,9 @@ final class SourceFollower {
     private var reportedAt: Instant?
     private let isReporting: Lock<Bool> = Lock(false)
 
-    /// So long a source waits for records. A rescaling asks more often, because its switch waits for the reports.
+    /// So long a source waits for records.
+    ///
+    /// A rescaling asks more often, because its switch waits for the reports.
     private static let waitMs: (merging: Int32, copying: Int32) = (500, 50)
     /// No more is read while so much is not committed.
     private static let maxUncommittedBytes: Int = 16 << 20

@@ -41,7 +41,7 @@ package final class TopicScaling: Sendable, Equatable {
         /// The first leader epoch of its children.
         package let firstEpoch: Int32
         package let timeMs: Int64
-        /// Where each parent ended at the switch. Below that offset, its children have copies.
+        /// Where each parent ended at the switch; below that offset, its children have copies.
         package let ends: [Int64]
 
         package init(children: Range<Int32>, firstEpoch: Int32, timeMs: Int64, ends: [Int64]) {
