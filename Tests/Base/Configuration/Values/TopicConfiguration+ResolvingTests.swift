@@ -29,7 +29,7 @@ struct TopicConfigurationResolvingTests {
             "message.timestamp.type": "LogAppendTime", "strom.durability": "async",
             "confluent.key.subject.name.strategy": "RecordNameStrategy",
             "confluent.value.subject.name.strategy": "TopicRecordNameStrategy",
-            "strom.deletes": "refuse", "strom.keys.partitioner": "crc32",
+            "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.merge": "last",
         ]
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",
