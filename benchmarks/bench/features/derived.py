@@ -88,7 +88,8 @@ def producer_of(broker: Any) -> Any:
 
 
 def latency(run: Any, given: Any) -> Figures:
-    api, producer, times = Api(run.broker), producer_of(run.broker), []
+    api, producer = Api(run.broker), producer_of(run.broker)
+    times: list[float] = []
     api.post("/topics", {"topic": "t", "partitions": given.partitions, "configs": {"strom.merge": "partial"}}, 201)
     with loaded(run.broker, given):
         start = time.monotonic()
