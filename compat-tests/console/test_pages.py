@@ -6,6 +6,7 @@ import urllib.parse
 
 from confluent_kafka import Producer
 from lib.cluster import until
+from lib.commands import strom
 from lib.members import share_member, streams_member
 from playwright.sync_api import expect
 
@@ -68,6 +69,24 @@ def test_a_topic_says_what_it_is_and_how_to_query_it(site, tab):
             for kind in kinds:
                 expect(tab.page.locator(".badge").get_by_text(kind, exact=True)).to_be_visible()
     tab.sees("CREATE CATALOG strom", "spark.sql.catalog.strom.url", f'strom.read("{site.url}", "defined")', "duckdb.sql")
+
+
+def test_a_topic_shows_its_merging_and_its_rescaling(site, tab):
+    site.create("wide", configs={"strom.merge": "partial"})
+    tab.open("topics/wide")
+    expect(tab.page.locator(".badge").get_by_text("merged", exact=True)).to_be_visible()
+    tab.sees("Not merged yet")
+    site.create("growing", configs={"cleanup.policy": "compact", "strom.keys.partitioner": "crc32"})
+    holder = Producer(site.client | {"transactional.id": "holder"})
+    holder.init_transactions(60)
+    holder.begin_transaction()
+    holder.produce("growing", key="k", value="v")
+    holder.flush(60)
+    strom(site.cluster.nodes[0], "topic", "rescale", "growing", "--partitions", "2", "--no-wait")
+    tab.open("topics/growing")
+    tab.sees("It is being rescaled to 2 partitions")
+    holder.commit_transaction(60)
+    expect(tab.main).not_to_contain_text("It is being rescaled")
 
 
 def test_a_topic_is_created_changed_and_deleted(site, tab):
