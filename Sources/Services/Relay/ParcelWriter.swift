@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import ClusterMetadata
 import Configuration
 package import KafkaMessages
 package import LogEngine
@@ -147,7 +148,8 @@ package final class ParcelWriter: Sendable {
                 checksum: CRC32C.checksum(unsafe bytes.span.bytes.extracting(droppingFirst: first)))
             for (index, start) in starts { places[index] = Place(extent: extent, start: start) }
         }
-        if case .failure(let error) = store.call({ try $0.put(key, bytes) }) {
+        let hasHome: Bool = broker?.image.hasWalHome ?? true
+        if case .failure(let error) = store.put(key, bytes, hasHome: hasHome) {
             store.noteFailure(error.reason, at: store.clock())
             return []
         }

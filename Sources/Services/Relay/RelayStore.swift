@@ -29,6 +29,7 @@ package final class RelayStore: Sendable {
     private let alerts: NodeAlerts
     private let failure: Lock<Failure?> = Lock(nil)
     private let probeCount: Tally = Tally()
+    private let isHomeKnown: Lock<Bool> = Lock(false)
 
     /// A call counts as failed after this time, and a probe follows a failure after it.
     private static let patienceMs: Int64 = 2000
@@ -76,6 +77,17 @@ package final class RelayStore: Sendable {
         guard let store else { return .failure(.refused("strom.tier is not set")) }
         return Result { try body(store) }.mapError {
             $0 as? ObjectStoreError ?? .unavailable("\($0)")
+        }
+    }
+
+    /// Uploads a parcel, but never to another store than the cluster's, where no sweep would delete its records.
+    func put(_ key: String, _ bytes: [UInt8], hasHome: Bool) -> Result<Void, ObjectStoreError> {
+        call { store in
+            if hasHome, !isHomeKnown.withLock({ $0 }) {
+                try folder.checkHome(in: store)
+                isHomeKnown.withLock { $0 = true }
+            }
+            try store.put(key, bytes)
         }
     }
 
