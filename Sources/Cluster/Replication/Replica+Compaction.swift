@@ -83,14 +83,21 @@ extension Replica: LogHolder {
     /// tiered topic is compacted in the object store.
     private func compactionBounds(now: Timestamp) -> (cleanedTo: Offset?, stableEnd: Offset?) {
         let count: Int? = countWithoutLeftovers(now: now)
+        let index: Int = Int(partition.partition.rawValue)
         return state.withLock { state in
             if case .corruptBatch? = state.compactionFailure { return (nil, nil) }
-            guard state.isOnline, !state.isTiered, state.heldStart >= state.cleanedTo ?? .zero
+            // A table gets a child's rows only from the parent's leftovers, so these wait for it even on a full disk.
+            let switchedAt: Int64 =
+                state.configuration.scaling?.steps.last?.ends.dropFirst(index).first ?? 0
+            let unread: Offset = state.unreadStart
+            let held: Offset =
+                unread.rawValue < switchedAt ? min(unread, state.heldStart) : state.heldStart
+            guard state.isOnline, !state.isTiered, held >= state.cleanedTo ?? .zero
             else { return (nil, nil) }
             // No new record need come to make a parent dirty, so all of it counts as that once.
             return (
                 count == state.sweptCount ? state.cleanedTo : nil,
-                min(state.lastStableOffset, state.heldStart)
+                min(state.lastStableOffset, held)
             )
         }
     }
