@@ -55,9 +55,11 @@ struct TableProgress: Sendable {
         let isStranded: Bool = derivation.partitions.flatMap(\.own.replicas).contains {
             draft.image.brokers[$0] == nil || draft.image.mode(of: $0) == .leaving
         }
-        if isStranded || topic.lossCount != attempt.lossCount
-            || all.contains(where: { $0?.isStopped == true })
-        {
+        // After a loss, the tier waits until a lake table has seen it, and none reads a hidden child.
+        let hasLoss: Bool =
+            topic.lossCount != attempt.lossCount
+            || derivation.partitions.contains { $0.own.lossCount > 0 }
+        if isStranded || hasLoss || all.contains(where: { $0?.isStopped == true }) {
             var trial: Draft = draft
             trial.cancelRescaling(of: topic)
             // While brokers are missing, the children stay as they are, and nothing switches.
