@@ -49,7 +49,7 @@ def test_only_diskless_partitions_in_other_zones_have_stand_ins(cluster):
     create(cluster, "stand-ins")
     cluster.strom("topic create classic -p 6")
     until(lambda: leaders(options(cluster, "b"), "stand-ins") == {1_002_001, 2, 1_002_003}, "the stand-ins")
-    assert leaders(options(cluster, "b"), "classic") == leaders(options(cluster, None), "stand-ins") == {1, 2, 3}
+    until(lambda: leaders(options(cluster, "b"), "classic") == leaders(options(cluster, None), "stand-ins") == {1, 2, 3}, "the real ids")
 
 
 def test_transactions_and_groups_go_through_the_store(cluster):
@@ -155,7 +155,9 @@ def test_librdkafka_is_still_told_of_a_relay_that_another_has_displaced():
     """It would otherwise send the requests again that are under way there."""
     with on_loopback(racks="abb") as cluster:
         create(cluster, "t")
-        assert set(AdminClient(options(cluster, "b")).list_topics(timeout=30).brokers) == {1, 2, 3, 1_002_001, 1_003_001}
+        admin = AdminClient(options(cluster, "b"))
+        # A broker has no stand-ins before it knows the topic.
+        until(lambda: set(admin.list_topics(timeout=30).brokers) == {1, 2, 3, 1_002_001, 1_003_001}, "both stand-ins")
 
 
 def test_a_relay_that_stops_deletes_its_parcels():
@@ -198,7 +200,7 @@ def test_a_range_that_is_too_small_is_named_and_records_still_flow():
         cluster.start()
         create(cluster, "t")
         cluster.await_problem("strom.relay.ports has no port for broker 3")
-        assert leaders(options(cluster, "a"), "t") == {1, 1_001_002, 3}
+        until(lambda: leaders(options(cluster, "a"), "t") == {1, 1_001_002, 3}, "one stand-in")
         clients.write(options(cluster, "a"), "a", 360)
         clients.read(options(cluster, "a"), "g", 360)
 
@@ -245,7 +247,7 @@ def test_a_busy_client_stays_connected_while_its_relay_logs_in_again(slow_store)
 def test_the_doctor_tries_the_ports_of_relays(cluster, tmp_path):
     create(cluster, "doctor")
     (tmp_path / "client").write_text("client.id=app,diskless_az=a\n")
-    relayed = AdminClient(options(cluster, "a")).list_topics(timeout=30).brokers[1_001_002]
+    relayed = until(lambda: AdminClient(options(cluster, "a")).list_topics(timeout=30).brokers.get(1_001_002), "the stand-in")
     assert f":{relayed.port} accepts connections" in cluster.strom(f"doctor --command-config {tmp_path}/client")
 
 
