@@ -181,10 +181,11 @@ package final class LoopContext {
     /// Whether there is something to write.
     package var hasAppends: Bool { !appended.isEmpty }
 
-    /// Whether so many logs have buffered appends that they must be written before the next request begins.
+    /// Whether so much was appended that it must be written before the next request begins.
     ///
-    /// The ledger does not count these buffers. The limit keeps them at 4 MiB, plus the records of one request.
-    package var mustWriteAppends: Bool { appended.count >= 64 }
+    /// The ledger does not count the logs' buffers. The first limit keeps them at 4 MiB, plus the records of one request.
+    /// The second is for the long turn after a pause, because a diskless backlog counts only what was written.
+    package var mustWriteAppends: Bool { appended.count >= 64 || appendedBytes >= 16 << 20 }
 
     /// Writes what was appended, and asks for the syncs.
     ///

@@ -1,3 +1,4 @@
+import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Testing
@@ -15,6 +16,16 @@ import Testing
         #expect(try world.alter(4, "1", (key, 1, nil)) == 0)
         #expect(try world.alter(4, "", (key, 1, nil)) == 0)
         #expect(world.context.configuration.connections.maxCountPerIP == Int(Int32.max))
+    }
+
+    @Test func `large appends to one log are written before the turn ends`() throws {
+        let world = try ApiWorld()
+        let replica = try #require(world.broker.replica(of: world.create("t"), 0))
+        world.context.noteAppend(of: 8 << 20, to: replica)
+        #expect(!world.context.mustWriteAppends)
+        world.context.noteAppend(of: 8 << 20, to: replica)
+        #expect(world.context.mustWriteAppends)
+        #expect(world.context.writeAppends() && !world.context.mustWriteAppends)
     }
 
     @Test func `an older image that arrives late changes nothing`() throws {
