@@ -7,6 +7,7 @@ import secrets
 import shutil
 import subprocess
 import tempfile
+import time
 
 import pytest
 from deltalake import DeltaTable
@@ -22,8 +23,8 @@ from .keyed import TEXTS, folder_of, readings, write
 from .shop import record
 
 
-def produce(broker, topic, lines="a\n"):
-    subprocess.run([binary(), "produce", topic, "-b", broker.bootstrap], input=lines, text=True, check=True)
+def produce(broker, topic, lines="a\n", *flags):
+    subprocess.run([binary(), "produce", topic, *flags, "-b", broker.bootstrap], input=lines, text=True, check=True)
 
 
 def test_harmful_settings_are_refused(broker):
@@ -129,9 +130,11 @@ def test_readers_find_fields_with_the_names_of_arrows_own(broker):
 
 
 def test_verify_finds_a_changed_value(broker):
+    # With different times, the two files can differ in their size, which is another finding.
+    now = time.time_ns() // 1_000_000
     for topic, text in ("t", "alpha"), ("other", "omega"):
         create(broker, topic, *NEVER, "strom.lake.value=string", "strom.lake.partition.by=none", partitions=1)
-        produce(broker, topic, text)
+        produce(broker, topic, json.dumps({"value": text, "timestamp": now}), "--records")
         strom(broker, "lake", "flush", topic)
     assert strom(broker, "lake", "verify", "t")[0]["sampledRows"] == 1
     (own,), (other,) = (pathlib.Path(folder_of(broker, topic)).rglob("*.parquet") for topic in ("t", "other"))
