@@ -141,14 +141,15 @@ final class BrokerWorld {
         settle()
     }
 
-    /// Counts a loss of a topic's partition 0, which begins a new epoch.
-    func countLoss(of name: String) throws {
+    /// Counts a loss of a partition, which begins a new epoch.
+    func countLoss(of name: String, partition: Int32 = 0) throws {
         let topic = try #require(broker.image.topics[name])
-        var lost = topic.partitions[0]
+        let before = try #require(topic.partition(partition))
+        var lost = before
         lost.lossCount += 1
         lost.uncleanEpoch = LeaderEpoch(rawValue: lost.leaderEpoch.rawValue + 1)
         let change = try #require(
-            PartitionChangeRecord(from: topic.partitions[0], to: lost, of: 0, topic: topic.id))
+            PartitionChangeRecord(from: before, to: lost, of: partition, topic: topic.id))
         _ = try broker.controller.decide(now: now) { $0.add(.partitionChange(change)) }
         settle()
     }

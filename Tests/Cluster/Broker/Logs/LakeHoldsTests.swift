@@ -19,7 +19,7 @@ import Testing
             configs: [
                 ("strom.lake", "iceberg"), ("strom.lake.mode", "append"), ("segment.ms", "1000"),
                 ("cleanup.policy", policy), ("retention.ms", "1"),
-                ("min.cleanable.dirty.ratio", "0.01"),
+                ("min.cleanable.dirty.ratio", "0.01"), ("strom.keys.partitioner", "murmur2"),
             ])
         for value in 0..<6 {
             try world.append(["\(value)"], to: world.replica("t"))
@@ -68,6 +68,32 @@ import Testing
         try clean(world)
         let start = try world.replica("t").status.startOffset
         #expect(start.rawValue >= 5)
+    }
+
+    @Test(arguments: [false, true])
+    func
+        `on such a disk compaction waits only for what the parent of a rescaling had at the switch`(
+            isRescaled: Bool
+        ) throws
+    {
+        let world = try world(policy: "compact")
+        try world.commitTable(of: "t", upTo: 2)
+        if isRescaled {
+            let now = world.now
+            try world.broker.controller.decide(now: now) { draft in
+                Result {
+                    try draft.rescale("t", to: 2)
+                    let topic = try #require(draft.image.topics["t"])
+                    draft.switchPartitions(of: topic, at: [6], now: now)
+                }
+            }.value.get()
+            world.settle()
+        }
+        let space = try world.disk.space()
+        world.disk.limit(to: Int(space.total - space.available) * 11 / 10)
+        try clean(world)
+        let cleanedTo = try #require(try world.replica("t").cleanedTo?.rawValue)
+        #expect(isRescaled ? cleanedTo == 2 : cleanedTo >= 5)
     }
 
     @Test func `retention waits where the log parts from the one that the table has read`() throws {
