@@ -158,6 +158,22 @@ def test_a_function_of_a_field_that_no_schema_has_raises_the_alert(api):
     assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == [] and "the field vists" in status(api)
 
 
+@pytest.mark.parametrize("has_schema", [False, True])
+def test_json_is_merged_all_the_same_until_the_field_comes_or_the_setting_is_corrected(api, has_schema):
+    name, wrong = ("declared", "calls") if has_schema else ("similar", "Clicks")
+    create(api, name, 1, f"strom.merge=aggregate:sum({wrong}),sum(vews),sum(later)")
+    schema = {"type": "object", "properties": {field: {"type": "integer"} for field in ("clicks", "views", "later")}}
+    frame = register(api, f"{name}__in-value", schema, "JSON")[1] if has_schema else b""
+    assert len(send(api, name, ("k", frame + b'{"clicks":1,"views":1}'))) == 1
+    until(lambda: f"{name} names the field {wrong}" in status(api), "the alert")
+    send(api, name, ("k", frame + json.dumps({wrong: 1}).encode()))
+    until(lambda: f"{name} names the field vews" in status(api), "the next alert")
+    strom(api.broker, "topic", "alter", name, "--config", "strom.merge=aggregate:sum(views),sum(later)")
+    until(lambda: f"{name} names" not in status(api), "the end of the alert")
+    send(api, name, ("k", frame + b'{"views":1}'))
+    assert b'"views":2' in stored(api, name)[-1][3] and f"{name} names" not in status(api)
+
+
 def test_debeziums_delete_ends_the_first_row_of_a_key(api):
     create(api, "earliest", 1, "strom.merge=first", "strom.lake.unwrap=debezium")
     assert [each["n"] for each in send(api, "earliest", *[("k", {"op": op, "n": n}) for n, op in enumerate("cudcu")])] == [0, 2, 3]

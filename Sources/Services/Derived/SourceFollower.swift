@@ -248,7 +248,7 @@ final class SourceFollower {
         context.note(lag: (topic, lag), of: link)
         let troubled: [Turn] = turns.filter { $0.report.problem != nil }
         let raised: [NodeAlert] =
-            troubled.compactMap { $0.report.alert(of: derivation) } + merger.alerts
+            troubled.compactMap { $0.report.alert(of: derivation) } + merger.alerts(of: topic)
         context.replace(exchange(&alerts, with: raised), by: raised)
         if derivation.attempt != nil {
             let isIndexed: Bool =

@@ -42,15 +42,24 @@ final class ChangeMerger {
         self.context = context
     }
 
-    var alerts: [NodeAlert] {
-        skipped.sorted { $0.key < $1.key }.compactMap {
+    func alerts(of table: String) -> [NodeAlert] {
+        let recent: [NodeAlert] = skipped.sorted { $0.key < $1.key }.compactMap {
             runner.now.milliseconds(since: $1.time) < Self.alertMs ? $1.alert : nil
         }
+        guard let doubt = rule?.rule.doubt else { return recent }
+        return recent + [
+            NodeAlert(
+                .failingMerge, subject: "functions of \(table)",
+                problem: "the \(TopicSettings.mergeName) of \(table) names \(doubt)",
+                advice:
+                    "If it is misspelt, the real field has only its last value: correct the setting, and write those rows again. "
+                    + "Otherwise the alert ends when a change has the field.")
+        ]
     }
 
     /// Takes the table's present settings, and finds the old rows for a round's pages.
     func prepare(_ pages: [SourcePage], of derivation: Derivation) async throws -> OldRows {
-        guard derivation.input != nil, !pages.isEmpty else { return OldRows() }
+        guard derivation.input != nil else { return OldRows() }
         if rule?.overrides != derivation.overrides {
             let settings: TopicConfiguration = runner.broker.configuration(of: derivation.topic)
             rule = MergeRule(of: derivation.topic.name, derivation.overrides, settings).map {
@@ -58,7 +67,7 @@ final class ChangeMerger {
             }
         }
         rule?.rule.schemas.expire()
-        guard rule?.rule.needsOldRows == true else { return OldRows() }
+        guard !pages.isEmpty, rule?.rule.needsOldRows == true else { return OldRows() }
         let now: Instant = runner.now
         let ready: [SourcePage] = pages.filter { resting[$0.partition] ?? now <= now }
         var keys: [[UInt8]] = []

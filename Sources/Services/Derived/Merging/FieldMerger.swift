@@ -32,10 +32,14 @@ final class FieldMerger {
     private var layouts: [SchemaIdentifier: AvroLayout] = [:]
     /// The last header of columns, which a producer repeats.
     private var columns: (header: [UInt8], names: Set<String>) = ([], [])
+    private(set) var unmatched: UnmatchedFunctions
+    /// The JSON Schemas whose fields `unmatched` knows.
+    private var noted: Set<SchemaIdentifier> = []
 
     init(_ functions: [String: MergeEngine.Function], _ schemas: ValueSchemas) {
         self.functions = functions
         self.schemas = schemas
+        unmatched = UnmatchedFunctions(functions.keys)
     }
 
     /// Returns the value of the new row; nil if a change without a value finds no row.
@@ -87,6 +91,7 @@ final class FieldMerger {
         }
         var merged: JSONRow = old?.json ?? JSONRow()
         try merged.merge(new?.json, setting: names, functions)
+        if !unmatched.isEmpty { unmatched.note(merged.names) }
         guard let schema = target.schema else {
             guard new?.schema == nil, old?.schema == nil else {
                 throw DataError("the row has no schema")
@@ -121,19 +126,29 @@ final class FieldMerger {
         let payload: ArraySlice<UInt8> = bytes.dropFirst(row.schemaHeader == nil ? 5 : 0)
         if let known = layouts[identifier] { return .avro(try AvroRow(payload, known)) }
         let schema: CompiledSchema = try schemas.compiled(identifier)
-        if schema.type == .avro { try checkFunctions(for: identifier, schema) }
         switch schema.type {
-        case .avro: return .avro(try AvroRow(payload, layout(of: identifier)))
-        case .json: return .json(try JSONRow(Array(payload)), schema)
+        case .avro:
+            try checkFunctions(among: fieldNames(of: identifier, schema))
+            return .avro(try AvroRow(payload, layout(of: identifier)))
+        case .json:
+            if !unmatched.isEmpty, noted.insert(identifier).inserted {
+                unmatched.note(try fieldNames(of: identifier, schema), areDeclared: true)
+            }
+            return .json(try JSONRow(Array(payload)), schema)
         case .protobuf:
             throw DataError("it is Protobuf, and only Avro and JSON can be merged by fields")
         }
     }
 
+    /// The fields of all versions of a schema.
+    private func fieldNames(of identifier: SchemaIdentifier, _ schema: CompiledSchema) throws
+        -> [String]
+    {
+        try ([schema] + schemas.versions(of: identifier)).flatMap(\.schema.outerFieldNames)
+    }
+
     /// A function of a misspelt field would leave the right one with its last value.
-    private func checkFunctions(for identifier: SchemaIdentifier, _ schema: CompiledSchema) throws {
-        let names: [String] = try ([schema] + schemas.versions(of: identifier)).flatMap(
-            \.schema.outerFieldNames)
+    private func checkFunctions(among names: [String]) throws {
         guard let name = Set(functions.keys).subtracting(names).min() else { return }
         throw schemas.refusal(
             DataError("strom.merge names the field \(name), which no version of the schema has"))

@@ -76,6 +76,8 @@ struct JSONRow {
         return row
     }
 
+    var names: [String] { members.map(\.name) }
+
     func hasValue(_ name: String) -> Bool {
         members.contains { $0.name == name && $0.value != nil }
     }

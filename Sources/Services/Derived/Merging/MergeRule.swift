@@ -52,6 +52,9 @@ final class MergeRule {
 
     var needsOldRows: Bool { engine != .last }
 
+    /// Names the field of a function that is probably misspelt.
+    var doubt: String? { fields.unmatched.doubt }
+
     /// Takes the registry, which has caught up since the present round's changes were read.
     func use(_ registry: RecordSchemas) {
         schemas.use(registry)
