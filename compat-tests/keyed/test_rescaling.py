@@ -213,6 +213,17 @@ def test_the_command_that_produces_goes_on_behind_the_switch(api):
     assert process.returncode == 0
 
 
+def test_it_fails_if_a_key_has_left_the_partition_that_was_asked_for(api):
+    create(api, "aimed", 1, *HASHED)
+    command = [binary(), "produce", "aimed", "-K", ":", "--partition", "0", "-b", api.broker.bootstrap]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        print("key:old", file=process.stdin, flush=True)
+        until(lambda: rows(api, "aimed", "__value")[0], "the row")
+        rescale(api, "aimed", 6)
+        _, complaint = process.communicate("".join(f"key {n}:new\n" for n in range(20)), 120)
+    assert process.returncode == 1 and "INVALID_RECORD" in complaint
+
+
 def test_a_quiet_parent_loses_its_leftovers_within_the_lag_of_compaction(api):
     create(api, "quiet", 1, *HASHED, "max.compaction.lag.ms=200")
     fill(api, "quiet", 40)

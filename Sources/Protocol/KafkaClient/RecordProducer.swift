@@ -20,6 +20,8 @@ package final class RecordProducer {
     /// How often partitions are looked for that were added meanwhile; as in Kafka's producer.
     private let refreshMs: Int64
     private var lastRefresh = Instant.now()
+    /// Whether records that a rescaling has refused go to the new partitions of their keys; otherwise they fail.
+    package var followsRescaling: Bool = true
     /// The first offset and the number of records stored in each partition.
     package private(set) var written: [Int32: (first: Offset?, count: Int)] = [:]
 
@@ -150,7 +152,7 @@ package final class RecordProducer {
         } catch {
             refusal = error
         }
-        if case .refusedRecord(.invalidRecord, _, _, _) = refusal,
+        if case .refusedRecord(.invalidRecord, _, _, _) = refusal, followsRescaling,
             let now = try? client.topic(topic, fresh: true), now.isRescaled,
             now.partitions.count > batches.count
         {

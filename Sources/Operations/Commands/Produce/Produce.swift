@@ -137,6 +137,7 @@ struct Produce: ParsableCommand {
             client, topic: topic, compression: Compression(codec.codec),
             acknowledged: try properties.value(of: "acks") ?? acks,
             batchBytes: try properties.value(of: "batch.size") ?? batchBytes)
+        producer.followsRescaling = partition == nil
         // A line can be much longer than the record that a schema makes of it.
         let minLimit = encoder == nil ? 0 : RecordEncoder.maxLineBytes
         let lineLimit = {
