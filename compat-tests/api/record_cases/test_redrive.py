@@ -96,6 +96,19 @@ def test_scattered_letters_are_sent_once_and_a_dry_run_names_its_doubts(api: Api
     assert "validates schemas" in api.post("/topics/dlq.many/redrive/preview", again=True)["warnings"][0]
 
 
+def test_letters_follow_a_rescaling_and_a_dry_run_knows_merged_tables_and_mirrors(api: Api) -> None:
+    create(api, "dlq.tables")
+    create(api, "grown", 1, "cleanup.policy=compact", "strom.keys.partitioner=murmur2")
+    create(api, "merged", 1, "strom.merge=last")
+    create(api, "copied", 1, "strom.mirror=true")
+    strom(api.broker, "topic", "rescale", "grown", "--partitions", "4", seconds=180)
+    topics = ["merged", "copied", *["grown"] * 20]
+    write(api, "dlq.tables", [{"key": str(n), "value": "x", "headers": origin(topic)} for n, topic in enumerate(topics)])
+    for call in "redrive/preview", "redrive":
+        merged, copied, *grown = fates(api.post(f"/topics/dlq.tables/{call}", timeoutMs=30_000))
+        assert "merged table" in merged[2] and "POLICY_VIOLATION" in copied[2] and grown == [("grown", 20, None)]
+
+
 def test_an_interrupted_run_repeats_no_letter_and_a_reused_offset_hides_none(broker_with) -> None:
     def letters(count: int) -> None:
         write(api, "dlq.t", [{"value": "x", "headers": origin("t")}] * count)

@@ -2,6 +2,7 @@ import Bytes
 import ClusterMetadata
 package import Encoding
 package import KafkaClient
+import KafkaMessages
 package import KafkaProtocol
 import RecordText
 import Syscalls
@@ -190,6 +191,9 @@ package final class Redrive {
         if let reason = objection(topic) { return reason }
         let target = try targets[topic] ?? TopicLeaders(of: topic, by: source.leaders.client)
         targets[topic] = target
+        guard try !target.client.topic(topic).isMerged else {
+            return "the topic is a merged table, whose input would count the row as another change"
+        }
         guard target.partitions.contains(partition) else { return "the partition does not exist" }
         var copy = letter.isCopy ? letter : nil
         if copy == nil {
@@ -219,9 +223,11 @@ package final class Redrive {
                 "refused with \($0)"
             }
         }
-        try target.ask(partition) {
-            _ = try target.client.produce(
-                batch, topic: topic, partition: partition, acknowledged: .all)
+        // A rescaling may have moved the key since.
+        let place: Int32 =
+            target.isRescaled ? target.partition(ofKey: copy.record.key ?? []) : partition
+        try target.ask(place) {
+            _ = try target.client.produce(batch, topic: topic, partition: place, acknowledged: .all)
         }
         return nil
     }

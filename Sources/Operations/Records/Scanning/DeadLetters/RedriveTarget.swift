@@ -30,6 +30,7 @@ struct RedriveTarget {
     /// The error with which its broker would answer.
     func refusal(ofBatch byteCount: Int, hasKey: Bool) -> ErrorCode? {
         guard mayWrite else { return .topicAuthorizationFailed }
+        if settings["strom.mirror"] == "true" { return .policyViolation }
         if byteCount > settings["max.message.bytes"].flatMap({ Int($0) }) ?? .max {
             return .messageTooLarge
         }
