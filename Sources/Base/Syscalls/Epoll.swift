@@ -55,9 +55,7 @@ package struct Readiness: OptionSet, Sendable {
     /// - Returns: how many there are; ``event(_:)`` tells each.
     package mutating func wait(milliseconds: Int32) throws(Errno) -> Int {
         let room = unsafe Int32(events.count)
-        let count = unsafe events.withUnsafeMutableBufferPointer { events in
-            unsafe epoll_wait(descriptor.rawValue, events.baseAddress, room, milliseconds)
-        }
+        let count = unsafe epoll_wait(descriptor.rawValue, &events, room, milliseconds)
         guard count < 0 else { return Int(count) }
         // An interruption is an empty wait: the caller looks at its clock and waits again.
         guard errno != EINTR else { return 0 }
