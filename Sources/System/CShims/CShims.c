@@ -428,10 +428,9 @@ void shims_forget_code(void) {
 void shims_ignore_broken_pipes(void) { signal(SIGPIPE, SIG_IGN); }
 
 // Where signals are reported. With -1, SIGTERM and SIGINT end the process and SIGHUP does nothing.
-static volatile sig_atomic_t signal_descriptor = -1;
-// The last SIGTERM or SIGINT, or 0.
-static volatile sig_atomic_t last_signal = 0;
-static volatile sig_atomic_t is_hung_up = 0;
+static _Atomic int signal_descriptor = -1;
+// The last SIGTERM or SIGINT, or 0. Both are atomic, because any thread may run the handler.
+static _Atomic int last_signal = 0;
 
 static void take_signal(int number) {
     int descriptor = signal_descriptor;
@@ -444,11 +443,7 @@ static void take_signal(int number) {
     }
     int error = errno;
     uint64_t one = 1;
-    if (number == SIGHUP) {
-        is_hung_up = 1;
-    } else {
-        last_signal = number;
-    }
+    if (number != SIGHUP) last_signal = number;
     ssize_t written = write(descriptor, &one, sizeof one);
     (void)written;
     errno = error;
@@ -456,7 +451,6 @@ static void take_signal(int number) {
 
 static void take_signals(int descriptor) {
     last_signal = 0;
-    is_hung_up = 0;
     signal_descriptor = descriptor;
     struct sigaction action;
     memset(&action, 0, sizeof action);
@@ -485,7 +479,6 @@ int shims_signal_read(int descriptor) {
     uint64_t count;
     if (read(descriptor, &count, sizeof count) != sizeof count) return -1;
     if (last_signal) return (int)last_signal;
-    is_hung_up = 0;
     return SIGHUP;
 }
 
