@@ -130,6 +130,13 @@ let table: [Row] = [
     .program("Microbenchmarks", in: "Tools/Microbenchmarks", imports: "CAllocations Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine/* Cluster/* KafkaGateway GatewayNetwork"),
     .program("Simulate", in: "Tools/Simulate", imports: "Syscalls SimulationCore Simulation"),
 
+    // What several test targets share, and import with @testable. These are test targets too, but have no tests.
+    .tests("Transcripts", in: "Transcripts"),
+    .tests("LogFixtures", in: "LogEngine/Fixtures", imports: "Bytes Syscalls Configuration KafkaProtocol LogEngine SimulationCore StorageSimulation"),
+    .tests("ClusterFixtures", in: "Cluster/Fixtures", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterCoordination ClusterGroups ClusterTransactions ClusterBroker SimulationCore StorageSimulation BrokerSimulation"),
+    .tests("ServiceFixtures", in: "Services/Fixtures", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterController ClusterReplication ClusterBroker Tiering SchemaService LakeService StorageSimulation BrokerSimulation ClusterFixtures"),
+    .tests("GatewayFixtures", in: "KafkaGateway/Fixtures", imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterShares ClusterBroker KafkaGateway GatewayNetwork ServiceApis Server SimulationCore StorageSimulation"),
+
     // The tests, in Tests. They may also import Swift Testing and Foundation.
     .tests("ArchitectureTests", in: "Architecture"),
     .tests("BytesTests", in: "Base/Bytes", imports: "Bytes"),
@@ -139,16 +146,29 @@ let table: [Row] = [
     .tests("SchedulingTests", in: "Base/Scheduling", imports: "Scheduling Syscalls"),
     .tests("SyscallsTests", in: "Base/Syscalls", imports: "Syscalls"),
     .tests("TelemetryTests", in: "Base/Telemetry", imports: "Telemetry Syscalls Encoding"),
-    .tests("ClusterTests", in: "Cluster", without: "Groups/Classic/Transcripts Transactions/Transcripts", imports: "Cluster/* LogEngine/* ObjectStorage SimulationCore StorageSimulation BrokerSimulation Telemetry Configuration KafkaMessages KafkaProtocol EventLoop Security Syscalls Bytes"),
-    .tests("RaftTests", in: "Cluster/Raft", without: "Node/Transcripts", imports: "Raft SimulationCore QuorumSimulation"),
+    .tests("ClusterTests", in: "Cluster", imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterRaft ClusterGroups ClusterShares ClusterBroker SimulationCore StorageSimulation ClusterFixtures"),
+    .tests("ClusterBrokerTests", in: "Cluster/Broker", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterTransactions ClusterBroker SimulationCore StorageSimulation BrokerSimulation ClusterFixtures"),
+    .tests("ClusterControllerTests", in: "Cluster/Controller", imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata ClusterController ClusterReplication ClusterBroker SimulationCore StorageSimulation ClusterFixtures"),
+    .tests("ClusterGroupsTests", in: "Cluster/Groups", without: "Classic/Transcripts", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterCoordination ClusterGroups ClusterBroker SimulationCore StorageSimulation Transcripts ClusterFixtures"),
+    .tests("ClusterRaftTests", in: "Cluster/Quorum", imports: "Bytes Syscalls Telemetry Configuration Raft KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterBroker StorageSimulation ClusterFixtures"),
+    .tests("ClusterReplicationTests", in: "Cluster/Replication", imports: "Bytes Syscalls Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterBroker StorageSimulation ClusterFixtures"),
+    .tests("ClusterTransactionsTests", in: "Cluster/Transactions", without: "Transcripts", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterCoordination ClusterTransactions ClusterBroker SimulationCore StorageSimulation Transcripts ClusterFixtures"),
+    .tests("RaftTests", in: "Cluster/Raft", without: "Node/Transcripts", imports: "Raft QuorumSimulation Transcripts"),
     .tests("RaftPaperTests", in: "Cluster/Raft/Paper", imports: "Raft QuorumSimulation"),
     .tests("SchemasTests", in: "Formats/Schemas", imports: "Formats/Schemas/* Encoding Configuration"),
     .tests("LakeTests", in: "Formats", imports: "Formats/* KafkaProtocol ObjectStorage Configuration Syscalls Bytes Encoding"),
     .tests("HttpApiTests", in: "Http/Api", imports: "HttpApi Administration ClusterBroker SchemaClient KafkaClient KafkaProtocol Security Telemetry Syscalls Encoding"),
     .tests("HttpClientTests", in: "Http/Client", imports: "HttpClient"),
     .tests("HttpListenerTests", in: "Http/Listener", imports: "HttpListener Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* SimulationCore StorageSimulation Configuration KafkaMessages KafkaProtocol EventLoop Scheduling Security Telemetry Syscalls Bytes"),
-    .tests("KafkaGatewayTests", in: "KafkaGateway", imports: "Server GatewayNetwork KafkaGateway ServiceApis Relaying Authorization Cluster/* LogEngine/* SimulationCore StorageSimulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding ServiceMessages"),
-    .tests("LogEngineTests", in: "LogEngine", imports: "LogEngine/* ObjectStorage SimulationCore StorageSimulation Configuration KafkaProtocol Syscalls Bytes Telemetry"),
+    .tests("KafkaGatewayTests", in: "KafkaGateway", imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterPeers ClusterController ClusterShares ClusterBroker Relaying Authorization KafkaGateway ServiceApis StorageSimulation GatewayFixtures"),
+    .tests("GatewayApisTests", in: "KafkaGateway/Apis", imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterGroups ClusterShares ClusterBroker Authorization KafkaGateway GatewayNetwork ServiceApis GatewayFixtures"),
+    .tests("GroupApisTests", in: "KafkaGateway/Apis/Groups", imports: "Bytes Syscalls Configuration KafkaProtocol KafkaMessages ClusterMetadata ClusterGroups ClusterBroker KafkaGateway GatewayFixtures"),
+    .tests("RecordApisTests", in: "KafkaGateway/Apis/Records", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata ClusterController ClusterReplication ClusterBroker KafkaGateway StorageSimulation GatewayFixtures"),
+    .tests("GatewayNetworkTests", in: "KafkaGateway/Network", imports: "Bytes Syscalls Telemetry Configuration TLS KafkaProtocol KafkaMessages EventLoop KafkaClient KafkaGateway GatewayNetwork ServiceApis StorageSimulation GatewayFixtures"),
+    .tests("LogEngineTests", in: "LogEngine", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol LogEngine SegmentDump SimulationCore StorageSimulation LogFixtures"),
+    .tests("CompactionTests", in: "LogEngine/Compaction", imports: "Bytes Syscalls Configuration KafkaProtocol LogEngine SimulationCore StorageSimulation LogFixtures"),
+    .tests("PartitionLogTests", in: "LogEngine/PartitionLog", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol LogEngine SimulationCore StorageSimulation LogFixtures"),
+    .tests("LogTierTests", in: "LogEngine/Tier", imports: "Bytes Syscalls Configuration KafkaProtocol ObjectStorage LogEngine LogTier SimulationCore StorageSimulation LogFixtures"),
     .tests("AdministrationTests", in: "Operations/Administration", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Encoding Bytes"),
     .tests("CommandsTests", in: "Operations", imports: "Commands AdminCommands RecordText Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Configuration Security Syscalls Encoding Bytes"),
     .tests("RecordsTests", in: "Operations/Records", imports: "Operations/Records/* Administration KafkaClient KafkaProtocol SchemaFormats Bytes Encoding Configuration SchemaCore Parquet LakeColumns"),
@@ -163,17 +183,17 @@ let table: [Row] = [
     .tests("ServerTests", in: "Server", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Encoding Bytes"),
     .tests("BalanceServiceTests", in: "Services/Balancer", imports: "BalanceService Balancing Bytes ClusterController ClusterMetadata Configuration KafkaMessages KafkaProtocol LogEngine SimulationCore Syscalls Telemetry"),
     .tests("CatalogTests", in: "Services/Catalog", imports: "Bytes Catalog ClusterBroker ObjectStorage Syscalls"),
-    .tests("DerivingTests", in: "Services/Derived", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration Deriving KafkaMessages KafkaProtocol LogEngine SimulationCore StorageSimulation Syscalls"),
-    .tests("DisklessTests", in: "Services/Diskless", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration Diskless KafkaMessages KafkaProtocol LogEngine LogTier ObjectStorage SimulationCore StorageSimulation Syscalls Tiering"),
-    .tests("KeyIndexTests", in: "Services/Index", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol KeyIndex LogEngine SchemaFormats ServiceMessages SimulationCore StorageSimulation Syscalls"),
-    .tests("LakeServiceTests", in: "Services/Lake", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration Iceberg KafkaMessages KafkaProtocol LakeService LogEngine ObjectStorage Parquet SchemaService ServiceMessages SimulationCore StorageSimulation Syscalls Telemetry Tiering Spooling"),
+    .tests("DerivingTests", in: "Services/Derived", imports: "Syscalls Configuration ClusterMetadata ClusterController ClusterBroker Deriving ClusterFixtures"),
+    .tests("DisklessTests", in: "Services/Diskless", imports: "Bytes Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterBroker Diskless Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
+    .tests("KeyIndexTests", in: "Services/Index", imports: "Bytes Syscalls SchemaFormats KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterReplication ClusterBroker KeyIndex StorageSimulation ClusterFixtures"),
+    .tests("LakeServiceTests", in: "Services/Lake", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol Parquet KafkaMessages ServiceMessages ObjectStorage Iceberg LogEngine Spooling ClusterMetadata ClusterController ClusterReplication ClusterBroker LakeService StorageSimulation BrokerSimulation ClusterFixtures ServiceFixtures"),
     .tests("MirroringTests", in: "Services/Mirror", imports: "Bytes ClusterBroker ClusterMetadata Configuration KafkaMessages KafkaProtocol Mirroring Security Syscalls"),
     .tests("OtlpTests", in: "Services/Otlp", imports: "OtlpService"),
     .tests("QueuesTests", in: "Services/Queues", imports: "Bytes ClusterMetadata ClusterShares KafkaProtocol LogEngine Queues SimulationCore Syscalls"),
     .tests("RelayingTests", in: "Services/Relay", imports: "Relaying"),
-    .tests("SchemaServiceTests", in: "Services/Registry", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol LakeService LogEngine SchemaRegistry SchemaService ServiceMessages SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
-    .tests("TieringTests", in: "Services/Tiering", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterGroups ClusterMetadata ClusterPeers ClusterReplication Configuration EventLoop KafkaMessages KafkaProtocol LogEngine LogTier ObjectStorage SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
-    .tests("ServiceToolkitTests", in: "Services/Toolkit", imports: "BrokerSimulation Bytes ClusterBroker ClusterController ClusterMetadata ClusterPeers ClusterReplication Configuration KafkaMessages KafkaProtocol LakeService LogEngine Scheduling SchemaService ServiceMessages ServiceToolkit SimulationCore StorageSimulation Syscalls Telemetry Tiering"),
+    .tests("SchemaServiceTests", in: "Services/Registry", imports: "Syscalls Telemetry SchemaRegistry ClusterMetadata ClusterBroker SchemaService ClusterFixtures ServiceFixtures"),
+    .tests("TieringTests", in: "Services/Tiering", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterGroups ClusterBroker Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
+    .tests("ServiceToolkitTests", in: "Services/Toolkit", imports: "Syscalls Scheduling KafkaProtocol ClusterReplication ClusterBroker ServiceToolkit StorageSimulation ClusterFixtures ServiceFixtures"),
     .tests("BalancingTests", in: "Services/Balancer/Planner", imports: "Balancing ClusterMetadata Configuration LogEngine KafkaProtocol"),
     .tests("SimulationTests", in: "Simulation/Tests", imports: "Simulation SimulationCore StorageSimulation QuorumSimulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
     .tests("SpoolingTests", in: "Stores/Spooling", imports: "Spooling StorageSimulation"),
@@ -318,10 +338,13 @@ for row in table {
     }
 }
 
-/// `TEST_TARGETS="BytesTests TLSTests"` leaves the other test targets out of the build.
-let chosenTests = Context.environment["TEST_TARGETS"]?.words
+/// `TEST_TARGETS="BytesTests TLSTests"` leaves out all test targets but these and their fixtures.
+var chosenTests: [String]? = Context.environment["TEST_TARGETS"]?.words
 for name in chosenTests ?? [] where !table.contains(where: { $0.target.name == name }) {
     fatalError("TEST_TARGETS names \(name), which is no target")
+}
+for row in table.reversed() where row.target.isTest && chosenTests?.contains(row.target.name) == true {
+    chosenTests? += row.imports.words
 }
 
 let package = Package(

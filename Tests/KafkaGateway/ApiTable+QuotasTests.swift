@@ -9,6 +9,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ApiTableQuotasTests {
     /// A frame of Produce 7 for a topic that is there, with a record of about so many bytes; and for so many

@@ -11,6 +11,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 /// What is known of a topic whose changes may have been acknowledged or not when the power went.
 private struct KnownTopic {
     /// What was acknowledged must be there; what was asked for may be.

@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterBroker
+@testable import ClusterFixtures
 
 @Suite struct LocalBrokerStoppingTests {
     /// A stop that writes for each log takes minutes where there are many.

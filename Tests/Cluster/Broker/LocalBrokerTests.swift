@@ -11,6 +11,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct LocalBrokerTests {
     @Test func `a broker on an empty disk takes part, alone, with the features of this build`()
         throws

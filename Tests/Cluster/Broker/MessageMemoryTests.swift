@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 /// There is memory for the messages that the settings allow, or the settings are refused.
 @Suite struct MessageMemoryTests {

@@ -5,6 +5,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct OverruledSettingsTests {
     @Test func `settings that the brokers' own topics have outlived are named`() throws {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct BackupDirectoriesTests {
     /// Broker 2 is the only member of "t", and the only replica of "alone".

@@ -4,6 +4,8 @@ import ClusterMetadata
 import Security
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct AclAdministrationTests {
     private let read = Acl(ResourcePattern(.topic, "t"), principal: "User:a", .read)
     private let write = Acl(ResourcePattern(.topic, "t"), principal: "User:a", .write)

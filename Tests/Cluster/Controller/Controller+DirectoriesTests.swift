@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Controller_DirectoriesTests {
     private let first = Uuid(high: 3, low: 1)

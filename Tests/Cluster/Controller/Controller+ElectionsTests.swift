@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 /// A controller that knows of brokers 1, 2 and 3, and of topics on them.
 private struct SeveralBrokers {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Controller_HeartbeatsTests {
     @Test func `a broker takes part once it has replayed its registration`() throws {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct InSyncTests {
     private typealias Wanted = AlterPartitionRequest.Topics.Partitions

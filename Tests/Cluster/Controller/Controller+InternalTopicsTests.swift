@@ -5,6 +5,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Controller_InternalTopicsTests {
     @Test(arguments: [TopicName.consumerOffsets, TopicName.transactionState])

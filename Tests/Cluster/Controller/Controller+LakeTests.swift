@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct ControllerLakeTests {
     private let world: MemberWorld

@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Controller_LogsTests {
     /// A topic on brokers 2, 3 and 4, of which 2 and 3 have returned from a power cut, and 4 has not.

@@ -11,6 +11,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct ControllerMemoryTests {
     /// Topics, configs and quotas may take 64 KiB in this one, new ones a fifth less.

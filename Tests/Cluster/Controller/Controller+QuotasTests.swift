@@ -7,6 +7,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct QuotaAlterationTests {
     typealias Part = QuotaEntity.Part
     private let client = [Part("client-id", "c")]

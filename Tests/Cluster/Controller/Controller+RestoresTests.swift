@@ -3,6 +3,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct ControllerRestoresTests {
     private func world(level: Int16 = 2) throws -> MemberWorld {

@@ -4,6 +4,8 @@ import ClusterMetadata
 import Security
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct CredentialAlterationTests {
     private func set(
         _ user: String, _ mechanism: Int8 = 1, iterations: Int = 4096, salt: Int = 16,

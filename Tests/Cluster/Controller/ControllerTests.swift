@@ -9,6 +9,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct ControllerTests {
     private func creation(
         _ world: BrokerWorld, _ topics: [NewTopic], validateOnly: Bool = false

@@ -4,6 +4,8 @@ import Configuration
 import KafkaMessages
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct Draft_BalancingTests {
     @Test(arguments: [1, 2] as [Int16])
     func `a topic can be pinned only when every controller obeys that`(level: Int16) throws {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Draft_DisksTests {
     private func directory(_ broker: Int32) -> Uuid { Uuid(high: 2, low: UInt64(broker)) }

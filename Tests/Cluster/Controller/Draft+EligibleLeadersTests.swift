@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Draft_EligibleLeadersTests {
     private let name = "min.insync.replicas"

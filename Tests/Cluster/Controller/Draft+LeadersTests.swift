@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Draft_LeadersTests {
     private func partition(_ world: MemberWorld, _ topic: String) throws -> PartitionImage {

@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct DraftMinInSyncTests {
     /// Restarts the broker with this setting.

@@ -3,6 +3,7 @@ import Configuration
 import Testing
 
 @testable import ClusterController
+@testable import ClusterFixtures
 
 @Suite struct DraftRescalingTests {
     private let world: MemberWorld

@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct DraftValidationTests {
     private let setting = "confluent.key.schema.validation"

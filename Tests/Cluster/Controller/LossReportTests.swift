@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct LossReportTests {
     /// Brokers 2 and 3 are in sync with "t", and broker 2 is the only replica of "alone".

@@ -4,6 +4,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct MutationAllowanceTests {
     @Test func `it is overdrawn once, and then refuses where it is strict`() throws {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct PlacementTests {
     @Test func `new partitions go to brokers that take part, and to no others`() throws {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct RegistrationTests {
     private let directory = Uuid(high: 9, low: 9)

@@ -3,6 +3,7 @@ import KafkaMessages
 import Testing
 
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct MetadataRecordTests {
     @Test(arguments: MetadataSample.all)

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterPeers
+@testable import ClusterFixtures
 
 @Suite struct PeerCheckTests {
     /// A node that answers every vote with `number`; without an id it does not name itself.

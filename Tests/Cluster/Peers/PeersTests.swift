@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterPeers
+@testable import ClusterFixtures
 
 @Suite struct PeersTests {
     private typealias Connection = ScriptedConnection

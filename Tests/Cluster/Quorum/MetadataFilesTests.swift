@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 /// A start on metadata that is damaged or lost, after the checkpoints have promised it.
 @Suite struct MetadataFilesTests {

@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterRaft
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct MetadataLogTests {
     @Test(arguments: 1...10 as ClosedRange<UInt64>)

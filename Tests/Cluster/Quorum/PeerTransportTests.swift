@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterPeers
 @testable import ClusterRaft
 @testable import Raft
+@testable import ClusterFixtures
 
 @Suite struct PeerTransportTests {
     /// Sends a request to the peer, and waits for the answer.

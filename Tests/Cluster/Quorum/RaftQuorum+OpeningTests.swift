@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 /// A node that was stopped between placing a snapshot of the leader's and beginning its log anew behind it.
 @Suite struct RaftQuorum_OpeningTests {

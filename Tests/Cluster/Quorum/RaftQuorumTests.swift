@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 @Suite struct RaftQuorumTests {
     @Test func `a committed record is in force, though the controller did not ask for the sync`()

@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct LeaderRecoveryTests {
     private let world = CopiedPartition()

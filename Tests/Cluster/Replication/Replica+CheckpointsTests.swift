@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaCheckpointsTests {
     private static let segment = "t-0/00000000000000000000.log"

@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct ReplicaCommittingTests {
     @Test func `where no descriptor is free, records wait for their sync, and are not lost (ST5)`()
         throws

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct Replica_ElectionsTests {
     @Test func `a leader commits nothing without a former member until it has confirmed its set`()

@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct Replica_FollowersTests {
     @Test(arguments: [[1, 3], [1]] as [[Int32]])

@@ -2,6 +2,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaFutureTimesTests {
     @Test func `a record from the future is found where retention goes by age`() throws {

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaMirroringTests {
     /// A batch with one record at each offset.

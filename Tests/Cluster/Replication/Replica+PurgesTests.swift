@@ -8,6 +8,7 @@ import Testing
 
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 /// Unclean elections that take away the records for whose sake a log has lost older ones.
 struct ReplicaPurgesTests {

@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaReadingTests {
     /// Five records, each in a segment of its own, whose indexes nobody has opened; two are more than

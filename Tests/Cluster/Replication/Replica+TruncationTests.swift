@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 /// Truncations that are interrupted, at each of their calls to the disk.
 @Suite struct Replica_TruncationTests {

@@ -7,6 +7,8 @@ import LogEngine
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct ReplicaWaitingTests {
     @Test(arguments: ["sync", "async"])
     func `progress grows by the bytes that readers are given`(durability: String) throws {

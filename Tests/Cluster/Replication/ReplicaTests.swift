@@ -10,6 +10,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct ReplicaTests {
     @Test func `with sync the high watermark moves when the records are on the disk`() throws {
         let world = try BrokerWorld()

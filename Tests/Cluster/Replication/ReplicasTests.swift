@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicasTests {
     private func names(_ replicas: [Replica]) -> [String] {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterCoordination
 @testable import ClusterTransactions
+@testable import Transcripts
 
 /// Conversations with a transactional id: the statements T-1 … T-18 of docs/internals/kafka-semantics.md.
 @Suite struct TransactionTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 /// A request of each API that needs all that its row of the table names: about the topic `t`, the group `g` and the
 /// transactional id `x`.

@@ -6,6 +6,7 @@ import ServiceApis
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// Every API, without the rights of its row, with others and with all of them.
 @Suite struct AccessTests {

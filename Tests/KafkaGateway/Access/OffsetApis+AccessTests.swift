@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct OffsetAccessTests {
     private func commit(_ world: ApiWorld, _ topics: [String], by client: ConnectionInfo) throws

@@ -7,6 +7,7 @@ import Security
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct TopicAccessTests {
     private func metadata(

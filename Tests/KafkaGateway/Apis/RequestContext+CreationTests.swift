@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RequestContextCreationTests {
     @Test func `a topic that cannot be created is logged, and its client told that there is none`()

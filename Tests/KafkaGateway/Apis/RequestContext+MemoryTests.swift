@@ -6,6 +6,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RequestMemoryTests {
     let closed = ApiWorld.Unanswered(isClosed: true)

@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RequestContextQuotasTests {
     // MARK: Changes of topics

@@ -3,6 +3,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RequestDeadlineTests {
     @Test(arguments: [(Int32(0), Int64(0)), (-5, 0), (100, 100), (60_000, 60_000)])

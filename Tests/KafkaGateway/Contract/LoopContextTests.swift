@@ -4,6 +4,7 @@ import Configuration
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct LoopContextTests {
     @Test func `settings that change while the broker runs are in force with their image`() throws {

@@ -3,6 +3,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RecentlyFencedTests {
     private let world: FailoverWorld

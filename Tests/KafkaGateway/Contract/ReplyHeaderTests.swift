@@ -5,6 +5,7 @@ import LogEngine
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ReplyHeaderTests {
     /// The first four bytes of an answer to a Fetch that found so many bytes of records.

@@ -13,6 +13,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct RelayTests {
     private let world: ApiWorld

@@ -6,6 +6,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct AskLakeAccessTests {
     private static let rights: [Right] = [

@@ -4,6 +4,7 @@ import KafkaMessages
 import Testing
 
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct ControlMirrorTests {
     @Test func `the mirror answers only a request that has its tagged field`() throws {

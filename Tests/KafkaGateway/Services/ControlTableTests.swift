@@ -6,6 +6,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 /// The simulation `derived` checks whole rescalings.
 @Suite struct ControlTableTests {

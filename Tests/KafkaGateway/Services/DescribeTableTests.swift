@@ -5,6 +5,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct DescribeTableTests {
     @Test func `a broker tells its URL and the sizes of its replicas`() throws {

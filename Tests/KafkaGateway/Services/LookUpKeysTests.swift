@@ -4,6 +4,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 /// `KeyedWorld` and `compat-tests/api/key_cases` check the answers.
 @Suite struct LookUpKeysTests {

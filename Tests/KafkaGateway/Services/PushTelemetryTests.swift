@@ -5,6 +5,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct PushTelemetryTests {
     @Test func `N-12 a push is taken once in each interval`() throws {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct ReadSourceTests {
     @Test(arguments: [

@@ -5,6 +5,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct ReportLoadTests {
     @Test(arguments: [

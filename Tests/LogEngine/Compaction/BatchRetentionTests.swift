@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct BatchRetentionTests {
     @Test func `a copied tombstone or marker stays for delete.retention.ms after older records go`()

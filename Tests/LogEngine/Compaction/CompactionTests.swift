@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct CompactionTests {
     // MARK: Values and spans (A-26, F-24)

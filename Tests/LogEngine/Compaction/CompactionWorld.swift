@@ -6,6 +6,7 @@ import StorageSimulation
 import Syscalls
 
 @testable import LogEngine
+@testable import LogFixtures
 
 /// A compacted log on a simulated disk, and short words for its records: `a1` is the value 1 of the
 /// key a, `a` its tombstone.

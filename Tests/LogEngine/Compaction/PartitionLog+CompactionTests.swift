@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct PartitionLogCompactionTests {
     @Test

@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 /// What a start makes of a segment that was to take others' place, and is damaged, or not alone.
 struct PartitionLogInterruptedSwapsTests {

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct PurgeMarkTests {
     /// A log whose tombstone at offset 2 goes with the next round.

@@ -5,6 +5,8 @@ import LogEngine
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PosixDiskTests {
     private func withDisk(_ body: (PosixDisk) throws -> Void) throws {
         let root = "/tmp/strom-disk-\(RandomBytes.integer())"

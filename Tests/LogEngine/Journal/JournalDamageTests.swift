@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct JournalDamageTests {
     private static let file = "strom.journal.0"

@@ -6,6 +6,7 @@ import Telemetry
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 struct JournalTests {
     @Test(arguments: 1...10 as ClosedRange<UInt64>)

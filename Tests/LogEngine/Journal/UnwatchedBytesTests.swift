@@ -3,6 +3,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct UnwatchedBytesTests {
     private func logs(seed: UInt64 = 1) throws -> JournaledLogs {

@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 /// Which transactions were aborted, found again by a start (ST7, ST10).
 @Suite struct PartitionLogAbortedRowsTests {

@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogAppendTests {
     @Test func `records get the next offsets, batch after batch`() throws {
         let test = try TestLog()

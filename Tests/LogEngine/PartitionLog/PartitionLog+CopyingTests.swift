@@ -4,6 +4,7 @@ import StorageSimulation
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct PartitionLogCopyingTests {
     /// The leader's topic was compacted once: offsets are missing between its batches.

@@ -6,6 +6,7 @@ import Telemetry
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct PartitionLogDeferringTests {
     private let test: JournaledLogs

@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogHoldingTests {
     /// A log whose segments have room on the disk from the beginning.
     private func roomyLog(segmentBytes: Int = 1 << 20) throws -> TestLog {

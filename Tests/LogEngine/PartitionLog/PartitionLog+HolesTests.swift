@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 /// Which segments are none, and which are missing (ST6, ST9).
 @Suite struct PartitionLogHolesTests {

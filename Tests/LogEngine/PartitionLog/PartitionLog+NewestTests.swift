@@ -5,6 +5,8 @@ import SimulationCore
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogNewestTests {
     /// The base offsets of the batches in the newest; nil if there is none.
     private func newest(_ test: TestLog, from offset: Int64, maxBytes: Int = .max) throws

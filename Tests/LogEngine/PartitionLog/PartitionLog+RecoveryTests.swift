@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// Where the log ends after a crash, and what is damage: torn tails, flipped bits (ST1,
 /// ST2, ST6, ST9, ST10).
 @Suite struct PartitionLogRecoveryTests {

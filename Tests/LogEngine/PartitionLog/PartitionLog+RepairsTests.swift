@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 /// What a start cuts off and takes out; the start may be interrupted, and the power may go later
 /// (ST1, ST2, L5).

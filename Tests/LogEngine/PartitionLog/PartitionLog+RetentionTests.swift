@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// ST11, ST15.
 @Suite struct PartitionLogRetentionTests {
     private let hour: Int64 = 3_600_000

@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogRollingTests {
     @Test func `a batch that does not fit begins a segment`() throws {
         let test = try TestLog()

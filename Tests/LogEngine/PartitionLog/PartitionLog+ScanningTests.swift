@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// What is found beyond the recovery point, and what of it stays (ST3, ST4, ST6, ST9).
 @Suite struct PartitionLogScanningTests {
     private static let first = "orders-0/00000000000000000000.log"

@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// What stands beside the segments, and is found again though its files are gone or bad (ST7, ST10).
 @Suite struct PartitionLogStatesTests {
     /// The producers are known up to the recovery point, or up to a snapshot that is younger.

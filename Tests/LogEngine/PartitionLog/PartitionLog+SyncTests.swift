@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogSyncTests {
     @Test func `a sync covers what was appended before it was taken, and no more`() throws {
         let test = try TestLog()

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct PartitionLogTransactionsTests {
     private static func check(

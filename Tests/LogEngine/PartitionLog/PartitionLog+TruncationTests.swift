@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// Truncation of a log, also beside readers and with crashes.
 @Suite struct PartitionLogTruncationTests {
     private func filled() throws -> TestLog {

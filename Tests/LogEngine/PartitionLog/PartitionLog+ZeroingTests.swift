@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct PartitionLogZeroingTests {
     private let segment = "orders-0/00000000000000000000.log"
 

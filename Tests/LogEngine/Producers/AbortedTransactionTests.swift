@@ -3,6 +3,7 @@ import StorageSimulation
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct AbortedTransactionTests {
     @Test func `A row of the index is Kafka's, of 34 bytes`() {

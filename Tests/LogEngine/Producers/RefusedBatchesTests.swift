@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct RefusedBatchesTests {
     /// A broker whose log knows no producer.

@@ -3,6 +3,7 @@ import StorageSimulation
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct LogViewRepairTests {
     /// Three batches of two records; the one at offset 2 is `position` bytes behind the first.

@@ -5,6 +5,8 @@ import LogEngine
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// F-15 … F-18.
 @Suite struct LogViewTimesTests {
     private func find(_ test: TestLog, _ time: Int64, upTo end: Int64? = nil) throws -> Int64? {

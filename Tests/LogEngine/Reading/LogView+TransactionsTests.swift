@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct LogViewTransactionsTests {
     /// Producer 7 aborts 0…2, producer 8 aborts 1…5 in the next segment, 9 commits.

@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// F-1, F-3, F-6, F-23; ST14.
 @Suite struct LogViewTests {
     /// Ten batches of two records, 120 bytes each or so, in segments of three.

@@ -3,6 +3,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 @Suite struct OpenFilesTests {
     /// Logs of one record each, on files of their own.
     private func logs(_ count: Int, in files: OpenFiles) throws -> [TestLog] {

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogFixtures
 
 @Suite struct SegmentIndexesTests {
     /// A closed segment of batches with two records each, that begin at these offsets; it has no

@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct Tier_CacheTests {
     /// How many chunks are cached after some time.
     private func count(_ world: TierTest, afterMs time: Int64, isBusy: Bool = true) throws -> Int {

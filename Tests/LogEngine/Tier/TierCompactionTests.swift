@@ -8,6 +8,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct TierCompactionTests {
     private let world: TierTest
 

@@ -9,6 +9,7 @@ import Testing
 
 @testable import LogEngine
 @testable import LogTier
+@testable import LogFixtures
 
 struct TierManifestTests {
     /// What a pointer says, without the name of its manifest.

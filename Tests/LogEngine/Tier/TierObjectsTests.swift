@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct TierObjectsTests {
     private let world: TierTest
     private var objects: TierObjects { TierObjects(in: world.log.folder, of: world.store) }

@@ -7,6 +7,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct TierRoundTests {
     @Test func `closed segments are uploaded, and read back byte for byte (OB4)`() throws {
         let world = try TierTest()

@@ -9,6 +9,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 /// A log with an object store, and no threads: what is loaded is there at once.
 final class TierTest {
     let test: TestLog

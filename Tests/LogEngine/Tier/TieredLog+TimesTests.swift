@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct TieredLog_TimesTests {
     @Test func `times are found as a scan of the records that are left finds them (F-16, F-18)`()
         throws

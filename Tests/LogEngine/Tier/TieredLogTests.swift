@@ -6,6 +6,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import LogFixtures
+
 struct TieredLogTests {
     @Test func `damaged and missing objects are reported, and never read (TI7)`() throws {
         for change in 0..<3 {

@@ -14,6 +14,7 @@ import Testing
 import Tiering
 
 @testable import ClusterController
+@testable import ClusterFixtures
 
 /// Each test begins with the diskless topic `t`, whose record "a" is in object 0 of the broker's WAL.
 @Suite struct DisklessServiceTests {

@@ -9,6 +9,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct IndexServiceTests {
     private let world: BrokerWorld
     private let steps = Lock<[@Sendable () -> Void]>([])

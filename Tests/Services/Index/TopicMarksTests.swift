@@ -7,6 +7,7 @@ import ServiceMessages
 import Testing
 
 @testable import KeyIndex
+@testable import ClusterFixtures
 
 @Suite struct TopicMarksTests {
     @Test func `marks keep the count of losses, and their size`() throws {

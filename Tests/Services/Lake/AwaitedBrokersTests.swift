@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import LakeService
+@testable import ClusterFixtures
 
 @Suite struct AwaitedBrokersTests {
     @Test func `a request ends once, with its answer or when its broker is gone`() throws {

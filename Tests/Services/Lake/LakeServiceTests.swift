@@ -7,6 +7,9 @@ import LakeService
 import ServiceMessages
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct LakeServiceTests {
     @Test func `a table stays when its topic loses the setting, and goes on with it`() throws {
         let lake = try LakeBroker()

@@ -6,6 +6,8 @@ import Telemetry
 import Testing
 
 @testable import LakeService
+@testable import ClusterFixtures
+@testable import ServiceFixtures
 
 @Suite struct ObjectCacheTests {
     private let store = SimulatedStore()

@@ -5,6 +5,9 @@ import SchemaService
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct RegistryServiceTests {
     @Test func `a read creates no topic, and the first change does`() throws {
         let broker = try LakeBroker()

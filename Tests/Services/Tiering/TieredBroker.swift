@@ -13,6 +13,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import Tiering
+@testable import ClusterFixtures
 
 /// A broker with an object store, whose topic `t` keeps nothing on the disk that is there.
 final class TieredBroker {

@@ -3,6 +3,9 @@ import KafkaProtocol
 import ServiceToolkit
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct CommittedPageTests {
     @Test func `markers and aborted batches are not visible, and an open transaction is not read`()
         throws

@@ -5,6 +5,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct ServiceRunnerTests {
     private typealias Callback = @Sendable (Int) -> Void
 

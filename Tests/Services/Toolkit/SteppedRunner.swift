@@ -3,6 +3,8 @@ import Scheduling
 import ServiceToolkit
 import Syscalls
 
+@testable import ClusterFixtures
+
 /// A runner whose steps the test takes, on a broker without threads.
 struct SteppedRunner {
     let world: BrokerWorld

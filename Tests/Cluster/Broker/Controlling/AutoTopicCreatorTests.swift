@@ -5,6 +5,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct AutoTopicCreatorTests {
     @Test(arguments: [TopicName.consumerOffsets, TopicName.transactionState])

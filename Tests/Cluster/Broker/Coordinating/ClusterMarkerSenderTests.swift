@@ -12,6 +12,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterPeers
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 /// A transaction with a partition on this broker and two on another one.
 @Suite struct ClusterMarkerSenderTests {

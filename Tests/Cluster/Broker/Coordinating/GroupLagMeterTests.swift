@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterGroups
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct GroupLagTests {
     /// A topic of two batches, two records in the first and one in the second, ten seconds apart.

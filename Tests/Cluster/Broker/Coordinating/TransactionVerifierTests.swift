@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterPeers
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionVerifierTests {
     private static let producer = ProducerIdentity(

@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct MovedFoldersTests {
     private typealias World = LocalBroker_DirectoriesTests.World

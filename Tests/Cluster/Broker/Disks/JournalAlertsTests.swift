@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterReplication
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct JournalAlertsTests {
     @Test func `a damaged journal is an alert, also after a restart, until its copy is deleted`()

@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import LogEngine
+@testable import ClusterFixtures
 
 @Suite struct LossNotesTests {
     private static let segment = "t-0/00000000000000000000.log"

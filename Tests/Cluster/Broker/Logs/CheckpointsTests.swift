@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterBroker
+@testable import ClusterFixtures
 
 @Suite struct CheckpointsTests {
     @Test func `a broker at rest lets its disk rest`() throws {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct CutRecordsTests {
     private let disk = SimulatedDisk(seed: 1)

@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct LakeHoldsTests {
     /// A table's topic with six records, each in a segment that is due.

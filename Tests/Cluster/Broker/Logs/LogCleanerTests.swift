@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct LogCleanerTests {
     /// Makes a topic with a segment that is to be compacted once its records are old enough.

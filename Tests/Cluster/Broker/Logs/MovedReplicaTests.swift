@@ -6,6 +6,7 @@ import LogEngine
 import Testing
 
 @testable import ClusterBroker
+@testable import ClusterFixtures
 
 @Suite struct MovedReplicaTests {
     private let name = TopicPartition(topic: "t", partition: PartitionIndex(rawValue: 0))

@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct RetiredDirectoriesTests {
     @Test func `a directory that cannot be removed is tried again only with the next checkpoints`()

@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct TrustedClockTests {
     private static let hour: Int64 = 3_600_000

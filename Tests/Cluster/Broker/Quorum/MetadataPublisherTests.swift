@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct MetadataPublisherTests {
     /// What the checkpoint of the deleted topic still writes must not end up in the directory of the new one.

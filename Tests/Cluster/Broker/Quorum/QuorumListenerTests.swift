@@ -4,6 +4,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 @Suite struct QuorumListenerTests {
     @Test func `a decision is kept until a later controller writes in its place`() throws {

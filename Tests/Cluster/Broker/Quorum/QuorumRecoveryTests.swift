@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 @Suite struct QuorumRecoveryTests {
     private static let directory = Uuid(high: 7, low: 7)

@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct FollowerTruncationTests {
     /// Makes the replica follow broker 2 in an epoch, and begin again at an offset.

@@ -11,6 +11,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaReconcilerTests {
     private func delete(_ topic: String, in world: BrokerWorld) throws {

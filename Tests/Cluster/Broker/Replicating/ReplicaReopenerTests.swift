@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct ReplicaReopenerTests {
     private func reopen(_ world: BrokerWorld) {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import ClusterController
+@testable import ClusterFixtures
 
 @Suite struct PartitionHealthTests {
     @Test func `partitions that lack replicas are counted by their leader, offline ones by all`()

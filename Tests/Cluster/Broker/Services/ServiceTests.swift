@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterBroker
+@testable import ClusterFixtures
 
 @Suite struct ServiceTests {
     /// Notes what the broker tells it.

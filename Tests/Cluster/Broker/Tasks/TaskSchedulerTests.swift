@@ -11,6 +11,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TaskSchedulerTests {
     @Test(arguments: [false, true])

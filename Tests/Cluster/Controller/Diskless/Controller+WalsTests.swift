@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct Controller_WalsTests {
     private let world: MemberWorld

@@ -2,6 +2,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterGroups
+@testable import ClusterFixtures
 
 @Suite struct ClassicGroupRecordsTests {
     @Test func `a group that was loaded knows its members`() throws {

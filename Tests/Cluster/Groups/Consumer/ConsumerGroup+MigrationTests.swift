@@ -6,6 +6,8 @@ import Configuration
 import KafkaMessages
 import Testing
 
+@testable import ClusterFixtures
+
 /// Members of both protocols in one group, whose coordinator changes its kind (N-6).
 @Suite struct `ConsumerGroup+MigrationTests` {
     @Test func `a static classic member comes back as one of KIP-848`() throws {

@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterGroups
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct GroupCoordinatorTests {
     @Test func `a partition whose log is damaged has no coordinator, and is told of once`() throws {

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterGroups
+@testable import ClusterFixtures
 
 @Suite struct GroupOffsetsTests {
     private let place = CoordinatedWorld.place(0)

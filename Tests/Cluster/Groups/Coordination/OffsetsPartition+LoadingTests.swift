@@ -6,6 +6,8 @@ import LogEngine
 import SimulationCore
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct `OffsetsPartition+LoadingTests` {
     @Test(arguments: 0..<UInt64(40))
     func `what is loaded is what was served, also after compaction`(seed: UInt64) throws {

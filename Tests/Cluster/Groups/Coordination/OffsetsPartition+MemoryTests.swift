@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterGroups
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct OffsetsPartitionMemoryTests {
     /// The groups of this one may take 16 KiB, new ones a fifth less.

@@ -2,6 +2,8 @@ import ClusterGroups
 import Configuration
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct `OffsetsPartition+TimeoutsTests` {
     /// Also where a member of the classic protocol asks for an id, and never comes.
     @Test(arguments: [false, true])

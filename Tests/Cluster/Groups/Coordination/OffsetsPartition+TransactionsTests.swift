@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterGroups
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct `OffsetsPartition+TransactionsTests` {
     @Test func `what a transaction commits is seen when it has ended`() throws {

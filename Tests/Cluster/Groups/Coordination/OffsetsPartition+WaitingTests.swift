@@ -5,6 +5,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterGroups
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct OffsetsPartitionWaitingTests {
     private final class Request {}

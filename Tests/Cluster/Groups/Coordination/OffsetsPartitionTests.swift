@@ -11,6 +11,7 @@ import Testing
 @testable import ClusterGroups
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct OffsetsPartitionTests {
     @Test func `an answer whose connection is gone is not kept`() throws {

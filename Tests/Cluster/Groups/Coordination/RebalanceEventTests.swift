@@ -2,6 +2,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterGroups
+@testable import ClusterFixtures
 
 @Suite struct RebalanceEventTests {
     private func joined(_ group: inout ClassicGroup, _ client: String) throws {

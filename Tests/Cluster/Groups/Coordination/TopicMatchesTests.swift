@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterGroups
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct TopicMatchesTests {
     @Test func `internal topics match like any other`() throws {

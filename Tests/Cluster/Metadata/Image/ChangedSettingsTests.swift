@@ -4,6 +4,8 @@ import ClusterMetadata
 import Configuration
 import Testing
 
+@testable import ClusterFixtures
+
 struct ChangedSettingsTests {
     private let world: BrokerWorld
 

@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterRaft
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct MetadataImage_RecordsTests {
     /// Writes a snapshot, and reads it again.

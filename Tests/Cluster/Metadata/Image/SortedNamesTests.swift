@@ -3,6 +3,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct SortedNamesTests {
     @Test func `topics are listed in order, before and after one is created and deleted`() throws {

@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterRaft
+@testable import ClusterFixtures
 
 @Suite struct StoredHistoryTests {
     @Test func `a broker that is alone has a mark, and writes no file for it`() throws {

@@ -2,6 +2,8 @@ import QuorumSimulation
 import Raft
 import Testing
 
+@testable import Transcripts
+
 /// Transcripts of whole quorums, one for each rule of the protocol.
 @Suite struct RaftNodeTests {
     @Test(arguments: [

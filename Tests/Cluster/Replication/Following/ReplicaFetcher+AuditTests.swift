@@ -3,6 +3,7 @@ import Testing
 
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 struct ReplicaFetcherAuditTests {
     @Test func `a partition that has dropped out of the session is copied after two audits`() throws

@@ -8,6 +8,7 @@ import Testing
 
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 /// Followers that part from their leader: the cases in which simpler algorithms lose records or let copies differ
 /// (KIP-101, KIP-279, KIP-320, KIP-595).

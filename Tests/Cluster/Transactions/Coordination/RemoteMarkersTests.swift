@@ -5,6 +5,7 @@ import Testing
 
 @testable import ClusterCoordination
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct RemoteMarkersTests {
     private var markers = RemoteMarkers()

@@ -12,6 +12,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionsPartitionEndingTests {
     @Test(arguments: [true, false])

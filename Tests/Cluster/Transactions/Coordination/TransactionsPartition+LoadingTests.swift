@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionsPartitionLoadingTests {
     /// Crashes at every change of the disk, from the first partition that is added to the last record.

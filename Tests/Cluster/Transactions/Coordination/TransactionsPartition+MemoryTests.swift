@@ -8,6 +8,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterCoordination
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionsPartitionMemoryTests {
     private func entered(_ world: TransactedWorld) -> Int {

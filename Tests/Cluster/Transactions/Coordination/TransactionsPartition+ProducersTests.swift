@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterReplication
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionsPartitionProducersTests {
     @Test func `an id that no record can hold is refused`() throws {

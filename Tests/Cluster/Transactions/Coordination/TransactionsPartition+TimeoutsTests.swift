@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterReplication
 @testable import ClusterTransactions
+@testable import ClusterFixtures
 
 @Suite struct TransactionsPartitionTimeoutsTests {
     @Test func `what is open for too long is aborted, and its producer is fenced`() throws {

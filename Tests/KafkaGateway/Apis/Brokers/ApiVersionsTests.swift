@@ -5,6 +5,7 @@ import ServiceApis
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ApiVersionsTests {
     @Test(arguments: ApiVersions.versions)

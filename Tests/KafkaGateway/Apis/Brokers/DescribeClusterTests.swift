@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeClusterTests {
     @Test(arguments: DescribeCluster.versions)

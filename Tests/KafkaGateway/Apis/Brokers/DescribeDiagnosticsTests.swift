@@ -3,6 +3,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeDiagnosticsTests {
     @Test func `a node that has no metrics yet says so, and sends its log`() throws {

@@ -3,6 +3,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeHistoryTests {
     private func minutes(after added: [Int64], since: Int64 = 0) throws -> [Int64] {

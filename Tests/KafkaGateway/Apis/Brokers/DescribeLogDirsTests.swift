@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeLogDirsTests {
     @Test(arguments: DescribeLogDirs.versions)

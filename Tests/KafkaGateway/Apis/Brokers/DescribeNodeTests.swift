@@ -4,6 +4,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeNodeTests {
     private func alert(_ subject: String, problem: String = "it hangs") -> NodeAlert {

@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeQuorumTests {
     @Test(arguments: DescribeQuorum.versions)

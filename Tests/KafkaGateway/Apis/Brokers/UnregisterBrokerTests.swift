@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct UnregisterBrokerTests {
     @Test func `a broker that takes no part is forgotten`() throws {

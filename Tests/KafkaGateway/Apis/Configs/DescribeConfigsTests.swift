@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeConfigsTests {
     @Test(arguments: DescribeConfigs.versions)
@@ -35,23 +36,5 @@ import Testing
         #expect(try world.describe(2, "nowhere").errorCode == 3)
         #expect(try world.describe(2, "a b").errorCode == 17)
         #expect(try world.describe(99, "x").errorCode == 42)
-    }
-}
-
-extension ApiWorld {
-    func describe(
-        _ type: Int8, _ name: String, _ keys: [String]? = nil, version: Int16 = 4,
-        isFull: Bool = false
-    ) throws -> DescribeConfigsResponse.Results {
-        let response = try ask(DescribeConfigs.self, version: version) { request in
-            var resource = DescribeConfigsRequest.Resources()
-            resource.resourceType = type
-            resource.resourceName = name
-            resource.configurationKeys = keys
-            request.resources = [resource]
-            request.includeSynonyms = isFull
-            request.includeDocumentation = isFull
-        }
-        return response.results[0]
     }
 }

@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct IncrementalAlterConfigsTests {
     @Test func `values are set, deleted, appended and subtracted`() throws {
@@ -114,36 +115,5 @@ import Testing
             #expect(try world.alter(32, "g", (key, 0, value)) == 40, "\(key)=\(value)")
         }
         #expect(try world.alter(32, "", ("consumer.session.timeout.ms", 0, "50000")) == 42)
-    }
-}
-
-extension ApiWorld {
-    /// The code of changes to one resource, by key, operation and value.
-    func alter(_ type: Int8, _ name: String, _ changes: (String, Int8, String?)...) throws -> Int16
-    {
-        let response = try ask(IncrementalAlterConfigs.self) { request in
-            request.resources = [.init(type, name, changes)]
-        }
-        return response.responses[0].errorCode
-    }
-}
-
-extension IncrementalAlterConfigsRequest.Resources {
-    /// Changes to one resource, by key, operation and value.
-    init(_ type: Int8, _ name: String, _ changes: (String, Int8, String?)...) {
-        self.init(type, name, changes)
-    }
-
-    init(_ type: Int8, _ name: String, _ changes: [(String, Int8, String?)]) {
-        self.init()
-        resourceType = type
-        resourceName = name
-        configs = changes.map { key, operation, value in
-            var config = Configs()
-            config.name = key
-            config.configOperation = operation
-            config.value = value
-            return config
-        }
     }
 }

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ListConfigResourcesTests {
     @Test func `version 0 lists subscriptions that have a setting`() throws {

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct LoggerConfigsTests {
     @Test func `the levels of logs are read, set and set back`() throws {

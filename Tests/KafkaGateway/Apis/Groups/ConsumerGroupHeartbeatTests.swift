@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ConsumerGroupHeartbeatTests {
     @Test func `a member is given all there is, and afterwards what has changed`() throws {

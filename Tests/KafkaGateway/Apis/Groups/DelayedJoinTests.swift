@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DelayedJoinTests {
     /// A world with a member that waits for its group's first rebalance to end.

@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterGroups
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct HeartbeatTests {
     private func beat(

@@ -5,6 +5,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ListGroupsTests {
     /// A world with a settled classic group, `g`, and a group that only has offsets, `simple`.

@@ -6,6 +6,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct OffsetCommitTests {
     @Test(arguments: OffsetCommit.versions)

@@ -6,6 +6,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct OffsetFetchTests {
     /// A world where a group has committed for partition 0 of `t`.

@@ -6,6 +6,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// Where a group is coordinated, as all of the APIs see it.
 @Suite struct GroupPlaceTests {

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct StreamsGroupDescribeTests {
     @Test func `a group is shown once, with its topology and members`() throws {

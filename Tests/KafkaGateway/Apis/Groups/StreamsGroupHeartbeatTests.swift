@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct StreamsGroupHeartbeatTests {
     @Test func `a member gets its tasks once the changelog is created`() throws {

@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct SyncGroupTests {
     /// A world with a leader and a follower in generation 2, which nobody has an assignment of yet.

@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ActForClientTests {
     private func act(in world: ApiWorld, at host: [UInt8] = [127, 0, 0, 9]) throws -> ErrorCode {

@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AllocateProducerIdsTests {
     @Test func `each block follows the one before, and an earlier incarnation gets none`() throws {

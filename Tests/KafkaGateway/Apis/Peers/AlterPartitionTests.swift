@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AlterPartitionTests {
     @Test(arguments: 2...3 as ClosedRange<Int16>)

@@ -4,6 +4,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AlterWalTests {
     @Test(arguments: [(Int64(0), ErrorCode.none), (1, .staleBrokerEpoch)])

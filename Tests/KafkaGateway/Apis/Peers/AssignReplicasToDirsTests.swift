@@ -6,6 +6,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AssignReplicasToDirsTests {
     @Test func `a broker says where its replicas are; an earlier incarnation of it is refused`()

@@ -6,6 +6,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct BrokerRegistrationTests {
     @Test(arguments: 2...4 as ClosedRange<Int16>)

@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ControllerRegistrationTests {
     @Test func `the cluster knows where a controller is reached`() throws {

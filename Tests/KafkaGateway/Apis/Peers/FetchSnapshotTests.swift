@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct FetchSnapshotTests {
     /// Asks for the snapshot that ends at `end`.

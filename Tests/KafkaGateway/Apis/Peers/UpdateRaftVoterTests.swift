@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct UpdateRaftVoterTests {
     @Test func `a node that does not vote cannot change its addresses as a voter`() throws {

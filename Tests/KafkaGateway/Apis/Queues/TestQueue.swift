@@ -8,6 +8,7 @@ import LogEngine
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// The share group `g` at the start of the topic `t`, which has a batch of three records.
 final class TestQueue {

@@ -3,6 +3,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AlterClientQuotasTests {
     @Test(arguments: AlterClientQuotas.versions)

@@ -2,6 +2,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeClientQuotasTests {
     private func describe(

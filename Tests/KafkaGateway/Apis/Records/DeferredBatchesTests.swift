@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DeferredBatchesTests {
     private typealias Part = ProduceResponse.Responses.PartitionResponses

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DeleteRecordsTests {
     @Test func `the log begins where it is told to, and the records stay away`() throws {

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeProducersTests {
     private func describe(

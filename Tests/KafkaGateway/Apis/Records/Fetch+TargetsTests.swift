@@ -2,6 +2,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct FetchTargetsTests {
     @Test(arguments: [2, 1000])

@@ -2,6 +2,7 @@ import KafkaMessages
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// `fetch.min.bytes` makes readers wait for records that are to come, never for such as are there.
 @Suite struct FetchReadingTests {

@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// What a leader answers to broker 2, which follows it.
 @Suite struct FollowerFetchTests {

@@ -7,6 +7,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ListOffsetsTests {
     @Test func `the ends of the log, and the first record that is not older`() throws {

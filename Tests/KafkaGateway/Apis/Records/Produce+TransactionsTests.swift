@@ -8,6 +8,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ProduceTransactionsTests {
     @Test func `by version 12 a partition is added by what is written to it`() throws {

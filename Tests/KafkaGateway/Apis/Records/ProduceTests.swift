@@ -8,6 +8,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ProduceTests {
     typealias Part = ProduceResponse.Responses.PartitionResponses

@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// librdkafka takes the success of a batch for a success of all before it (I-10).
 @Suite struct SequencedBatchTests {

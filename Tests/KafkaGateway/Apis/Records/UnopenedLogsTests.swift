@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterController
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct UnopenedLogsTests {
     /// Creates a topic anew, and begins a Produce before the old log's new name is durable.

@@ -5,6 +5,7 @@ import Security
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AlterUserScramCredentialsTests {
     typealias Upsertion = AlterUserScramCredentialsRequest.Upsertions

@@ -9,6 +9,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// The dialogue of OAUTHBEARER, on a listener that accepts unsecured tokens.
 @Suite struct SaslDialogueTests {

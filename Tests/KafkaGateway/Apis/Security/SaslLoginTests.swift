@@ -9,6 +9,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// Logins on a listener that requires them, frame by frame.
 @Suite struct SaslLoginTests {

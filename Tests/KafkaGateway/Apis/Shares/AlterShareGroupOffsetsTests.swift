@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AlterShareGroupOffsetsTests {
     @Test func `a reset fences the writes of the state before`() throws {

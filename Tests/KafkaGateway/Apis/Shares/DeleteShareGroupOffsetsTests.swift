@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DeleteShareGroupOffsetsTests {
     @Test func `the state of a topic is deleted once`() throws {

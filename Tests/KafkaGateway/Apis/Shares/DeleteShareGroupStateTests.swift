@@ -9,6 +9,8 @@ import Testing
 @testable import KafkaGateway
 import Telemetry
 
+@testable import GatewayFixtures
+
 @Suite struct DeleteShareGroupStateTests {
     @Test func `deleted state takes no writes and no memory`() throws {
         let world = try ApiWorld.withShareState()

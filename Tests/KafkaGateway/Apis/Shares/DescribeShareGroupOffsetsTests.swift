@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeShareGroupOffsetsTests {
     @Test func `the lag leaves out finished records, as the metric does`() throws {

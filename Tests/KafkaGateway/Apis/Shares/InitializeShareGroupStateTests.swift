@@ -9,6 +9,8 @@ import Testing
 @testable import KafkaGateway
 import Telemetry
 
+@testable import GatewayFixtures
+
 @Suite struct InitializeShareGroupStateTests {
     @Test func `a new state epoch sets the start, and an older one is refused`() throws {
         let world = try ApiWorld.withShareState()

@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ReadShareGroupStateSummaryTests {
     @Test func `a summary has the count of finished records and fences nobody`() throws {

@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ReadShareGroupStateTests {
     @Test func `a read tells the batches and fences earlier leaders`() throws {

@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ShareGroupDescribeTests {
     @Test func `a group is told with its members, and another id is not found`() throws {

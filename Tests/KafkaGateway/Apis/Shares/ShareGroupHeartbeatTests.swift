@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ShareGroupHeartbeatTests {
     @Test func `a partition is assigned when its state is initialized`() throws {

@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct WriteShareGroupStateTests {
     @Test func `neither a write nor a summary of it is answered before its commit`() throws {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import KafkaGateway
 @testable import ServiceApis
+@testable import GatewayFixtures
 
 @Suite struct GetTelemetrySubscriptionsTests {
     @Test func `without a collector it is neither announced nor answered`() throws {
@@ -39,24 +40,5 @@ import Testing
         for _ in 0..<20 { _ = try world.ask(GetTelemetrySubscriptions.self) }
         #expect(world.connection.instances.count == ClientInstance.maxOnConnection)
         #expect(try world.pushMetrics(as: first) == 0)
-    }
-}
-
-extension ApiWorld {
-    /// Nothing is sent: only a process starts the thread that pushes.
-    static func withCollector() throws -> ApiWorld {
-        let layers = BrokerLayers(given: ["strom.otlp.endpoint": "http://collector.invalid"])
-        let otlp = try BrokerConfiguration(layers).otlp
-        return try ApiWorld { $0.otlp = otlp }
-    }
-
-    func pushMetrics(_ metrics: [UInt8] = [], as told: GetTelemetrySubscriptionsResponse) throws
-        -> Int16
-    {
-        try ask(PushTelemetry.self) { request in
-            request.clientInstanceId = told.clientInstanceId
-            request.subscriptionId = told.subscriptionId
-            request.metrics = metrics
-        }.errorCode
     }
 }

@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterBroker
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct AwaitedFailoverTests {
     private let world: FailoverWorld

@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct CreateTopicsTests {
     @Test(arguments: CreateTopics.versions)
@@ -99,14 +100,5 @@ import Testing
         #expect((response.topics[0].errorCode, response.topics[0].numPartitions) == (0, 3))
         world.settle()
         #expect(world.context.image.topics["t"] == nil)
-    }
-}
-
-extension CreateTopicsRequest.Topics {
-    init(_ name: String, partitions: Int32 = 1) {
-        self.init()
-        self.name = name
-        numPartitions = partitions
-        replicationFactor = 1
     }
 }

@@ -5,6 +5,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DeleteTopicsTests {
     @Test func `topics go by name and by id, unknown ones are told so`() throws {

@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeTopicPartitionsTests {
     @Test(arguments: [Int32(1), 2, 3, 100])
@@ -67,12 +68,5 @@ import Testing
         #expect((partition.errorCode, partition.leaderId) == (0, -1))
         #expect(partition.replicaNodes == [1])
         #expect(partition.offlineReplicas == [1])
-    }
-}
-
-extension DescribeTopicPartitionsRequest.Topics {
-    init(_ name: String) {
-        self.init()
-        self.name = name
     }
 }

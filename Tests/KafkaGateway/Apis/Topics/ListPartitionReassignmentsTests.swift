@@ -9,6 +9,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ListPartitionReassignmentsTests {
     @Test func `what does not move is left out, and what is not there`() throws {

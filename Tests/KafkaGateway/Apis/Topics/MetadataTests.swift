@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct MetadataTests {
     @Test func `a broker names itself when all brokers are fenced`() throws {
@@ -184,12 +185,5 @@ import Testing
             #expect(response.topics[0].topicAuthorizedOperations == (isAsked ? 0xDF8 : .min))
             #expect(response.clusterAuthorizedOperations == (isAsked ? 0x1FA0 : .min))
         }
-    }
-}
-
-extension MetadataRequest.Topics {
-    init(_ name: String) {
-        self.init()
-        self.name = name
     }
 }

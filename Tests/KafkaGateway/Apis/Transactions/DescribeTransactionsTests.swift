@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct DescribeTransactionsTests {
     @Test func `each id is told of as it stands`() throws {

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct InitProducerIdTests {
     @Test func `every call gives a new id with epoch 0`() throws {

@@ -3,6 +3,7 @@ import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct ListTransactionsTests {
     private func world() throws -> (ApiWorld, idle: TestProducer, busy: TestProducer) {

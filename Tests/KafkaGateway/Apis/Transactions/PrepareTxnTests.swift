@@ -6,6 +6,7 @@ import Telemetry
 import Testing
 
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite struct PrepareTxnTests {
     private let world: ApiWorld

@@ -6,6 +6,7 @@ import Testing
 
 @testable import GatewayNetwork
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// However a connection ends, and whatever it is at then: what its client sent before is served, and nothing of
 /// it is left.

@@ -9,6 +9,8 @@ import Syscalls
 import TLS
 import Testing
 
+@testable import GatewayFixtures
+
 @Suite struct ClientConnectionSecuringTests {
     private let authority: IssuedCertificate
     private let tls: ListenerTLS

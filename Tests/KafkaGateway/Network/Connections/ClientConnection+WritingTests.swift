@@ -4,6 +4,8 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import GatewayFixtures
+
 @Suite(.serialized) struct ClientConnectionWritingTests {
     /// A gateway whose loop is kept by a request until the gate of the name is opened.
     private func kept(_ name: String) throws -> (TestGateway, TestClient) {

@@ -6,6 +6,8 @@ import Syscalls
 import Telemetry
 import Testing
 
+@testable import GatewayFixtures
+
 @Suite(.serialized) struct ClientConnectionTests {
     @Test func `pipelined requests are answered in their order`() throws {
         let gateway = try TestGateway()

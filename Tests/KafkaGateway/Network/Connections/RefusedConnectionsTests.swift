@@ -3,6 +3,8 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import GatewayFixtures
+
 @Suite(.serialized) struct RefusedConnectionsTests {
     /// Whether a new connection is served, and how long it took to know.
     private func isServed(by gateway: TestGateway) throws -> (Bool, milliseconds: Int64) {

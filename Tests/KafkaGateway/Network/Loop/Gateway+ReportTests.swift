@@ -5,6 +5,7 @@ import Testing
 
 @testable import GatewayNetwork
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 @Suite(.serialized) struct GatewayReportTests {
     @Test func `requests are counted over all loops, with how long they took and waited`() throws {

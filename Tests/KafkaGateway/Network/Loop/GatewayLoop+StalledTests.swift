@@ -6,6 +6,7 @@ import Testing
 
 @testable import GatewayNetwork
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// Who keeps memory for which others wait, and moves nothing, is let go.
 @Suite struct GatewayLoopStalledTests {

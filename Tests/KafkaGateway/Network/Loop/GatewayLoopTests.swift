@@ -9,6 +9,7 @@ import Testing
 
 @testable import GatewayNetwork
 @testable import KafkaGateway
+@testable import GatewayFixtures
 
 /// What is appended in a turn is written before an answer to it leaves.
 @Suite(.serialized) struct GatewayLoopTests {

@@ -5,6 +5,8 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import GatewayFixtures
+
 @Suite(.serialized) struct GatewayTests {
     @Test func `a request is answered with its correlation id`() throws {
         let gateway = try TestGateway(loops: 2)

@@ -6,6 +6,7 @@ import Syscalls
 import Testing
 
 @testable import Deriving
+@testable import ClusterFixtures
 
 /// The simulation `derived` checks whole rescalings.
 @Suite struct TableProgressTests {

@@ -10,6 +10,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct VerificationTests {
     /// A table with two files of three rows.
     private func lake() throws -> LakeBroker {

@@ -5,6 +5,9 @@ import ClusterMetadata
 import ClusterReplication
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 struct ClosedTopicTests {
     private let lake: LakeBroker
 

@@ -7,6 +7,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct CommitMarkersTests {
     /// A table with one row, and the key of a marker that another history has left so many commits later.
     private func table(behindBy commits: Int64) throws -> (lake: LakeBroker, other: String) {

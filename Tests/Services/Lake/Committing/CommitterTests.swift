@@ -5,6 +5,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct CommitterTests {
     @Test func `a broken store shows in an alert, the status and the metrics until it works`()
         throws

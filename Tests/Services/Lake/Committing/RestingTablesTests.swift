@@ -5,6 +5,9 @@ import Iceberg
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct RestingTablesTests {
     @Test(arguments: [false, true], [false, true])
     func

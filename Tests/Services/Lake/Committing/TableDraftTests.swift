@@ -4,6 +4,9 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct TableDraftTests {
     @Test func `the other formats get each commit once, wherever a committer crashes`() throws {
         let lake = try LakeBroker(["strom.lake": "delta", "strom.lake.maintenance": "false"])

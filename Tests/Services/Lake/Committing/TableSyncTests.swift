@@ -5,6 +5,9 @@ import KafkaMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct TableSyncTests {
     @Test func `an idle table commits nothing, and does not ask the store`() throws {
         let lake = try LakeBroker()

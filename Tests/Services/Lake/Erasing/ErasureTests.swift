@@ -9,6 +9,9 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct ErasureTests {
     private func filled() throws -> LakeBroker {
         let lake = try LakeBroker(["strom.lake": "delta", "strom.lake.value": "string"])

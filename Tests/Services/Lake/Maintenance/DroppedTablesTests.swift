@@ -4,6 +4,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct DroppedTablesTests {
     @Test func `a table that no topic fills is dropped with its files, also through a crash`()
         throws

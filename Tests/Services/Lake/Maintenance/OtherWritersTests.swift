@@ -5,6 +5,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct OtherWritersTests {
     private let lake: LakeBroker
     /// That of the process before the restart, which is the original if this one is a snapshot.

@@ -6,6 +6,9 @@ import ServiceMessages
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct TableMaintenanceTests {
     private static let hour: Int64 = 3_600_000
 

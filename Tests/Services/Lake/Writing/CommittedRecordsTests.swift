@@ -12,6 +12,9 @@ import StorageSimulation
 import Telemetry
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct CommittedRecordsTests {
     @Test func `a table gets no aborted record, no marker, and nothing behind an open transaction`()
         throws

@@ -8,6 +8,9 @@ import Syscalls
 import Telemetry
 import Testing
 
+@testable import ClusterFixtures
+@testable import ServiceFixtures
+
 @Suite struct WriteJobTests {
     private static let day: Int64 = 86_400_000
 

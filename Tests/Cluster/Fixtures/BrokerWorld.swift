@@ -15,8 +15,6 @@ import Syscalls
 import Testing
 
 /// A broker on a simulated disk, with the clock in the test's hands and no thread at all.
-///
-/// The tests of the services share this file, through a link.
 final class BrokerWorld {
     let disk: SimulatedDisk
     var configuration = BrokerConfiguration()

@@ -17,6 +17,8 @@ import Telemetry
 import Testing
 import Tiering
 
+@testable import ClusterFixtures
+
 /// A broker whose topic `t` is a table in the tier's store; the test moves its clocks and runs its steps.
 final class LakeBroker {
     let store = SimulatedStore()

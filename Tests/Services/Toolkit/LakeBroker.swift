@@ -1,1 +1,0 @@
-../Lake/LakeBroker.swift
