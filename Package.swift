@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 /// Optimizes a target in debug builds too, because the tests run it millions of times.
@@ -203,12 +203,15 @@ let table: [Row] = [
     .tests("stromTests", in: "strom", imports: "strom Commands AdminCommands Administration KafkaClient KafkaMessages KafkaProtocol Security Syscalls Encoding Bytes"),
 ]
 
+/// Warnings fail a build only with `WARNINGS=error`, as in CI, because another compiler or C library may have new ones.
+var warnings: WarningLevel { Context.environment["WARNINGS"] == "error" ? .error : .warning }
+
 /// The compiler's settings for every Swift target.
 var strict: [SwiftSetting] {
     [
         .swiftLanguageMode(.v6),
         .strictMemorySafety(),
-        .treatAllWarnings(as: .error),
+        .treatAllWarnings(as: warnings),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
         .enableUpcomingFeature("MemberImportVisibility"),
@@ -264,7 +267,9 @@ var releaseLinking: [LinkerSetting] {
         let linking = library.map { [LinkerSetting.linkedLibrary($0)] }
         return Row(
             target: .target(
-                name: name, path: path, exclude: excluded.words, linkerSettings: linking),
+                name: name, path: path, exclude: excluded.words,
+                cSettings: [.treatAllWarnings(as: warnings)],
+                cxxSettings: [.treatAllWarnings(as: warnings)], linkerSettings: linking),
             imports: imports)
     }
 
