@@ -1,22 +1,15 @@
 # Each target is a plain command that also works alone.
-SWIFT ?= swift
+export SWIFT ?= swift
 # Debug information makes a release build slower, so only packages have it. Crashes name functions without it.
 DEBUG_INFO ?= none
 # Each function gets a section of its own, so that the linker can put those of a start side by side (decision 21).
 # Package.swift cannot give this option to other packages.
-RELEASE_BUILD = $(SWIFT) build -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections
+RELEASE_BUILD = $(SWIFT) build -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -Xfrontend -Xswiftc -function-sections --static-swift-stdlib
 SOURCES = Package.swift Sources Tests Tools benchmarks scripts
 RELEASE = .build/release
-# The tests have a build folder of their own, so that they build while the release does.
-TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
-# `make test` sets TESTABLE, and compiles the product only once: as a release whose internals the unit tests can import.
-ifdef TESTABLE
-RELEASE = .build-test/release
-RELEASE_BUILD += --scratch-path .build-test -Xswiftc -enable-testing -Xswiftc -DTESTABLE
-TEST_BUILD = $(RELEASE_BUILD)
-else
-RELEASE_BUILD += --static-swift-stdlib
-endif
+# This file has the time at which the last successful release build began. A source that is newer is not in that build.
+RELEASE_STAMP = .build/release-stamp
+RELEASE_IS_STALE = $(shell test -x $(RELEASE)/strom && find Package.swift Sources -newer $(RELEASE_STAMP) -print -quit 2> /dev/null || echo yes)
 # Tests from outside build the release first, unless STROM=PATH names a program.
 PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
@@ -26,36 +19,61 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = 20ceb15 af1d1d95 a78bd698
 
 .DEFAULT_GOAL := help
-.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
 
-run: run-dependencies release ## Installs dependencies, builds, and starts a broker on 127.0.0.1:9092, with HTTP on port 9644 (ARGS="--port 9093").
-	.build/release/strom serve $(HTTP) $(ARGS)
+run: program ## Installs dependencies, builds, and starts a broker on 127.0.0.1:9092, with HTTP on port 9644 (ARGS="--port 9093").
+	.build/strom serve $(HTTP) $(ARGS)
+
+program: run-dependencies ## Links .build/strom to the release build if that is up to date, and otherwise to a new quick build.
+	@$(if $(RELEASE_IS_STALE),$(MAKE) --no-print-directory build,ln -sfn release/strom .build/strom)
 
 run-dependencies:
 	scripts/install-dependencies build run
 
-build: ## Makes a debug build.
-	$(SWIFT) build
+build: ## Makes the quick build, which is for trying and testing, and links .build/strom to it.
+	scripts/quick-build --product strom
+	@mkdir -p .build && ln -sfn ../.build-quick/debug/strom .build/strom
 
-release: ## Makes a release build: one binary, .build/release/strom.
-	SWIFT=$(SWIFT) scripts/static-libraries
+release: dependencies ## Makes the optimized build, .build/release/strom, and links .build/strom to it.
+	scripts/static-libraries
+	@touch $(RELEASE_STAMP).new
 	FOUNDATION_STAND_IN=.build/static-libraries/FoundationEssentials.o $(RELEASE_BUILD) --disable-local-rpath --product strom
+	@mv $(RELEASE_STAMP).new $(RELEASE_STAMP) && ln -sfn release/strom .build/strom
 
 # The runner needs Python, and its parts have no terminal in which sudo could ask for a password.
 suite-dependencies:
 	scripts/install-dependencies build unit test
 
-check: suite-dependencies ## Runs the quick checks of what differs from origin/main (BASE=COMMIT for another commit).
+all-dependencies:
+	scripts/install-dependencies build unit test all
+
+check: all-dependencies ## Runs the quick checks of what differs from origin/main (BASE=COMMIT for another commit).
 	compat-tests/all --suite check $(ARGS)
 
-test: suite-dependencies ## Runs every check that a change must pass (ARGS="lint unit" runs some parts).
+test: suite-dependencies ## Runs the unit tests, and a case with real processes for every feature (ARGS=unit runs one part).
 	compat-tests/all --suite test $(ARGS)
 
-test-long: suite-dependencies ## Runs them with random seeds and tight time limits, and adds packages, containers, sanitizers and fuzzers.
+test-all: all-dependencies ## Runs lint, type checks, and the tests of the quick build that `make test` leaves out.
+	compat-tests/all --suite all $(ARGS)
+
+test-release: all-dependencies ## Tests the optimized build: real processes, packages, allocations, memory, time, and all seeds.
+	compat-tests/all --suite release $(ARGS)
+
+test-long: all-dependencies ## Runs all tests with random seeds and tight time limits, and adds other systems, sanitizers and fuzzers.
 	compat-tests/all --suite long $(ARGS)
+
+# The runtime for Arm is that of an older Swift, which has other warnings.
+arm: dependencies .build-arm/sysroot/destination.json ## Cross-compiles a quick build for aarch64 on Debian; scripts/arm-strom runs it under QEMU.
+	WARNINGS= QUICK_BUILD=.build-arm scripts/quick-build --product strom --destination .build-arm/sysroot/destination.json --static-swift-stdlib
+
+.build-arm/sysroot/destination.json:
+	scripts/arm-sysroot
+
+test-arm: $(if $(STROM),,program) arm clients ## Tests that build under QEMU, alone and in a cluster with the native one.
+	$(PYTEST) compat-tests/systems/test_arm.py -m long $(ARGS)
 
 microbench: ## Checks how often the steps of a Produce and a Fetch allocate memory.
 	$(RELEASE_BUILD) --product Microbenchmarks
@@ -66,25 +84,23 @@ unit: test-dependencies test-build ## Runs the unit and architecture tests (TEST
 
 # The tests of file formats drive these programs.
 probes test-probes:
-	for name in SchemaProbe LakeProbe; do $(if $(filter probes,$@),$(RELEASE_BUILD),$(TEST_BUILD)) --product $$name || exit; done
+	for name in SchemaProbe LakeProbe; do $(if $(filter probes,$@),$(RELEASE_BUILD),scripts/quick-build) --product $$name || exit; done
 
 clients:
 	compat-tests/setup
 
 # `--build-tests` would also build every tool, and the plug-ins of other packages.
-# The test of the man page needs a program that can dump its help, which `make release` then replaces.
+# The test of the man page runs the program.
 test-build:
-	$(TEST_BUILD) --product stromPackageTests
-	$(TEST_BUILD) --product strom
-	$(if $(TESTABLE),cp $(RELEASE)/strom $(RELEASE)/strom-with-foundation)
+	scripts/quick-build --product stromPackageTests
+	scripts/quick-build --product strom
 
-# The tests load these libraries. The packages are resolved once, before two builds need them.
+# The tests load these libraries.
 test-dependencies:
 	scripts/install-dependencies build unit
-	$(SWIFT) package resolve
 
 sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=address or thread).
-	SWIFT=$(SWIFT) scripts/sanitize $(or $(SANITIZER),address)
+	scripts/sanitize $(or $(SANITIZER),address)
 
 LINTED = $(if $(CHANGED),$(sort Package.swift $(wildcard $(filter $(SOURCES:=/%.swift),$(shell scripts/changed-files)))),$(SOURCES))
 lint: ## Checks the format of Swift, C, Java and JavaScript, and lints C, JavaScript, shell, Python, links and generated pages (CHANGED=yes: only changed Swift files).
@@ -116,7 +132,7 @@ simulate-build:
 	$(RELEASE_BUILD) --product Simulate
 
 compat: $(PROGRAM) clients probes ## Tests the release build with real clients, the conformance cases and hostile input.
-	STROM=$(or $(STROM),$(RELEASE)/strom) compat-tests/all outside alone
+	STROM=$(or $(STROM),$(RELEASE)/strom) compat-tests/all --suite compat
 
 containers: release ## Builds the image with podman, starts it by Testcontainers, and validates the Kubernetes manifests.
 	compat-tests/containers/engine
@@ -184,7 +200,7 @@ connectors: ## Builds the jars for Flink and Spark in dist.
 	connectors/build.py dist
 
 package: DEBUG_INFO = dwarf
-package: $(if $(STROM),,dependencies release) ## Builds the Debian package, a tarball, the Python wheel and their symbols in dist (STROM=PATH packages that binary).
+package: $(PROGRAM) ## Builds the Debian package, a tarball, the Python wheel and their symbols in dist (STROM=PATH packages that binary).
 	packaging/deb dist
 	packaging/tarball dist
 	packaging/wheel dist
@@ -197,10 +213,10 @@ install: $(if $(STROM),,.build/release/strom) ## Installs the program, man page,
 	packaging/install
 
 .build/release/strom:
-	$(MAKE) dependencies release
+	$(MAKE) release
 
 dependencies: ## Installs what the build needs with apt or dnf, or lists it.
 	scripts/install-dependencies
 
 clean: ## Deletes all build products.
-	rm -rf .build .build-test .build-address .build-thread .build-site $(RELEASED:%=.build-%) dist compat-tests/out
+	rm -rf .build .build-quick .build-arm .build-address .build-thread .build-site $(RELEASED:%=.build-%) dist compat-tests/out

@@ -1,7 +1,7 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-/// Optimizes a target in debug builds too, because the tests run it millions of times.
+/// Optimizes a target in the quick build too, because it handles every byte or request, or tests run it millions of times.
 let optimized = SwiftSetting.unsafeFlags(["-O"])
 
 /// Leaves the checks for overlapping accesses out of release builds.
@@ -13,7 +13,7 @@ let unchecked = SwiftSetting.unsafeFlags(
 /// Optimizes a target with `-Osize`, which compiles faster, because records hardly pass through it.
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
-/// Does not optimize a target, which then compiles in a quarter of the time: tests, and commands that wait for a cluster.
+/// Does not optimize a target, which then compiles in a quarter of the time, because it only waits for a cluster.
 let cold = SwiftSetting.unsafeFlags(["-Onone"], .when(configuration: .release))
 
 // All targets, one on each line. A target imports only those above it, and only those that its row
@@ -37,9 +37,9 @@ let table: [Row] = [
     .system("CZstd", apt: "libzstd-dev"),
 
     // The layers of the broker, in Sources.
-    .library("Encoding", in: "Base/Encoding"),
-    .library("Bytes", in: "Base/Bytes", imports: "CShims Encoding"),
-    .library("Syscalls", in: "Base/Syscalls", imports: "CShims"),
+    .library("Encoding", in: "Base/Encoding", [optimized]),
+    .library("Bytes", in: "Base/Bytes", [optimized], imports: "CShims Encoding"),
+    .library("Syscalls", in: "Base/Syscalls", [optimized], imports: "CShims"),
     .library("Scheduling", in: "Base/Scheduling", imports: "Syscalls"),
     .library("Telemetry", in: "Base/Telemetry", imports: "Syscalls Encoding Logging"),
     .library("Security", in: "Security/Core", [optimized], imports: "Encoding CRE2"),
@@ -56,14 +56,14 @@ let table: [Row] = [
     .library("SchemaClient", in: "Formats/Schemas/Client", [small], imports: "Encoding Syscalls Security Configuration HttpClient SchemaCore Protobuf SchemaFormats"),
     .library("SchemaRegistry", in: "Formats/Schemas/Registry", [small], imports: "Encoding Security Configuration SchemaCore Protobuf SchemaFormats SchemaClient"),
     .library("Raft", in: "Cluster/Raft", [optimized], imports: "Scheduling"),
-    .library("KafkaProtocol", in: "Protocol/KafkaProtocol", imports: "Encoding Bytes CZlib CSnappy CLZ4 CZstd"),
+    .library("KafkaProtocol", in: "Protocol/KafkaProtocol", [optimized], imports: "Encoding Bytes CZlib CSnappy CLZ4 CZstd"),
     .library("Parquet", in: "Formats/Tables/Parquet", [unchecked], imports: "Bytes KafkaProtocol CZlib"),
     .library("Arrow", in: "Formats/Arrow", [unchecked], imports: "Encoding Bytes KafkaProtocol Parquet"),
     .library("Fields", in: "Formats/Fields", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf JSONSchemas SchemaFormats KafkaProtocol Parquet SchemaClient"),
     .library("LakeColumns", in: "Formats/Tables/Columns", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf SchemaFormats KafkaProtocol Parquet Fields"),
     .library("KafkaMessages", in: "Protocol/KafkaMessages", without: "Schema", imports: "Encoding Bytes"),
     .library("ServiceMessages", in: "Protocol/ServiceMessages", imports: "Security KafkaProtocol KafkaMessages"),
-    .library("EventLoop", in: "Base/EventLoop", [unchecked], imports: "Syscalls"),
+    .library("EventLoop", in: "Base/EventLoop", [optimized, unchecked], imports: "Syscalls"),
     .library("ObjectStorage", in: "Stores/ObjectStorage", [small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration COpenSSL HttpClient Scheduling"),
     .library("Iceberg", in: "Formats/Tables/Iceberg", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore Avro KafkaProtocol Parquet ObjectStorage CZlib"),
     .library("LakeFormats", in: "Formats/Tables/Formats", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Avro Parquet ObjectStorage Iceberg"),
@@ -248,9 +248,8 @@ var releaseLinking: [LinkerSetting] {
         "-Xlinker", "--defsym=strom_constants_end=ADDR(.rodata)+SIZEOF(.rodata)",
     ]
     // `make release` names the object file that takes the place of Foundation.
-    // Swift Testing has no static library, so the build of `make test` asks for the static runtime only here.
     if let standIn = Context.environment["FOUNDATION_STAND_IN"] {
-        options += ["\(root)/\(standIn)", "-static-stdlib"]
+        options.append("\(root)/\(standIn)")
     }
     return [.unsafeFlags(options, .when(configuration: .release))]
 }
@@ -315,7 +314,7 @@ var releaseLinking: [LinkerSetting] {
             target: .testTarget(
                 name: name, path: "Tests/\(folder)", exclude: excluded.words,
                 // A separate job for the module would expand the macros of all tests a second time.
-                swiftSettings: strict + [cold, .unsafeFlags(["-no-emit-module-separately-wmo"])]),
+                swiftSettings: strict + [.unsafeFlags(["-no-emit-module-separately-wmo"])]),
             imports: imports)
     }
 

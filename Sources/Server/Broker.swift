@@ -38,6 +38,7 @@ package struct Broker {
     package init(_ startup: Startup) throws(Failure) {
         if startup.configuration.mayHoldSecrets { Process.disableCoreDumps() }
         log = startup.logs.log("broker")
+        if let notice: String = Version.quickBuildNotice { log.warning(notice) }
         for warning in startup.warnings { log.warning(warning) }
         for note in startup.notes { log.info(note) }
 

@@ -53,6 +53,10 @@ enum Strom {
         }
         do {
             try Output.print(verbatim: [text])
+            // Scripts read the version from standard output, so the notice goes to standard error.
+            if text == Root.configuration.version, let notice: String = Version.quickBuildNotice {
+                try? StandardStream.error.write("strom: \(notice)\n")
+            }
             Process.end(0)
         } catch {
             end(error as? Failure ?? .reported)

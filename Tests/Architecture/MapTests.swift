@@ -49,8 +49,7 @@ import Testing
         let built = URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent()
         let render = Process()
         render.executableURL = Repository.root.appending(path: "scripts/man-page")
-        let name = built.lastPathComponent == "release" ? "strom-with-foundation" : "strom"
-        render.arguments = [built.appending(path: name).path]
+        render.arguments = [built.appending(path: "strom").path]
         let output = Pipe()
         render.standardOutput = output
         try render.run()

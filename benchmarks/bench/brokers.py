@@ -4,7 +4,7 @@ import collections, contextlib, os, shutil, signal, subprocess, sys, tempfile
 from . import proc, tools
 
 sys.path.insert(0, os.path.join(tools.ROOT, "compat-tests"))
-from lib.strom import Broker as Started, NotReady, binary
+from lib.strom import Broker as Started, NotReady
 from . import clusters
 
 
@@ -126,8 +126,14 @@ class Known:
     """All brokers of a run, by name, and how to get each for a case."""
 
     def __init__(self, options):
+        default = os.environ.get("STROM") or os.path.join(tools.ROOT, ".build/release/strom")
+        self.stroms = dict(text.split("=", 1) if "=" in text else ("strom", text) for text in options.strom or [default])
+        for path in self.stroms.values():
+            # The pace "check" only tries the tools, for which a quick build is enough.
+            is_trial = options.pace == "check" and os.access(path, os.X_OK)
+            if not is_trial and subprocess.call([os.path.join(tools.ROOT, "scripts/require-release"), path]):
+                raise SystemExit(1)
         self.place = tempfile.mkdtemp(prefix="data-", dir=options.place)
-        self.stroms = dict(text.split("=", 1) if "=" in text else ("strom", text) for text in options.strom or [binary()])
         self.running = {}
         self.kept = Kept()
         # Seconds of warm-up so far, by the name of a running broker and the size of its cluster.
@@ -137,9 +143,6 @@ class Known:
             name, _, rest = text.partition("=")
             addresses, pids = zip(*(each.rsplit("/", 1) for each in rest.split(",")))
             self.running.setdefault(name, {})[len(pids)] = (list(addresses), [int(pid) for pid in pids])
-        for path in self.stroms.values():
-            if not os.access(path, os.X_OK):
-                raise SystemExit(f"{path} is not there: make release")
 
     @property
     def names(self):

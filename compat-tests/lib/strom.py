@@ -23,10 +23,10 @@ def binary():
 
 @functools.cache
 def newest_build():
-    places = [f"{ROOT}/{folder}/strom" for folder in (".build/release", ".build-test/release", ".build/debug", ".build-test/debug")]
+    places = [f"{ROOT}/{folder}/strom" for folder in (".build/release", ".build-quick/debug", ".build/debug")]
     built = [place for place in places if os.access(place, os.X_OK)]
     if not built:
-        sys.exit("there is no strom to test: run `make release`, or set STROM")
+        sys.exit("there is no strom to test: run `make build`, or set STROM")
     newest = max(built, key=os.path.getmtime)
     if newest != places[0]:
         print(f"testing {newest}, which is the newest", file=sys.stderr)

@@ -1,4 +1,4 @@
-"""The parts of `make check`, `make test` and `make test-long`: builds, and the runs of tests that need them."""
+"""The parts of `make check`, `make test` and the other suites: builds, and the runs of tests that need them."""
 
 import platform
 from collections.abc import Sequence
@@ -28,7 +28,7 @@ class Part(NamedTuple):
     command: str
     kind: Kind = Kind.SHARED
     #: The parts that must pass first, if they are in the run.
-    needs: tuple[str, ...] = ("release", "install-clients")
+    needs: tuple[str, ...] = ("build", "install-clients")
     #: The time-out. It is only there to end a part that hangs.
     minutes: float = 30
     #: Where a change makes `make check` run it.
@@ -51,51 +51,41 @@ def pytest(name: str, markers: str, options: str = "", **more) -> Part:
 
 def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) -> Part:
     """A part that compiles or computes. In the background it may have to wait long for a processor."""
-    return Part(name, command, kind, needs or ("dependencies",), minutes=80)
+    return Part(name, command, kind, needs, minutes=80)
 
 
-# Parts that install packages follow each other, because apt has one lock.
-DEPENDENCIES = Part("dependencies", "make test-dependencies", needs=())
-INSTALL_CLIENTS = Part("install-clients", "compat-tests/setup", needs=("dependencies",))
+def outside(name: str, markers: str) -> Part:
+    """Most of these tests wait, so there are more workers than CI has cores."""
+    return pytest(name, f"({markers}) and not (alone or occasional or long)", "-n 4", minutes=70)
 
+
+QUICK_BUILD = build("build", "scripts/quick-build --product strom && make test-probes", kind=Kind.SHARED)
+RELEASE_BUILD = build("build", "make release probes", kind=Kind.SHARED)
+INSTALL_CLIENTS = Part("install-clients", "compat-tests/setup", needs=())
 LINT = Part("lint", "make lint", needs=("install-clients",))
-ALLOCATIONS = Part("allocations", "make microbench", needs=("release",))
+TEST_BUILD = build("test-build", "make test-build", "build")
+UNIT = Part("unit", "scripts/swift-tests", needs=("test-build",))
+ALLOCATIONS = Part("allocations", "make microbench", needs=("build",))
 SIMULATIONS = build("simulations", "make simulate", "allocations")
+ALONE = pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE)
 
-# One build serves all parts. The program is linked last, because the build of the tests links it in another way.
-ONE_BUILD = [
-    DEPENDENCIES,
-    build("release", "make test-build probes && make release", kind=Kind.SHARED),
-    INSTALL_CLIENTS,
-    LINT,
-    Part("unit", "scripts/swift-tests", needs=("release",)),
-    ALLOCATIONS,
-    SIMULATIONS,
-]
-
-# The program as it is shipped, and unit tests with the checks of a debug build.
-TWO_BUILDS = [
-    DEPENDENCIES,
-    build("release", "make release probes", kind=Kind.SHARED),
-    INSTALL_CLIENTS,
-    LINT,
-    build("test-build", "make test-build"),
-    Part("unit", "scripts/swift-tests", needs=("test-build",)),
-    ALLOCATIONS,
-    SIMULATIONS,
-]
-
-OUTSIDE = [
-    # Most of these tests wait, so there are more workers than CI has cores.
-    pytest("outside", "not (alone or occasional or long)", "-n 4", minutes=70),
-    pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE),
-]
+TEST = [QUICK_BUILD, INSTALL_CLIENTS._replace(command="compat-tests/setup test"), TEST_BUILD, UNIT, outside("smoke", "smoke")]
+ALL = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", "not (smoke or release)")]
+RELEASE = [RELEASE_BUILD, INSTALL_CLIENTS, ALLOCATIONS, SIMULATIONS, outside("shipped", "smoke or release"), ALONE]
+COMPAT = [outside("outside", "not long"), ALONE]
 
 BENCHMARKS = Part(
     "benchmarks", f"make bench-build bench-test && {PYTHON} benchmarks/check", Kind.ALONE, minutes=80, folders=("benchmarks",)
 )
 
 LONG = [
+    RELEASE_BUILD,
+    INSTALL_CLIENTS,
+    LINT,
+    TEST_BUILD._replace(needs=()),
+    UNIT,
+    ALLOCATIONS,
+    SIMULATIONS,
     pytest("outside", "not long", minutes=240),
     Part("packages", "make package", minutes=120),
     pytest("long", "long", needs=("packages",), minutes=1440),
@@ -149,13 +139,13 @@ NEAREST = {
 
 AFFECTED = "set -o pipefail; scripts/changed-files | scripts/affected-tests | xargs"
 CHECK = [
-    DEPENDENCIES,
     INSTALL_CLIENTS,
-    Part("lint", "make lint CHANGED=yes", needs=("install-clients",)),
-    build("test-build", f'names=$({AFFECTED}) && make test-build test-probes TEST_TARGETS="$names"', kind=Kind.SHARED),
-    Part("unit", "scripts/swift-tests", needs=("test-build",)),
-    pytest("outside", "not (alone or long)", "-n 4 $NEAREST_TESTS", needs=("test-build", "install-clients")),
-    BENCHMARKS._replace(needs=("test-build", "install-clients")),
+    build("test-build", f'names=$({AFFECTED}) && make test-build TEST_TARGETS="$names"', kind=Kind.SHARED),
+    UNIT,
+    build("build", "make test-probes", "unit", kind=Kind.SHARED),
+    Part("lint", "make lint CHANGED=yes", needs=("unit", "install-clients")),
+    pytest("outside", "not (alone or long or release)", "-n 4 $NEAREST_TESTS"),
+    BENCHMARKS,
 ]
 
 
@@ -169,7 +159,7 @@ def nearest_tests(files: Sequence[str]) -> list[str]:
 
 def isolated(part: Part) -> Part:
     """Tight limits on wall time hold only on an idle machine. Builds keep their kind."""
-    is_timed = part.kind is Kind.SHARED and part.name not in ("dependencies", "release", "install-clients")
+    is_timed = part.kind is Kind.SHARED and part.name not in ("build", "install-clients")
     return part._replace(kind=Kind.ALONE) if is_timed else part
 
 
@@ -183,12 +173,14 @@ class Suite(NamedTuple):
     binary: str = f".build/{TRIPLE}/release/strom"
     #: Whether seeds are random and limits on wall time are tight.
     is_long: bool = False
-    #: Whether the unit tests share the release build.
-    is_testable: bool = False
 
 
+QUICK_PROGRAM: str = f".build-quick/{TRIPLE}/debug/strom"
 SUITES = {
-    "check": Suite(CHECK, f".build-test/{TRIPLE}/debug/strom"),
-    "test": Suite(ONE_BUILD + OUTSIDE, f".build-test/{TRIPLE}/release/strom", is_testable=True),
-    "long": Suite([isolated(part) for part in TWO_BUILDS + LONG], is_long=True),
+    "check": Suite(CHECK, QUICK_PROGRAM),
+    "test": Suite(TEST, QUICK_PROGRAM),
+    "all": Suite(ALL, QUICK_PROGRAM),
+    "release": Suite(RELEASE),
+    "compat": Suite(COMPAT),
+    "long": Suite([isolated(part) for part in LONG], is_long=True),
 }

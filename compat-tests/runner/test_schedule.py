@@ -27,16 +27,16 @@ class ScheduleTests(unittest.TestCase):
 
     def test_a_failure_stops_only_the_parts_that_need_it(self) -> None:
         outcomes = self.outcomes(
-            Part("build", "echo no such type; exit 124"),
-            Part("tests", "true", needs=("build",)),
+            Part("compile", "echo no such type; exit 124"),
+            Part("tests", "true", needs=("compile",)),
             Part("more", "true", needs=("tests",)),
             Part("other", "true"),
         )
-        results = [outcomes[name].result for name in ("build", "tests", "more", "other")]
+        results = [outcomes[name].result for name in ("compile", "tests", "more", "other")]
         self.assertEqual(results, [Result.FAILED, Result.NOT_RUN, Result.NOT_RUN, Result.PASSED])
-        self.assertIn("no such type", str(outcomes["build"]))
+        self.assertIn("no such type", str(outcomes["compile"]))
         end = table(list(outcomes.values()), 1).partition("\nall ")[2]
-        self.assertRegex(end, r"(?s)no such type\n.*== build: FAILED.*\n\nparts: 1 passed, 3 failed$")
+        self.assertRegex(end, r"(?s)no such type\n.*== compile: FAILED.*\n\nparts: 1 passed, 3 failed$")
 
     def test_kinds_decide_what_runs_side_by_side(self) -> None:
         meet = 'touch $HERE/{}.on; until [ "$(ls $HERE/*.on | wc -l)" = 3 ]; do sleep 0.05; done'
@@ -44,7 +44,7 @@ class ScheduleTests(unittest.TestCase):
             Part("alone", "true", Kind.ALONE),
             *(Part(name, meet.format(name), minutes=1) for name in "ab"),
             Part("third", "true"),
-            Part("build", meet.format("build"), Kind.BACKGROUND, minutes=1),
+            Part("compile", meet.format("compile"), Kind.BACKGROUND, minutes=1),
         )
         self.assertEqual({each.result for each in outcomes.values()}, {Result.PASSED})
         ends = {name: each.start + each.seconds for name, each in outcomes.items()}
@@ -97,7 +97,7 @@ class ScheduleTests(unittest.TestCase):
         self.assertEqual(services - set(NEAREST), {"Sources/Services/Toolkit"})
 
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
-        for name in ("check", "test", "long"):
+        for name in SUITES.keys() - {"compat"}:
             earlier: set[str] = set()
             for part in SUITES[name].parts:
                 self.assertLessEqual(set(part.needs), earlier, part.name)

@@ -1,6 +1,7 @@
 """scripts/install-dependencies and `make run`, on machines whose package managers and tools are stand-ins."""
 
 import contextlib
+import os
 import shutil
 import subprocess
 import tempfile
@@ -9,8 +10,7 @@ from pathlib import Path
 import pytest
 from lib.strom import ROOT
 
-pytestmark = pytest.mark.occasional
-REAL = "bash cut dirname env grep make paste sort tail true".split()
+REAL = "bash cut dirname env find grep ln make mkdir paste sed sort tail true".split()
 # A machine lacks the headers and libraries until the file `installed` names their packages.
 STAND_INS = {
     "id": 'echo "$UID_OF_USER"',
@@ -41,7 +41,7 @@ class Machine:
 
     def make_run(self):
         """The broker is a stand-in that prints its arguments."""
-        return self.run("make", "--silent", "--file", f"{ROOT}/Makefile", "--assume-old", "release", "run")
+        return self.run("make", "--silent", "run")
 
     @property
     def installed(self):
@@ -62,8 +62,9 @@ def machine(tools, offered="", installed="", user=0):
             write_program(home / "bin" / name, text)
         for name in REAL:
             (home / "bin" / name).symlink_to(shutil.which(name))
-        write_program(home / ".build/release/strom", 'echo "$@"')
-        (home / "scripts").symlink_to(f"{ROOT}/scripts")
+        write_program(home / ".build-quick/debug/strom", 'echo "$@"')
+        for name in "scripts", "Makefile":
+            (home / name).symlink_to(f"{ROOT}/{name}")
         (home / "offered").write_text(offered.replace(" ", "\n"))
         (home / "installed").write_text(installed)
         yield Machine(home, user)
@@ -108,3 +109,23 @@ def test_a_system_without_apt_and_dnf_gets_a_list():
     with machine({}) as other:
         done = other.run("scripts/install-dependencies")
         assert done.returncode == 1 and done.stderr.splitlines()[-1].split() == ["libre2-dev", "re2-devel", "re2/re2.h"], done
+
+
+@pytest.mark.parametrize(("version", "is_enough"), [("5.10.1", False), ("6.2.3", False), ("6.3", True), ("6.10", True), ("7.0-dev", True)])
+def test_an_old_swift_gets_one_sentence(version, is_enough):
+    with machine({"swift": f"echo Swift version {version}"}, installed="libre2-dev") as other:
+        done = other.run("scripts/install-dependencies")
+        assert done.returncode == len(done.stderr.splitlines()) == done.stderr.count("needs Swift 6.3") == (not is_enough), done
+
+
+@pytest.mark.parametrize("change", ["touch Sources/Log.swift", "rm Sources/Log.swift", "touch Package.swift", "rm .build/release-stamp"])
+def test_make_run_takes_the_release_build_only_while_it_is_up_to_date(change):
+    with machine({}, installed="libre2-dev") as built:
+        write_program(built.home / ".build/release/strom", "echo release")
+        (built.home / "Sources").mkdir()
+        for second, name in enumerate(["Package.swift", "Sources/Log.swift", "Sources", ".build/release-stamp"]):
+            (built.home / name).touch()
+            os.utime(built.home / name, (second, second))
+        assert built.make_run().stdout == "release\n"
+        subprocess.run(change.split(), cwd=built.home, check=True)
+        assert built.make_run().stdout == "serve\n"

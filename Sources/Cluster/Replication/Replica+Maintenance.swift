@@ -145,7 +145,7 @@ extension Replica {
     ///
     /// - Returns: whether a call after the next sync has more to remove.
     package func applyRetention(now: Timestamp) -> Bool {
-        assertInTests(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
+        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
             state.isOnline && state.hasPast && (state.knowsPartition || state.tiersReplay)
                 ? state.log.map {
@@ -200,7 +200,7 @@ extension Replica {
     ///
     /// - Returns: whether the next start may trust the log without looking through it.
     package func close() -> Bool {
-        assertInTests(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
+        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         return state.withLock { state in
             guard state.backing.keepsLog else {
                 state.log?.abandon()

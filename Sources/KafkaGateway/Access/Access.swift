@@ -36,7 +36,7 @@ package struct Access {
     package func allows(
         _ right: Right, _ name: String = ResourceType.clusterName, isAudited: Bool = true
     ) -> Bool {
-        assertInTests(rights.contains(right), "the row of \(api) lacks \(right)")
+        assert(rights.contains(right), "the row of \(api) lacks \(right)")
         return has(right, name, isAudited: isAudited)
     }
 
@@ -61,7 +61,7 @@ package struct Access {
 
     /// Whether the client may do something with any resource of a type.
     func allowsAny(_ right: Right) -> Bool {
-        assertInTests(rights.contains(right), "the row of \(api) lacks \(right)")
+        assert(rights.contains(right), "the row of \(api) lacks \(right)")
         return authorizer.allowsAny(right, to: &client.requester, by: loop.image.acls)
     }
 

@@ -82,7 +82,7 @@ def test_the_options_choose_the_schema(user):
     assert user.finds("chosen") == [
         (b"a", framed(2, b"\2"), []), (framed(2, b"\6"), framed(1, b"\2"), []), (None, framed(3, b"\2"), [("a", b"b")]),
         (None, None, [("a", b"b")]), (framed(3, b"\2"), b"text", [])]
-    assert user.sees("produce", "--version", "chosen").startswith("strom ")
+    assert user.run("produce", "--version", "chosen")[0].startswith("strom ")
     user.is_told("'unwritten-value' not found", "produce", "unwritten", "--schema")
     user.is_told("no Protobuf message Order", "produce", "unwritten", "--subject", "other", "--message", "Order")
     assert "unwritten" not in user.sees("topic", "list")
