@@ -1,6 +1,6 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
 
-// A stand-in for the library of this name, for the release build alone (scripts/static-libraries compiles it
+// A stand-in for the library of this name, for the release build (scripts/static-libraries compiles it
 // under that module's name, `make release` links it).
 //
 // Nothing of ours uses Foundation. swift-argument-parser does, for two things: it asks whether an error is a
@@ -24,6 +24,10 @@ open class JSONEncoder {
 
         public init(rawValue: UInt) { self.rawValue = rawValue }
     }
+
+    // Only the cross build for Arm needs these two, because it also compiles against this module.
+    public var outputFormatting: OutputFormatting = []
+    public func encode(_ value: some Encodable) throws -> Data { Data(bytes: (0, 0)) }
 
     public init() {
         let words: StaticString = "strom: the release build has no --experimental-dump-help\n"
