@@ -14,6 +14,9 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   packages:
     strategy:
       fail-fast: false
@@ -67,7 +70,8 @@ jobs:
           path: dist
 
   image:
-    needs: packages
+    # Nothing is published before the tests have passed.
+    needs: [packages, test]
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
