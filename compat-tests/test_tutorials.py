@@ -9,44 +9,17 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from contextlib import contextmanager
 from pathlib import Path
 
-from lib.cluster import free_ports
-from lib.pages import Command, Page, Shell
+from lib.pages import Command, Page
 from lib.programs import passes
+from lib.reader import readers_shell
 from lib.strom import ROOT, binary
 
 TUTORIALS = ["first-broker", "three-brokers", "topic-as-table"]
-PORTS = ["9092", "9093", "9094", "9644", "9645", "9646"]
 # What differs from run to run: ids, who leads, and how far the others are behind.
 VARYING = [(r"(cluster[= ]+)\S+", r"\1ID"), (r"leader +\d+ in epoch \d+", "leader NODE"), ("leader, broker", "voter, broker"),
            (r"(broker +up) +\d+", r"\1 LAG"), (r"\s+", " ")]
-# DuckDB's shell would download its extensions. This answers `duckdb -csv -c SQL` with the library and the installed ones.
-DUCKDB = f"""#!{sys.executable}
-import csv, sys
-from lib.lake import duck
-assert sys.argv[1:3] == ["-csv", "-c"], sys.argv
-result = duck().execute(sys.argv[3])
-csv.writer(sys.stdout, lineterminator="\\n").writerows([[column[0] for column in result.description], *result.fetchall()])
-"""
-
-
-@contextmanager
-def readers_shell():
-    """The pages rely on the default port, in whose place this shell has a free one."""
-    with tempfile.TemporaryDirectory(prefix="strom-tutorials-") as folder:
-        shell = Shell(Path(folder).resolve(), dict(zip(PORTS, map(str, free_ports(len(PORTS))))))
-        try:
-            (shell.folder / "bin/duckdb").write_text(DUCKDB)
-            (shell.folder / "bin/duckdb").chmod(0o755)
-            shell.run(Command("export STROM_BOOTSTRAP=localhost:9092 STROM_LISTENERS=PLAINTEXT://localhost:9092"))
-            yield shell
-        except AssertionError:
-            shell.print_logs()
-            raise
-        finally:
-            shell.close()
 
 
 def readme_block(heading, language):

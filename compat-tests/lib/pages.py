@@ -20,10 +20,15 @@ PATIENCE = 90
 
 @dataclass
 class Command:
-    """A line of the page that begins with `$ `, and the lines below it."""
+    """A line of the page that begins with `$ `, with the lines that continue it, and the output below them."""
 
     line: str
     output: list[str] = field(default_factory=list)
+
+    @property
+    def is_unfinished(self) -> bool:
+        """Whether it ends with a backslash, or within a here-document."""
+        return self.line.endswith("\\") or ("<<'END'" in self.line and not self.line.endswith("\nEND"))
 
 
 class Shell:
@@ -86,6 +91,8 @@ def parse(page: str) -> list[str | Command]:
         if line.startswith("```"):
             is_console = line == "```console"
             parts.append(line)
+        elif is_console and isinstance(parts[-1], Command) and parts[-1].is_unfinished:
+            parts[-1].line += f"\n{line}"
         elif is_console and line.startswith("$ "):
             parts.append(Command(line[2:]))
         elif is_console and isinstance(parts[-1], Command):
@@ -109,6 +116,17 @@ class Page:
     @property
     def command_count(self) -> int:
         return sum(isinstance(part, Command) for part in self.parts)
+
+    @property
+    def opening(self) -> list[Command]:
+        """The commands of the first section that has any."""
+        commands: list[Command] = []
+        for part in self.parts:
+            if isinstance(part, Command):
+                commands.append(part)
+            elif commands and part.startswith("## "):
+                break
+        return commands
 
     def run(self, shell: Shell, rewrites: bool = False) -> None:
         """Raises AssertionError at the first output that differs, or with `rewrites` puts the output into the page."""
