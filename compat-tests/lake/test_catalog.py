@@ -26,6 +26,7 @@ from lib import commands
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.lake import attached, catalog
+from lib.pages import Page
 from lib.strom import ROOT, Broker, binary
 from pyiceberg.exceptions import ForbiddenError, NoSuchTableError, OAuthError, UnauthorizedError
 
@@ -321,8 +322,8 @@ def test_a_table_keeps_its_readers_although_its_id_has_no_acl(broker_with) -> No
 
 
 def test_the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows() -> None:
-    text = pathlib.Path(ROOT, "docs/how-to/lake.md").read_text().partition("## Quick start")[2].partition("In DuckDB")[0]
-    _, create, register, produce = text.replace("\n    ", "\n").split("$ strom ")[1:]
+    page = Page(pathlib.Path(ROOT, "docs/how-to/lake.md"), varying=[], repeated="")
+    create, register, produce, _ = (command.line.removeprefix("strom ") for command in page.opening)
     with Broker(HTTP) as broker, tempfile.TemporaryDirectory() as folder:
         def enter(topic: str, *lines: str) -> None:
             for line in lines:
