@@ -44,7 +44,8 @@ class Shell:
         clean = {name: value for name, value in os.environ.items() if not re.match("KAFKA_|STROM_|CLUSTER_ID|PG", name)}
         self.process = subprocess.Popen(
             ["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0, cwd=folder,
-            env=clean | {"PATH": f"{folder}/bin:{os.environ['PATH']}", "STROM_PROFILE": ""}, start_new_session=True)
+            env=clean | {"PATH": f"{folder}/bin:{os.environ['PATH']}", "STROM_PROFILE": "", "XDG_CONFIG_HOME": f"{folder}/.config"},
+            start_new_session=True)
 
     def localized(self, text: str) -> str:
         """A text of the page with the addresses of this run."""

@@ -141,7 +141,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write its index of keys"
-          description: Look-ups fail. `strom cluster status` has the reason.
+          description: Lookups fail. `strom cluster status` has the reason.
       - alert: StromNodeAlert
         expr: strom_alerts > 0
         for: 2m
