@@ -347,7 +347,8 @@ var chosenTests: [String]? = Context.environment["TEST_TARGETS"]?.words
 for name in chosenTests ?? [] where !table.contains(where: { $0.target.name == name }) {
     fatalError("TEST_TARGETS names \(name), which is no target")
 }
-for row in table.reversed() where row.target.isTest && chosenTests?.contains(row.target.name) == true {
+for row in table.reversed()
+where row.target.isTest && chosenTests?.contains(row.target.name) == true {
     chosenTests? += row.imports.words
 }
 

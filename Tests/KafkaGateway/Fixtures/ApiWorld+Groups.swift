@@ -150,3 +150,23 @@ extension ApiWorld {
         return unsafe written.bytes.withUnsafeBytes { unsafe Array($0) }
     }
 }
+
+extension StreamsGroupHeartbeatRequest {
+    /// Makes it the join of `m` to `g`, with a topology that reads `t`.
+    mutating func join(store: String? = nil) {
+        var part = StreamsSubtopology()
+        part.sourceTopics = ["t"]
+        if let store {
+            part.stateChangelogTopics = [StreamsTopicInfo()]
+            part.stateChangelogTopics[0].name = store
+        }
+        groupId = "g"
+        memberId = "m"
+        rebalanceTimeoutMs = 1000
+        activeTasks = []
+        standbyTasks = []
+        warmupTasks = []
+        topology = Topology()
+        topology?.subtopologies = [part]
+    }
+}

@@ -10,6 +10,8 @@ import ObjectStorage
 import StorageSimulation
 import Testing
 
+@testable import ClusterFixtures
+
 @Suite struct FinalOrphansTests {
     /// Lets minutes pass, also for the objects that are stored meanwhile.
     private func pass(_ minutes: Int, in tiered: TieredBroker) {

@@ -4,6 +4,7 @@ import Testing
 @testable import ClusterBroker
 @testable import Telemetry
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct LostObjectsTests {
     private func problems(_ tiered: TieredBroker) -> [String] {

@@ -3,6 +3,7 @@ import ClusterMetadata
 import Testing
 
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct MissingStoreTests {
     @Test func `a new broker without a store joins only a cluster without records there`() throws {

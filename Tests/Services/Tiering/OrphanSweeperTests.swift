@@ -11,6 +11,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct OrphanSweeperTests {
     private static let orphan = "/AAAAAAAAAAEAAAAAAAAAAg/0/manifest-AAAAAAAAAAEAAAAAAAAAAg"

@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterBroker
 @testable import Telemetry
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct StoreAlertsTests {
     @Test func `a store that refuses uploads is reported until it takes them`() throws {

@@ -12,6 +12,7 @@ import Testing
 @testable import ClusterReplication
 @testable import Telemetry
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct TieringServiceTests {
     @Test func `records leave the disk, and are read from the object store, also after a restart`()

@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import Telemetry
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct UnknownUploadsTests {
     private let store = SimulatedStore()

@@ -6,6 +6,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterReplication
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct DiskMonitorTests {
     @Test func `logs that cannot be opened are an alert until they return`() throws {

@@ -10,6 +10,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import Telemetry
+@testable import ClusterFixtures
 
 @Suite struct DiskWatchTests {
     private typealias World = LocalBroker_DirectoriesTests.World

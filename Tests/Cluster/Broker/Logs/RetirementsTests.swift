@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import ClusterMetadata
 @testable import ClusterReplication
+@testable import ClusterFixtures
 
 @Suite struct RetirementsTests {
     private typealias World = LocalBroker_DirectoriesTests.World

@@ -3,6 +3,7 @@ import KafkaMessages
 import Testing
 
 @testable import ClusterMetadata
+@testable import ClusterFixtures
 
 @Suite struct MetadataImage_ReplayTests {
     private let id = Uuid(high: 1, low: 1)

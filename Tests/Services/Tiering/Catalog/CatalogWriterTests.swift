@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterGroups
 @testable import ClusterMetadata
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct CatalogWriterTests {
     private func commit(_ offset: Int64, in tiered: TieredBroker) throws {

@@ -12,6 +12,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterReplication
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct ClusterRestorerTests {
     private let old: TieredBroker

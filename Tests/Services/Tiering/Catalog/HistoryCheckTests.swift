@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterController
 @testable import Telemetry
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct HistoryCheckTests {
     private let living: TieredBroker

@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterReplication
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct SchemasPageTests {
     @Test func `a restore brings back the last record of each key of _schemas, at its offset`()

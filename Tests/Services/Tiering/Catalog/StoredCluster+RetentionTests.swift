@@ -5,6 +5,7 @@ import Testing
 @testable import ClusterBroker
 @testable import ClusterMetadata
 @testable import Tiering
+@testable import ClusterFixtures
 
 @Suite struct StoredClusterRetentionTests {
     private func lost(_ settings: [String: String]) throws -> TieredBroker {
