@@ -3,8 +3,10 @@
 import pytest
 from lib.programs import passes
 
+MOST_USED = [pytest.param(client, marks=pytest.mark.smoke) for client in ("kcat", "confluent-kafka")]
 
-@pytest.mark.parametrize("client", ["kcat", "librdkafka", "confluent-kafka", "kafka-python", "aiokafka"])
+
+@pytest.mark.parametrize("client", [*MOST_USED, "librdkafka", "kafka-python", "aiokafka"])
 def test_a_client_has_its_features(client):
     passes("compat-tests/run", "--client", client)
 

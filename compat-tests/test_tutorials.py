@@ -11,11 +11,13 @@ import sys
 import tempfile
 from pathlib import Path
 
+import pytest
 from lib.pages import Command, Page
 from lib.programs import passes
 from lib.reader import readers_shell
 from lib.strom import ROOT, binary
 
+pytestmark = pytest.mark.smoke
 TUTORIALS = ["first-broker", "three-brokers", "topic-as-table"]
 # What differs from run to run: ids, who leads, and how far the others are behind.
 VARYING = [(r"(cluster[= ]+)\S+", r"\1ID"), (r"leader +\d+ in epoch \d+", "leader NODE"), ("leader, broker", "voter, broker"),

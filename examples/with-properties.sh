@@ -18,6 +18,6 @@ export STROM_BOOTSTRAP=${kafka#kafka=}
 "$strom" config describe --broker 1 num.partitions log.segment.bytes strom.durability
 "$strom" config describe --broker 1 --json log.segment.bytes | grep -q '"value":"268435456","source":"file"'
 grep -q '"part":"broker","message":"serving"' "$home/log"
-# The only warning says that this listener serves everybody.
-if grep '"level":"warning"' "$home/log" | grep -qv 'require a login'; then cat "$home/log"; exit 1; fi
+# The only warnings say that this listener serves everybody, and perhaps that the program is a quick build.
+if grep '"level":"warning"' "$home/log" | grep -qv -e 'require a login' -e 'quick build'; then cat "$home/log"; exit 1; fi
 echo "with properties: done"

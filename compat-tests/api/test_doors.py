@@ -9,12 +9,14 @@ import signal
 import ssl
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from lib.api import SERVED, Api
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.provider import Key, Provider, settings as trusting
 from lib.strom import Broker, NotReady
 
+pytestmark = pytest.mark.smoke
 AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 USERS = ["listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=SCRAM-SHA-512",
          "strom.add.scram=SCRAM-SHA-512=[name=ann,password=secret]"]

@@ -10,6 +10,7 @@ from lib.api import SERVED, Api
 
 from .administration_cases.tools import create, fill, reset
 
+pytestmark = pytest.mark.release
 CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
 AUTHORIZER = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
               "super.users=User:ANONYMOUS"]

@@ -11,6 +11,7 @@ from lib.certificates import Certificates
 from lib.cluster import Node, free_ports, until
 from lib.strom import Broker
 
+pytestmark = pytest.mark.smoke
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 
 

@@ -3,6 +3,7 @@
 import signal
 import time
 
+import pytest
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from conformance.lib.broker import connect
@@ -11,6 +12,8 @@ from lib.timing import at_most
 
 from .partitions import copied
 from .words import NAMES, await_voters, controller
+
+pytestmark = pytest.mark.smoke
 
 # On a busy machine an answer may name the old leader, but only after it has waited so long for the probe.
 PROBE_WAIT = 0.1

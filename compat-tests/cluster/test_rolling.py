@@ -4,10 +4,13 @@ import signal
 import threading
 import time
 
+import pytest
 from conformance.lib.broker import connect
 from lib.cluster import Node
 
 from .words import LOST, NAMES, TOPIC_EXISTS, Memory, await_images, await_voters, create, topics
+
+pytestmark = pytest.mark.smoke
 
 # REQUEST_TIMED_OUT and NOT_CONTROLLER: Kafka's clients send such a request again.
 RETRIED = {7, 41}

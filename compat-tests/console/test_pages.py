@@ -4,6 +4,7 @@ import re
 import time
 import urllib.parse
 
+import pytest
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
@@ -26,6 +27,7 @@ def test_empty_pages_say_how_to_begin(site, tab):
         tab.sees(text)
 
 
+@pytest.mark.release
 def test_every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
     Shop(site, 24)
     faults = []

@@ -6,7 +6,7 @@ from api.row_cases import read, tuples
 from .shells import BOUNDED
 
 # The first test of an engine downloads it.
-pytestmark = pytest.mark.timeout(1800)
+pytestmark = [pytest.mark.release, pytest.mark.timeout(1800)]
 
 
 def test_first_steps_make_tables_and_join_them(flink):

@@ -1,12 +1,14 @@
 """Streams groups beyond the conformance cases: on a cluster, at Strom's limits, and behind their feature."""
 import signal
 
+import pytest
 from conformance.lib.broker import Connection, eventually
 from conformance.lib.groups import GROUP_FULL, INVALID_REQUEST, MEMBER_ID_REQUIRED, NO_GROUP, NONE, UNSUPPORTED, commit, coordinator
 from conformance.lib.streams import INVALID_TOPOLOGY, NO_INTERNAL, Thread, described, part, settle, task_ids
 from lib.cluster import Cluster, until
 from lib.commands import strom
 
+pytestmark = pytest.mark.smoke
 QUICK = ["group.streams.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=3"]
 RELEASE = {"streams.version": 1, "share.version": 1, "kraft.version": 1, "transaction.version": 2, "group.version": 1,
            "eligible.leader.replicas.version": 1, "metadata.version": 30}

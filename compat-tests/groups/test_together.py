@@ -3,10 +3,13 @@ import statistics
 import threading
 import time
 
+import pytest
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.strom import Broker
 from lib.timing import at_most
+
+pytestmark = pytest.mark.smoke
 
 
 def seconds_to_share(broker, count, partitions):

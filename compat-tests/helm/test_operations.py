@@ -17,6 +17,7 @@ pytestmark = [pytest.mark.root, pytest.mark.timeout(900)]
 THREE = range(3)
 
 
+@pytest.mark.release
 def test_three_brokers_roll_and_refuse_to_shrink(release):
     release.roll_out(topics=[{"name": TOPIC, "partitions": PARTITIONS, "config": {"retention.ms": "30d"}}])
     assert "retention.ms=2592000000" in release.strom("topic", "describe", TOPIC)

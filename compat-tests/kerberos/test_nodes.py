@@ -4,12 +4,15 @@ import re
 import signal
 import time
 
+import pytest
 from conformance.lib.broker import connect, eventually
 from kerberos.realm import AUTHORIZER, BROKER, log, output, run
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import binary
 from lib.timing import at_most
+
+pytestmark = pytest.mark.smoke
 
 
 def three(kdc, *more, protocol="SASL_PLAINTEXT"):

@@ -16,6 +16,8 @@ from pyiceberg.table import StaticTable
 
 from .probe import Probe
 
+pytestmark = pytest.mark.smoke
+
 HOUR, DAY = 3_600_000, 86_400_000
 START = 20_000 * DAY
 LETTERS = "az\x7f\xe4\u07ff\ud7ff\uffff\U0001f600\U0010ffff"

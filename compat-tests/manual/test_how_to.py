@@ -7,6 +7,7 @@ from lib.pages import Command, Page
 from lib.reader import readers_shell
 from lib.strom import ROOT
 
+pytestmark = pytest.mark.smoke
 GUIDES = Path(ROOT, "docs/how-to")
 # The guides that this file does not run, by the reason.
 ELSEWHERE = {

@@ -2,9 +2,12 @@
 
 import json
 
+import pytest
 from lib.strom import Broker
 
 from .rights import PROTECTED, admin, mirror, protected_source
+
+pytestmark = pytest.mark.smoke
 
 
 def test_stops_before_an_open_cluster():

@@ -26,6 +26,7 @@ from lib.strom import ROOT, Broker
 
 from .console import strom
 
+pytestmark = pytest.mark.smoke
 ARCHIVES = Path(ROOT, "Tests/Golden/killed")
 DEFINITION = Path(ROOT, "Tests/Golden/definitions/a78bd698.json").read_text().strip()
 # The level of strom.cluster.version that each release has written.

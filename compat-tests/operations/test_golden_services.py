@@ -20,6 +20,7 @@ from lib.strom import ROOT, Broker
 
 from .console import strom
 
+pytestmark = pytest.mark.smoke
 ARCHIVES = f"{ROOT}/Tests/Golden/services"
 # Nothing may expire, however old the archives become.
 SETTINGS = [*power.SETTINGS, "strom.admin.services=all",

@@ -17,6 +17,7 @@ from .trial import trial
 
 
 @pytest.mark.timeout(1800)
+@pytest.mark.release
 def test_all_procedures_in_turn(seed, minutes) -> None:
     """The first round is always completed. With --minutes the rounds of the next seeds follow."""
     end = time.monotonic() + (minutes or 0) * 60

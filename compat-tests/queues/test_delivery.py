@@ -13,6 +13,7 @@ from lib.strom import Broker
 
 from .crew import SETTINGS, Crew, Interruption, stumble
 
+pytestmark = pytest.mark.smoke
 OFTEN = ["log.cleaner.backoff.ms=100", "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=200",
          "remote.log.manager.task.interval.ms=200"]
 EARLIEST_LOCAL = -4

@@ -5,6 +5,7 @@ import json
 import random
 
 import jsonschema
+import pytest
 
 from .probe import Probe
 
@@ -180,6 +181,7 @@ def check_damage(probe, rng):
         probe.ask(text, decode=payloads, writer={"schema": json.dumps(schema)})
 
 
+@pytest.mark.release
 def test_random_schemas_agree_with_jsonschema(seed):
     rng = random.Random(seed)
     with Probe("JSON") as probe:

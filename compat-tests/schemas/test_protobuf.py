@@ -4,6 +4,7 @@ import base64
 import json
 import random
 
+import pytest
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format
 
 from .probe import Probe
@@ -87,6 +88,7 @@ def check_damaged_schemas(rng, probe, text, descriptor):
                 assert "error" not in again, f"{again}\n{answer['canonical']}"
 
 
+@pytest.mark.release
 def test_random_files_agree_with_protoc_and_protobuf(seed):
     rng = random.Random(seed)
     texts = [RandomFile(rng, f"p{index}").text for index in range(20)]

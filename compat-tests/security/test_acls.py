@@ -5,6 +5,7 @@ The client has no login, so it is User:ANONYMOUS. The second start takes its sup
 import json
 import time
 
+import pytest
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
 from confluent_kafka.admin import (AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient,
                                    ConfigResource, NewTopic, ResourcePatternType, ResourceType)
@@ -12,6 +13,7 @@ from lib.commands import run as command
 from lib.strom import Broker, NotReady
 from security.plain import AUTHORIZER
 
+pytestmark = pytest.mark.smoke
 ME = "User:ANONYMOUS"
 
 

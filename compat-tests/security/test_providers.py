@@ -9,12 +9,14 @@ import ssl
 import tempfile
 from unittest import mock
 
+import pytest
 from lib.certificates import Certificates
 from lib.cluster import until
 from lib.provider import Key, Provider, openssl, settings, text
 from lib.strom import Broker, NotReady
 from security.oauth import logs_in
 
+pytestmark = pytest.mark.smoke
 BASE = ["listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=OAUTHBEARER"]
 
 

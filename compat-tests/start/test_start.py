@@ -10,6 +10,8 @@ import pytest
 from lib.cluster import until
 from lib.strom import Broker, NotReady, binary
 
+pytestmark = pytest.mark.smoke
+
 
 @pytest.fixture
 def home(tmp_path):

@@ -9,10 +9,13 @@ import signal
 import time
 from concurrent.futures import ThreadPoolExecutor, TimeoutError
 
+import pytest
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.clients import PATIENCE, Reader, insist, stable_ends, within
 from lib.cluster import until
+
+pytestmark = pytest.mark.smoke
 
 TOPIC, PARTITIONS, PRODUCERS = "across", 6, 6
 # The transactions of each producer before the kill, and again during it.

@@ -11,6 +11,8 @@ from lib.timing import at_most
 
 from .tools import column, fill
 
+pytestmark = pytest.mark.release
+
 
 @pytest.fixture(scope="module")
 def api():

@@ -11,6 +11,8 @@ from lib.timing import at_most
 from .secured import CLIENT, admin, allow, three_brokers
 from .tools import column, create, fill, group_metrics, includes, reset
 
+pytestmark = pytest.mark.smoke
+
 
 @pytest.fixture(scope="module")
 def cluster():

@@ -15,6 +15,8 @@ from ..administration_cases.secured import CLIENT, admin, allow, three_brokers
 from ..record_cases import column, write
 from . import check_commits, index_of, metric
 
+pytestmark = pytest.mark.smoke
+
 
 @pytest.fixture(scope="module")
 def cluster():

@@ -8,6 +8,7 @@ from lib.api import SERVED, Api
 from lib.commands import run, strom
 from lib.strom import Broker
 
+pytestmark = pytest.mark.smoke
 SCHEMA = '{"type": "record", "name": "R", "fields": [{"name": "n", "type": "long"}]}'
 # The last is an Avro number with a needless byte, which only its original keeps.
 VALUES = [b"\xfe\xfd\xfc", b'{ "a": 1.5 }', "t\u00e9a".encode(), b"", None, b"\0\0\0\0\1\2", b"\0\0\0\0\1\x82\0"]

@@ -5,11 +5,13 @@ import re
 import shlex
 from datetime import UTC, date, datetime
 
+import pytest
 from lib.commands import run, strom
 
 from ..record_cases import create, write
 from . import read
 
+pytestmark = pytest.mark.smoke
 RECORDS = [
     {"n": 1, "price": 2, "day": "2026-12-01", "at": "2026-12-01T10:00:00.5+01:00", "spot": {"x": 1}, "tags": [], "any": 1, "none": None, "by id": {"a": 0.5}, "wall": "2026-12-01 10:00"},
     {"n": None, "price": 2.5, "spot": {"y": True}, "tags": ["a"], "any": "one", "by id": {str(n): n for n in range(300)}, "large": 2**64 - 1, "\x1b[2J": 1},

@@ -7,6 +7,7 @@ import socket
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
 from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import strom
@@ -37,6 +38,7 @@ def test_a_wrong_call_is_refused_before_anything_is_read(api):
     assert "at most 2000" in topic.look_up(["n"] * 2001, [], 400)
 
 
+@pytest.mark.release
 def test_the_work_for_columns_grows_with_their_number(api):
     def cost(count):
         row = {f"c{n}": n for n in range(count)}

@@ -7,6 +7,7 @@ import warnings
 from concurrent.futures import ThreadPoolExecutor
 
 import duckdb
+import pytest
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
@@ -29,6 +30,7 @@ def test_rows_equal_those_of_the_lake_for_every_type(api):
     assert read(api, "types", stream=True).read_all().sort_by("id") == without_lake
 
 
+@pytest.mark.release
 def test_random_filters_keep_the_rows_that_duckdb_keeps(api):
     of_every_type(api, "filtered")
     whole, dice, sql = read(api, "filtered"), random.Random(2), duckdb.connect()

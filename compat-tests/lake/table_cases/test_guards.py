@@ -187,6 +187,7 @@ def test_live_waits_for_a_default_and_a_truncated_decimal_gets_a_warning(shop):
     assert "DuckDB" in run(shop.broker, "config", "set", "--topic", "t", "strom.lake.partition.by=truncate(10,price)", code=0).stderr
 
 
+@pytest.mark.release
 def test_the_last_key_schema_that_a_table_can_list_raises_the_alert(shop):
     create(shop.broker, "t", *NEVER, "strom.lake.mode=upsert", partitions=1)
     keys = [shop.framed("t-key", record("Key", id="long") | {"doc": str(number)}, {"id": 1}) for number in range(257)]

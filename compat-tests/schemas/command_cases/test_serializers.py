@@ -2,6 +2,7 @@
 
 import json
 
+import pytest
 from confluent_kafka.schema_registry import (
     Schema,
     SchemaReference,
@@ -17,6 +18,7 @@ from google.protobuf import descriptor_pool, message_factory
 
 from ..registry import descriptors
 
+pytestmark = pytest.mark.smoke
 LARGEST = 2**63 - 1
 PARTS = MessageField.KEY, MessageField.VALUE
 AVRO_MONEY = {"type": "record", "name": "shop.Money", "fields": [{"name": "cents", "type": "long"}]}
