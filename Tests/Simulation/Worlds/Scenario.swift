@@ -1,12 +1,12 @@
 internal import QuorumSimulation
 package import SimulationCore
 
-/// A kind of simulated world, and how much of it `make test` runs.
+/// A kind of simulated world, and how much of it `make simulate` runs.
 ///
 /// docs/internals/testing.md lists the statements that each scenario checks.
 package struct Scenario: Sendable, CustomStringConvertible {
     package let name: String
-    /// How many seeds `make test` runs; slow worlds get fewer.
+    /// How many seeds `make simulate` runs; slow worlds get fewer.
     package let seedCount: UInt64
     /// The average number of each event that a seed must reach.
     ///
