@@ -41,7 +41,11 @@ def api_for(provider, broker, *teams):
 
 def may_write(provider, broker, *teams):
     results, producer = [], Producer(client(provider, broker, *teams))
-    producer.produce("orders", b"tea", on_delivery=lambda error, _: results.append(error))
+    try:
+        producer.produce("orders", b"tea", on_delivery=lambda error, _: results.append(error))
+    except KafkaException as refusal:
+        # librdkafka fails the call itself if the topic's metadata was refused before it has queued the record.
+        results.append(refusal.args[0])
     assert producer.flush(60) == 0
     assert results[0] is None or results[0].code() == KafkaError.TOPIC_AUTHORIZATION_FAILED, results
     return results[0] is None
