@@ -51,8 +51,8 @@ def test_each_architecture_opens_the_data_of_the_other(enter, ending):
         broker.program = successor
         broker.restart(ending)
 
-        assert [json.loads(line)["price"] for line in strom(broker, "consume", "orders").splitlines()] == prices
-        assert json.loads(strom(broker, "get", "orders", CODECS[-1]))["price"] == prices[-1]
+        assert [json.loads(line)["price"] for line in strom(broker, "consume", "orders", "--decode").splitlines()] == prices
+        assert json.loads(strom(broker, "get", "orders", CODECS[-1], "--decode"))["price"] == prices[-1]
         rows = attached(broker).sql("SELECT item, price FROM lake.strom.orders ORDER BY price").fetchall()
         assert rows == [("thé", price) for price in prices]
         strom(broker, "lake", "verify", "orders")
@@ -63,7 +63,7 @@ def test_a_cluster_of_both_architectures_survives_the_loss_of_each_broker(cluste
     cluster.join()
     strom(cluster, "topic", "create", "events", "--partitions", "3", "--replication-factor", "3")
     for node in cluster.nodes:
-        until(lambda: strom(cluster, "cluster", "status").count("voter") == 2, "a healthy cluster", 120, 0.5)
+        until(lambda: strom(cluster, "cluster", "status").count(" safe") == 3, "a healthy cluster", 120, 0.5)
         values = [f"{node.node}-{number}" for number in range(300)]
         strom(cluster, "produce", "events", "-K", ":", text="".join(f"{value}:{value}\n" for value in values))
         written += values
