@@ -7,9 +7,9 @@ import sys
 import pytest
 from lib.api import SERVED
 from lib.cluster import Node, until
-from lib.commands import strom
+from lib.commands import run, strom
 from lib.lake import attached
-from lib.programs import install, passes
+from lib.programs import passes
 from lib.strom import ROOT, binary
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]
@@ -20,7 +20,6 @@ ORDER = {"type": "record", "name": "Order", "fields": [{"name": "item", "type": 
 
 @pytest.fixture(scope="module", autouse=True)
 def cross_build():
-    install("qemu-user")
     passes("make", "arm")
 
 
@@ -52,6 +51,8 @@ def test_each_architecture_opens_the_data_of_the_other(enter, ending):
         broker.restart(ending)
 
         assert [json.loads(line)["price"] for line in strom(broker, "consume", "orders", "--decode").splitlines()] == prices
+        # Under QEMU, loading RocksDB takes longer than a lookup waits.
+        until(lambda: run(broker, "get", "orders", CODECS[-1]).returncode == 0, "the index", 300, 0.5)
         assert json.loads(strom(broker, "get", "orders", CODECS[-1], "--decode"))["price"] == prices[-1]
         rows = attached(broker).sql("SELECT item, price FROM lake.strom.orders ORDER BY price").fetchall()
         assert rows == [("thé", price) for price in prices]
