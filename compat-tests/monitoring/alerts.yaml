@@ -6,6 +6,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="strom",instance="a"}', values: 0x60}
+      - {series: 'strom_info{job="strom-gone",instance="c"}', values: 1x10 stale}
       - {series: 'strom_quorum_leader{job="strom",instance="a"}', values: -1x60}
       - {series: 'strom_brokers_fenced{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_brokers_unreachable{job="strom",instance="a"}', values: 1x60}
@@ -40,7 +41,7 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 25}]
+        exp_samples: [{labels: "{}", value: 26}]
   - name: sound
     interval: 1m
     input_series:
@@ -72,6 +73,23 @@ tests:
       - expr: ALERTS
         eval_time: 1h
         exp_samples: []
+  - name: clusters of one name in two namespaces, of which one vanishes and one replaces its pod
+    interval: 1m
+    input_series:
+      - {series: 'up{namespace="shop",job="strom",instance="a"}', values: 1x10 stale}
+      - {series: 'strom_info{namespace="shop",job="strom",instance="a"}', values: 1x10 stale}
+      - {series: 'strom_partitions_offline{namespace="shop",job="strom",instance="a"}', values: 3x10 stale}
+      - {series: 'up{namespace="staging",job="strom",instance="b"}', values: 1x10 stale}
+      - {series: 'strom_info{namespace="staging",job="strom",instance="b"}', values: 1x10 stale}
+      - {series: 'strom_partitions_offline{namespace="staging",job="strom",instance="b"}', values: 9x10 stale}
+      - {series: 'up{namespace="staging",job="strom",instance="c"}', values: _x12 1x60}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="StromPartitionsOffline"})
+        eval_time: 5m
+        exp_samples: [{labels: '{namespace="shop"}', value: 1}, {labels: '{namespace="staging"}', value: 1}]
+      - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{alertname="StromClusterGone",namespace="shop"}', value: 1}]
   - name: one deleted offset was a record or a marker
     interval: 1m
     input_series:

@@ -7,6 +7,7 @@ import contextlib
 import glob
 import json
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -27,7 +28,7 @@ EXAMPLES = os.path.abspath(f"{HERE}/../../examples/monitoring")
 TOOLS = os.path.abspath(f"{HERE}/../out/prometheus")
 LISTENER = "strom.admin.listener=HTTP://localhost:0"
 # What Grafana fills in.
-VARIABLES = {"$__rate_interval": "5s", "$job": ".*", "$instance": ".*", "$topic": ".*", "$group": ".*"}
+VARIABLES = {"$__rate_interval": "5s", "$namespace": ".*", "$job": ".*", "$instance": ".*", "$topic": ".*", "$group": ".*"}
 
 
 def path(program):
@@ -118,6 +119,23 @@ def test_promtool_accepts_the_rules():
     promtool("check", "rules", f"{EXAMPLES}/alerts.yaml", f"{EXAMPLES}/kafka-names.yaml")
     promtool("check", "config", f"{EXAMPLES}/prometheus.yaml")
     promtool("test", "rules", f"{HERE}/alerts.yaml")
+
+
+def test_each_rule_keeps_the_namespace():
+    for name in "alerts.yaml", "kafka-names.yaml":
+        with open(f"{EXAMPLES}/{name}", encoding="utf-8") as file:
+            for rule in yaml.safe_load(file)["groups"][0]["rules"]:
+                assert all("namespace" in labels for labels in re.findall(r"\b(?:by|on) \((.*?)\)", rule["expr"])), rule
+
+
+def test_the_panels_show_only_strom_in_the_chosen_namespace(tmp_path):
+    with open(f"{EXAMPLES}/dashboard.json", encoding="utf-8") as file:
+        assert all('namespace=~"$namespace"' in target["expr"] for panel in json.load(file)["panels"] for target in panel.get("targets", []))
+    others = [{"series": f'{name}{{job="postgres"}}', "values": "1+1x9"} for name in ("process_resident_memory_bytes", "process_cpu_seconds_total")]
+    cases = [{"expr": text, "eval_time": "9s", "exp_samples": []} for text in queries() if "process_" in text]
+    assert len(cases) == len(others)
+    (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [{"interval": "1s", "input_series": others, "promql_expr_test": cases}]}))
+    promtool("test", "rules", tmp_path / "test.yaml")
 
 
 def test_a_partition_without_a_leader_raises_an_alert_although_no_broker_is_fenced(cluster_of):

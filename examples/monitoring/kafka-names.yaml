@@ -9,13 +9,13 @@ groups:
         expr: sum without (api) (strom_reply_bytes_total{api="Fetch"})
       # Each replica has all records, so the brokers together count them once.
       - record: kafka_server_brokertopicmetrics_messagesin_total
-        expr: sum by (job, topic) (max by (job, topic, partition) (strom_log_end_offset))
+        expr: sum by (namespace, job, topic) (max by (namespace, job, topic, partition) (strom_log_end_offset))
       - record: kafka_server_replicamanager_partitioncount
         expr: strom_replicas
       - record: kafka_server_replicamanager_offlinereplicacount
         expr: strom_replicas_offline
       - record: kafka_controller_kafkacontroller_activecontrollercount
-        expr: strom_info and on (job, node) count_values by (job) ("node", strom_quorum_leader) or 0 * strom_info
+        expr: strom_info and on (namespace, job, node) count_values by (namespace, job) ("node", strom_quorum_leader) or 0 * strom_info
       - record: kafka_controller_kafkacontroller_fencedbrokercount
         expr: strom_brokers_fenced
       - record: kafka_controller_kafkacontroller_globaltopiccount
