@@ -132,10 +132,7 @@ enum TransactionCalls {
         let start = try body["openSince"].integer(from: 0)
         _ = try ApiError.failing(with: 404) {
             try call.client.abortTransaction(at: start, of: partition) { producer in
-                // A transaction may hang because its coordinator is gone, so an error does not prevent the abort.
-                guard let prepared = try? call.client.preparedTransaction(of: producer) else {
-                    return
-                }
+                guard let prepared = try preparedTransaction(of: producer, call) else { return }
                 throw ApiError(
                     409,
                     "the transaction of \(prepared.id) is prepared, and its commit would succeed without the records of this partition",
@@ -143,5 +140,19 @@ enum TransactionCalls {
             }
         }
         return .object([("aborted", .string("\(start)"))])
+    }
+
+    private static func preparedTransaction(of producer: ActiveProducer, _ call: ApiCall) throws
+        -> TransactionDescription?
+    {
+        // The caller's own metadata lacks this topic, unless an ACL shows it.
+        let states: TopicImage? = call.broker.image.topics[TopicName.transactionState]
+        guard states?.partitions.allSatisfy({ $0.leader >= 0 }) != false else {
+            throw ApiError(
+                503,
+                "nobody knows whether the transaction is prepared while a coordinator is offline",
+                advice: "Start its node. If that is lost, use `strom txn abort --partition`.")
+        }
+        return try ApiError.failing(with: 503) { try call.client.preparedTransaction(of: producer) }
     }
 }

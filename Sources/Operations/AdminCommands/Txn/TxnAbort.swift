@@ -16,7 +16,8 @@ struct TxnAbort: ParsableCommand {
             producer that began it is fenced. A new producer can use the ID.
 
             With --prefix, it aborts the open transactions that a job of Flink or Spark has
-            left. Their IDs are its sink.transactional-id-prefix and two numbers.
+            left. Their IDs are its sink.transactional-id-prefix and two numbers. The
+            command fails if it may not see all such IDs, or if a coordinator is offline.
 
             With --partition and --start, an abort marker is written to that partition
             alone, for a transaction that hangs; `strom txn find-hanging` shows both.
@@ -78,8 +79,11 @@ struct TxnAbort: ParsableCommand {
                 prepared = try client.preparedTransaction(of: producer)
             } catch {
                 // A transaction may hang because its coordinator is gone.
-                return Notice.print(
-                    "the coordinators do not say whether the transaction is prepared")
+                Notice.print(
+                    "warning: the coordinators do not say whether the transaction is prepared; "
+                        + "if it is, its commit would succeed without the records of this partition"
+                )
+                return try ask(toAbort: "it")
             }
             guard let prepared else { return }
             try confirm(
@@ -114,13 +118,17 @@ struct TxnAbort: ParsableCommand {
         }
         try confirm(ids.map(client.describeTransaction), Self.discards, client)
         let aborted: [String] = try ids.filter { try client.abortTransaction(of: $0) != nil }
-        guard !options.json else {
-            return try Output.print(.object([("aborted", .array(aborted.map(JSON.string)))]))
+        if options.json {
+            try Output.print(.object([("aborted", .array(aborted.map(JSON.string)))]))
+        } else if !aborted.isEmpty {
+            try Output.print(aborted.map { "\($0): transaction aborted, producer fenced" })
         }
-        try Output.print(
-            aborted.isEmpty
-                ? ["\(prefix): nothing to do, no transaction with this prefix is open"]
-                : aborted.map { "\($0): transaction aborted, producer fenced" })
+        try client.requireCoordinators(or: "transactions of \(prefix) may stay open")
+        try client.requireDescribe(
+            ofTransactions: "transactional IDs with the prefix \(prefix)", prefix: prefix + "-"
+        ) { $0.dropFirst(prefix.count + 1).allSatisfy { $0.isNumber || $0 == "-" } }
+        guard aborted.isEmpty, !options.json else { return }
+        try Output.print(["\(prefix): nothing to do, no transaction with this prefix is open"])
     }
 
     /// Warns of the `loss` for each transaction that is prepared, and asks on a terminal.
@@ -133,9 +141,8 @@ struct TxnAbort: ParsableCommand {
                 "warning: the transaction of \(transaction.id) is prepared, not stuck: "
                     + "its job counts on its records, and \(loss)")
         }
-        guard !prepared.isEmpty, !yes, StandardStream.input.isTerminal else { return }
-        Notice.print("type yes to abort \(transactions.count == 1 ? "it" : "them")")
-        try Confirmation.read()
+        guard !prepared.isEmpty, asks else { return }
+        try ask(toAbort: transactions.count == 1 ? "it" : "them")
         // The job may have committed while the question was open, and begun another transaction.
         for transaction in prepared
         where try client.describeTransaction(transaction.id) != transaction {
@@ -143,6 +150,14 @@ struct TxnAbort: ParsableCommand {
                 "the transaction of \(transaction.id) has changed meanwhile, so nothing was aborted",
                 advice: "`\(commandLine("txn describe", transaction.id))` shows its state.")
         }
+    }
+
+    private var asks: Bool { !yes && StandardStream.input.isTerminal }
+
+    private func ask(toAbort what: String) throws {
+        guard asks else { return }
+        Notice.print("type yes to abort \(what)")
+        try Confirmation.read()
     }
 
     private func notify(_ sentence: String, _ aborted: String?) throws {

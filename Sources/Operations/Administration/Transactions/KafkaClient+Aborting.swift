@@ -43,12 +43,19 @@ extension KafkaClient {
     }
 
     /// The prepared transaction that a producer has open in its partition, if there is one.
+    ///
+    /// It throws if the coordinators cannot tell, or may not tell this client.
     package func preparedTransaction(of producer: ActiveProducer) throws -> TransactionDescription?
     {
         var filter: TransactionFilter = TransactionFilter()
         filter.producerIDs = [producer.id]
-        guard let listed = try transactions(filter).first(where: { $0.preparedTimeMs != nil })
-        else { return nil }
+        let listings: [TransactionListing] = try transactions(filter)
+        if listings.isEmpty {
+            try requireCoordinators(or: "nobody knows whether the transaction is prepared")
+            try requireDescribe(
+                ofTransactions: "the transactional IDs that may own the transaction")
+        }
+        guard let listed = listings.first(where: { $0.preparedTimeMs != nil }) else { return nil }
         let transaction: TransactionDescription = try describeTransaction(listed.id)
         let isThere: Bool = transaction.partitions.contains {
             $0.topic == producer.topic && $0.partitions.contains(producer.partition)

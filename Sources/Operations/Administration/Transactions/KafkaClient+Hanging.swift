@@ -12,7 +12,8 @@ extension KafkaClient {
         var filter = TransactionFilter()
         filter.producerIDs = Set(open.map(\.id)).sorted { $0.rawValue < $1.rawValue }
         var coordinated: Set<ActiveProducer.Place> = []
-        for listed in try transactions(filter) {
+        let listings: [TransactionListing] = try transactions(filter)
+        for listed in listings {
             guard let transaction = try description(of: listed.id) else { continue }
             for topic in transaction.partitions {
                 for partition in topic.partitions {
@@ -22,11 +23,11 @@ extension KafkaClient {
             }
         }
         let unknown = open.filter { !coordinated.contains($0.place) }
-        let states = unknown.isEmpty ? [] : try metadata(of: ["__transaction_state"]).topics
-        guard states.flatMap(\.partitions).allSatisfy({ $0.leaderId >= 0 }) else {
-            throw Failure(
-                "hanging transactions cannot be found while a coordinator is offline",
-                advice: "`strom cluster status` shows which node to start.")
+        guard !unknown.isEmpty else { return [] }
+        try requireCoordinators(or: "hanging transactions cannot be found")
+        if !Set(unknown.map(\.id)).isSubset(of: listings.map(\.producerID)) {
+            try requireDescribe(
+                ofTransactions: "the transactional IDs that may own the open transactions")
         }
         return unknown
     }
