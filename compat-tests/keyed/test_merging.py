@@ -155,7 +155,7 @@ def test_a_row_of_json_takes_a_schema_that_it_fits(api):
 
 def test_a_function_of_a_field_that_no_schema_has_raises_the_alert(api):
     topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)")
-    assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == [] and "the field vists" in status(api)
+    assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == [] and "field vists: strom.merge names it" in status(api)
 
 
 @pytest.mark.parametrize("has_schema", [False, True])
@@ -201,7 +201,20 @@ def test_an_input_keeps_the_changes_that_are_not_merged(api):
 def test_a_change_that_cannot_be_merged_is_skipped_with_an_alert(api):
     create(api, "counted", 1, "strom.merge=aggregate:sum(n)")
     assert send(api, "counted", ("k", {"n": 1}), ("k", "no JSON"), ("k", {"n": "text"}), ("k", {"n": 0.5})) == [{"n": 1}, {"n": 1.5}]
-    assert "the change at offset 2 of counted-0 was skipped" in status(api)
+    assert "the change at offset 2 of counted-0 was skipped: field n: sum needs a number" in status(api)
+
+
+def test_the_alert_of_a_skipped_change_has_nothing_of_its_content(api):
+    digits = {"type": "object", "additionalProperties": {"type": "string", "pattern": "^[0-9]+$"}}
+    changes = {
+        "quoted": lambda frame: {"value": frame + b'{"secret-name": "secret-value"}'},
+        "listed": lambda frame: {"value": frame + b"\x02", "headers": [("strom.columns", b"secret-column")]},
+    }
+    for (name, change), schema, kind in zip(changes.items(), (digits, record("Row", n="long")), ("JSON", "AVRO")):
+        create(api, name, 1, "strom.merge=partial")
+        write(api, f"{name}__in", [{"key": "k"} | change(register(api, f"{name}-value", schema, kind)[1])])
+        until(lambda: f"offset 0 of {name}-0 was skipped" in status(api), "the alert")  # noqa: B023
+    assert "secret" not in status(api) and "secret" not in api.broker.last_words()
 
 
 def test_deletes_can_be_ignored(api):

@@ -159,7 +159,7 @@ def test_a_mask_warns_of_an_id_that_a_new_schema_could_get(api: Api) -> None:
         write(api, topic, [{part: foreign}])
         api.get(path)
         told = json.dumps(api.get("/cluster")["suggestions"])
-        assert (f"topic {topic} has records with the unknown schema id 9999" in told) == warns, told
+        assert (f"topic {topic} has records with an unknown schema id" in told) == warns and "id 9999" not in told, told
 
 
 def test_no_new_order_of_versions_lifts_a_mask(api: Api) -> None:

@@ -57,14 +57,15 @@ final class MaskedSchemas {
 extension ApiCall {
     /// A catalog that raises an alert if a record names an id which a registration could still get.
     ///
-    /// The alert stays when the id gets a schema, because nobody can tell whether that is the producer's.
+    /// The alert stays when the id gets a schema, because nobody can tell whether that is the producer's. It does not name
+    /// the id, which is four bytes of any masked value that begins with a zero.
     func catalog(ofMasked topic: String) -> SchemaCatalog {
         let registry = OwnRegistry(self)
         guard settings.services.contains(.registry) else { return registry.catalog }
-        registry.onUnknownID = { [broker, log] id in
+        registry.onUnknownID = { [broker, log] in
             let alert = NodeAlert(
                 .maskedTables, subject: "topic \(topic)",
-                problem: "topic \(topic) has records with the unknown schema id \(id), "
+                problem: "topic \(topic) has records with an unknown schema id, "
                     + "so a new schema with that id could lift their mask",
                 advice: "Import the producers' schemas through a broker without masks, "
                     + "or leave registry out of strom.admin.services.")

@@ -12,7 +12,7 @@ import Syscalls
 final class OwnRegistry: RegistryTransport {
     let url: String = "this broker"
     /// Is told each id that was asked for, and that no schema has.
-    var onUnknownID: (Int32) -> Void = { _ in }
+    var onUnknownID: () -> Void = {}
     private let call: ApiCall
     private let rights: RouteRights
     /// The registry's last failure, which is repeated for ``pauseMs`` so that not every record waits for a timeout.
@@ -53,8 +53,8 @@ final class OwnRegistry: RegistryTransport {
             return answer.body
         }
         let byID = "/schemas/ids/"
-        if answer.status == 404, path.hasPrefix(byID), let id = Int32(path.dropFirst(byID.count)) {
-            onUnknownID(id)
+        if answer.status == 404, path.hasPrefix(byID), Int32(path.dropFirst(byID.count)) != nil {
+            onUnknownID()
         }
         let error = RegistryError(
             status: answer.status, body: String(decoding: answer.body, as: UTF8.self), from: url)

@@ -23,7 +23,7 @@ struct AvroRow {
             try layout.schema.skip(field.type, in: &reader)
             values.append(payload[start..<payload.startIndex + reader.position])
         }
-        guard reader.remaining == 0 else { throw DataError("it has more bytes than its schema") }
+        guard reader.remaining == 0 else { throw DataError(.extraBytes) }
     }
 }
 
@@ -41,7 +41,7 @@ final class AvroLayout {
     init(_ compiled: CompiledSchema, _ functions: [String: MergeEngine.Function]) throws(DataError)
     {
         guard let schema = compiled.schema as? AvroSchema, schema.types[schema.root].kind == .record
-        else { throw DataError("its schema is no record") }
+        else { throw DataError(.noRecord) }
         self.compiled = compiled
         self.schema = schema
         fields = schema.types[schema.root].fields
@@ -79,9 +79,9 @@ final class AvroLayout {
             names.contains($0.name) || $0.aliases.contains(where: names.contains)
         }
         guard flags.count(where: { $0 }) < names.count,
-            let name = names.subtracting(fields.flatMap { [$0.name] + $0.aliases }).min()
+            !names.isSubset(of: fields.flatMap { [$0.name] + $0.aliases })
         else { return flags }
-        throw .lacking(name)
+        throw DataError(.unknownColumn)
     }
 
     /// A value is nil where its version lacks the field.
@@ -101,13 +101,13 @@ final class AvroLayout {
             }
         }
         if isNamed == true, retracts || functions[place] == nil {
-            guard let null else { throw DataError("it cannot be null") }
+            guard let null else { throw DataError(.notNullable) }
             return null
         }
         guard
             let kept = old ?? (new == nil ? nil : null ?? new)
                 ?? schema.absent(fields[place], of: schema.root)?[...]
-        else { throw DataError("it has neither a value nor a default") }
+        else { throw DataError(.noValue) }
         return kept
     }
 
@@ -168,7 +168,7 @@ final class AvroLayout {
         case (.string, _) where function != .sum: return Quantity(text: try reader.counted().array)
         default: break
         }
-        throw DataError("\(function) needs a number\(function == .sum ? "" : ", a time or a text")")
+        throw DataError(function == .sum ? .noNumber : .noOrder)
     }
 
     /// Encodes a sum in the branch that another value of the field has.
@@ -194,7 +194,7 @@ final class AvroLayout {
                 UInt8(truncatingIfNeeded: digits >> (8 * $0))
             }
             if kind == .fixed { payload += bytes } else { payload.append(counted: bytes) }
-        default: throw Quantity.overflow
+        default: throw DataError(.overflow)
         }
         return payload
     }

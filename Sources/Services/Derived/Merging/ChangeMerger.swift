@@ -131,7 +131,7 @@ final class ChangeMerger {
                 if rule.needsOldRows, let row { merged.rows[key] = row }
             } catch let error as DataError {
                 merged.skippedCount += 1
-                merged.skipped = (offset, error.description)
+                merged.skipped = (offset, error.withoutContent)
             } catch {
                 lacksSchema = true
             }

@@ -84,7 +84,7 @@ final class FieldMerger {
         throws(DataError) -> [UInt8]
     {
         guard new?.isAvro != !target.isAvro, old?.isAvro != !target.isAvro else {
-            throw DataError("one of the change and the row is Avro, and the other JSON")
+            throw DataError(.mixedFormats)
         }
         if case .avro(let row) = target {
             return try row.layout.merge(new?.avro, setting: names, into: old?.avro)
@@ -94,7 +94,7 @@ final class FieldMerger {
         if !unmatched.isEmpty { unmatched.note(merged.names) }
         guard let schema = target.schema else {
             guard new?.schema == nil, old?.schema == nil else {
-                throw DataError("the row has no schema")
+                throw DataError(.noSchema)
             }
             return merged.bytes
         }
@@ -136,7 +136,7 @@ final class FieldMerger {
             }
             return .json(try JSONRow(Array(payload)), schema)
         case .protobuf:
-            throw DataError("it is Protobuf, and only Avro and JSON can be merged by fields")
+            throw DataError(.protobuf)
         }
     }
 
@@ -150,8 +150,7 @@ final class FieldMerger {
     /// A function of a misspelt field would leave the right one with its last value.
     private func checkFunctions(among names: [String]) throws {
         guard let name = Set(functions.keys).subtracting(names).min() else { return }
-        throw schemas.refusal(
-            DataError("strom.merge names the field \(name), which no version of the schema has"))
+        throw schemas.refusal(DataError(.unknownField).inside(field: name))
     }
 
     private func layout(of identifier: SchemaIdentifier) throws -> AvroLayout {
@@ -163,12 +162,10 @@ final class FieldMerger {
 }
 
 extension DataError {
-    private static let lackingText: String = "no version of the schema has the field"
-
     static func lacking(_ field: String) -> DataError {
-        DataError("\(lackingText) \(field) together with the row's other fields")
+        DataError(.lackingField).inside(field: field)
     }
 
     /// Any other error says more about why a change cannot be merged.
-    fileprivate var isLacking: Bool { description.hasPrefix(Self.lackingText) }
+    fileprivate var isLacking: Bool { flaw == .lackingField || flaw == .unknownColumn }
 }

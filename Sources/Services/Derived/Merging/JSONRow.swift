@@ -41,12 +41,11 @@ struct JSONRow {
             hasMore = scanner.hasMore(before: "}")
         }
         guard isObject, scanner.finish() else {
-            throw DataError("it is neither a JSON object nor has it a schema")
+            throw DataError(.noObject)
         }
         guard members.count != 2 || members[0].name != "schema" || members[1].name != "payload"
         else {
-            throw DataError(
-                "it is Connect's JSON with a schema; set schemas.enable=false, or use Avro")
+            throw DataError(.connectJSON)
         }
     }
 
@@ -146,7 +145,7 @@ struct JSONRow {
             return Quantity(text: Array(characters(of: value)))
         }
         guard let number = Quantity(number: Array(value)) else {
-            throw DataError("\(function) needs a number\(function == .sum ? "" : " or a text")")
+            throw DataError(function == .sum ? .noNumber : .noOrder)
         }
         return number
     }

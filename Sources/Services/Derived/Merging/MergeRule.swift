@@ -89,7 +89,7 @@ final class MergeRule {
             guard new.value != nil || columns != nil else { break }
             guard let value = try fields.merge(new, setting: columns, into: old) else { return nil }
             guard value.count <= max(maxRowBytes, new.value?.count ?? 0) else {
-                throw DataError("the merged row would be larger than max.message.bytes")
+                throw DataError(.tooLarge)
             }
             unsafe batches.add(
                 like: change, at: offset, timestamp: timestamp, value: value.span.bytes,
@@ -160,7 +160,7 @@ final class MergeRule {
             return true
         }
         guard version != nil || isNull else {
-            throw DataError("it has no version that is a number, a time or a text")
+            throw DataError(.noVersion)
         }
         return version
     }

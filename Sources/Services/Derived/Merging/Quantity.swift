@@ -64,7 +64,7 @@ enum Quantity {
             return left.lexicographicallyPrecedes(right)
         }
         guard let left = double, let right = other.double else {
-            throw DataError("a text cannot be compared with a number or a time")
+            throw DataError(.mixedTypes)
         }
         return left < right
     }
@@ -73,17 +73,15 @@ enum Quantity {
         if case .exact = self, case .exact = other {
             guard let (left, right, scale) = aligned(with: other),
                 case (let sum, false) = left.addingReportingOverflow(right)
-            else { throw Self.overflow }
+            else { throw DataError(.overflow) }
             return .exact(sum, scale: scale)
         }
         guard let left = double, let right = other.double else {
-            throw DataError("a text cannot be summed")
+            throw DataError(.noNumber)
         }
-        guard (left + right).isFinite else { throw Self.overflow }
+        guard (left + right).isFinite else { throw DataError(.overflow) }
         return .floating(left + right)
     }
-
-    static let overflow: DataError = DataError("the sum does not fit the field")
 }
 
 extension MergeEngine.Function {

@@ -44,7 +44,7 @@ final class ValueSchemas: SchemaSupplier {
     func compiled(_ identifier: SchemaIdentifier) throws -> CompiledSchema {
         let schemas: PartSchemas = try schemas
         do throws(RegistryError) { return try schemas.schema(identifier) } catch {
-            throw error.isUnusable ? refusal(DataError(error.description)) : Outdated()
+            throw error.isUnusable ? refusal(DataError(.unusableSchema)) : Outdated()
         }
     }
 
