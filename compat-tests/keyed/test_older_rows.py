@@ -86,3 +86,18 @@ def test_a_table_of_an_older_cluster_loses_the_older_of_two_spellings_after_the_
         for total in 2, 3:
             topic.write([{"key": f"other {total}", "id": total, "n": 0}])
             assert count() == total
+
+
+def test_the_keys_of_the_table_count_against_the_quota():
+    with served() as api:
+        topic = Topic(api, "counted", FIELDS, *UPSERT, "cleanup.policy=compact,delete", key=["id"])
+        topic.write({"id": n, "n": 0} for n in range(3000))
+        trim(api, "counted")
+        for client in "strom-api", "census":
+            api.patch("/quotas", {"entity": {"client-id": client}, "quotas": {"consumer_byte_rate": 100}})
+        # The page has one row, but the broker has read all keys for it.
+        topic.page(snapshotOffset=3000, to=1, **{"from": 0})
+        assert "quota" in topic.page(429, snapshotOffset=3000, to=1, **{"from": 0})
+        count = ("topic", "repair-keys", "counted", "--dry-run", "--registry", api.url, "-X", "client.id=census", "--timeout", "1s")
+        run(api.broker, *count, code=0)
+        assert "quota" in run(api.broker, *count, code=1).stderr

@@ -291,3 +291,12 @@ def test_a_dry_run_changes_nothing_and_what_cannot_work_is_refused(api):
         ("not being rescaled", "rescale planned --cancel"), ("topic rescale", "alter planned --partitions 4"),
     ]:
         assert words in said(api.broker, "topic", *command.split(), succeeds=False), command
+
+
+def test_a_rescaling_counts_against_the_quota_for_partitions():
+    with served() as api:
+        for name in "first", "second":
+            create(api, name, 1, *HASHED)
+        api.patch("/quotas", {"entity": {"user": None}, "quotas": {"controller_mutation_rate": 0.001}})
+        rescale(api, "first", 4)
+        assert "quota" in strom(api.broker, "topic", "rescale", "second", "--partitions", "2", "--registry", api.url, "--timeout", "1s", code=1)

@@ -2,13 +2,19 @@
 
 import json
 import random
+import shutil
+import subprocess
+from contextlib import ExitStack
+from pathlib import Path
 
 import pytest
 import strom
 from api.record_cases import create, register, request, served, write
 from api.row_cases import CHANGES, COMPACTING, INDEXED, Topic, apply, read, record, tuples, updates
+from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import run
+from lib.strom import Broker
 
 from . import connect_json, rows
 
@@ -130,3 +136,29 @@ def test_more_keys_than_fit_into_memory_are_read(count):
         assert sum(batch.num_rows for batch in read(api, "many", "__offset", stream=True)) == count
         with open(f"/proc/{api.broker.process.pid}/status") as status:
             assert int(dict(line.split(":") for line in status)["RssAnon"].split()[0]) < 64 << 10
+
+
+@pytest.mark.root
+def test_the_files_of_queries_leave_the_room_of_the_disk_to_the_logs():
+    with ExitStack() as stack:
+        broker = Broker(SERVED)
+        stack.callback(shutil.rmtree, broker.home, ignore_errors=True)
+        ballast = Path(broker.data, "ballast")
+        ballast.parent.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m", "strom-test", broker.data], capture_output=True).returncode:
+            pytest.skip("needs root, to mount a small disk")
+        stack.callback(subprocess.run, ["umount", "--lazy", broker.data])
+        topic = Topic(Api(stack.enter_context(broker)), "stock", FIELDS, COMPACT, key=["id"])
+        topic.write({"id": n, "n": n} for n in range(10_000))
+
+        def leave(room):
+            ballast.write_bytes(b"")
+            ballast.write_bytes(bytes(shutil.disk_usage(broker.data).free - room))
+
+        # Each query keeps 80 KB.
+        leave(100_000)
+        assert "their share of the free room" in topic.page(507, snapshotOffset=10_000)
+        leave(400_000)
+        for end in range(9997, 10_000):
+            assert tuples(topic.page(snapshotOffset=end, to=2, columns="id")[0]) == [(0,), (1,)]
+        assert shutil.disk_usage(broker.data).free > 280_000

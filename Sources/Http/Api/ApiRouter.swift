@@ -3,6 +3,7 @@ import Configuration
 import KafkaClient
 import KafkaProtocol
 package import Security
+import ServiceToolkit
 import Syscalls
 package import Telemetry
 

@@ -51,11 +51,11 @@ package final class HttpCapacity: Sendable {
         )
         logins = LoginQueue(
             slots: connections / 8, delayMs: failedLoginDelayMs, execution: execution)
-        services = RouteLane(slots: connections / 2, nil)
-        catalog = RouteLane(slots: connections / 4, nil, within: services)
+        services = RouteLane(sharing: connections / 2)
+        catalog = RouteLane(sharing: connections / 4, within: services)
         apiSlots = connections / 5
-        api = RouteLane(slots: apiSlots, nil, within: services)
-        polls = RouteLane(slots: apiSlots, nil, within: services)
+        api = RouteLane(sharing: apiSlots, within: services)
+        polls = RouteLane(sharing: apiSlots, within: services)
         stalls = RouteLane(
             slots: apiSlots / 4, WorkQueue(name: "strom-stalls", .serial, execution: execution),
             within: api)

@@ -1,6 +1,7 @@
 package import ClusterBroker
 import Configuration
 import Security
+import ServiceToolkit
 package import Syscalls
 
 /// One HTTP request, from its headers to its answer.
@@ -216,11 +217,12 @@ package final class HttpExchange: Sendable {
     }
 
     private func ask(_ request: RouteRequest) {
-        let hasSlot = capacity.lane(of: route).start { [self] slot in
+        let user: String = request.user
+        let hasSlot = capacity.lane(of: route).start(for: user) { [self] slot in
             let held: Lock<RouteLane.Slot?> = Lock(slot)
             // A streamed answer keeps its call, and so this function, which therefore must not keep the exchange.
             let reply = HttpReply { [polls = capacity.polls] in
-                guard let other = polls.takeSlot() else { return false }
+                guard let other = polls.takeSlot(for: user) else { return false }
                 _ = held.withLock { exchange(&$0, with: other) }
                 return true
             } to: { [self] answer in

@@ -1,11 +1,12 @@
 import Scheduling
+import ServiceToolkit
 import Syscalls
 
 /// Limits how many requests of one kind may wait for their answers, and chooses the thread that works for them.
 ///
 /// It is a semaphore that never blocks: a request gets a ``Slot`` or is refused.
 final class RouteLane: Sendable {
-    private let freeSlots: Lock<Int>
+    private let slots: Lock<SharedBudget>
     /// Nil if the work begins on the thread of the socket.
     private let queue: WorkQueue?
     /// The enclosing lane, in which each request needs a slot too.
@@ -13,42 +14,49 @@ final class RouteLane: Sendable {
 
     /// The slot of one request, which is freed when this object is released.
     final class Slot: Sendable {
+        private let user: String
         private let lane: RouteLane
         private let outer: Slot?
 
-        fileprivate init(in lane: RouteLane, within outer: Slot?) {
+        fileprivate init(of user: String, in lane: RouteLane, within outer: Slot?) {
+            self.user = user
             self.lane = lane
             self.outer = outer
         }
 
-        deinit { lane.freeSlots.withLock { $0 += 1 } }
+        deinit { lane.slots.withLock { $0.giveBack(of: user) } }
     }
 
-    init(slots: Int, _ queue: WorkQueue?, within outer: RouteLane? = nil) {
+    /// Creates a lane of the listener's own work, which does not tell users apart.
+    init(slots: Int, _ queue: WorkQueue, within outer: RouteLane? = nil) {
         self.outer = outer
-        freeSlots = Lock(slots)
+        self.slots = Lock(SharedBudget(limit: slots, share: 1))
         self.queue = queue
+    }
+
+    /// Creates a lane of a service, in which one user gets only a share of the slots.
+    init(sharing slots: Int, within outer: RouteLane? = nil) {
+        self.outer = outer
+        self.slots = Lock(SharedBudget(limit: slots))
+        queue = nil
     }
 
     /// Starts work, which must keep its slot for as long as its request waits.
     ///
-    /// - Returns: false if all slots are taken.
-    func start(_ work: @escaping @Sendable (Slot) -> Void) -> Bool {
-        guard let slot = takeSlot() else { return false }
+    /// - Returns: false if the user can get no slot.
+    func start(for user: String = "", _ work: @escaping @Sendable (Slot) -> Void) -> Bool {
+        guard let slot = takeSlot(for: user) else { return false }
         if let queue { queue.add { work(slot) } } else { work(slot) }
         return true
     }
 
-    /// Nil if all slots are taken.
-    func takeSlot() -> Slot? {
-        let around = outer?.takeSlot()
-        guard outer == nil || around != nil else { return nil }
-        let isFree = freeSlots.withLock { free in
-            guard free > 0 else { return false }
-            free -= 1
-            return true
+    /// Nil if the user can get no slot.
+    func takeSlot(for user: String) -> Slot? {
+        let around = outer?.takeSlot(for: user)
+        guard outer == nil || around != nil, slots.withLock({ $0.take(for: user) }) else {
+            return nil
         }
-        return isFree ? Slot(in: self, within: around) : nil
+        return Slot(of: user, in: self, within: around)
     }
 
     func stop() { queue?.stop() }

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterController
 import ClusterMetadata
 import Deriving
 import KafkaGateway
@@ -6,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Security
 import ServiceMessages
+import Syscalls
 
 /// ControlTable (key 10075, Strom's own): rescales a topic, or resumes a merged table; brokers report on both with it.
 enum ControlTable: Api {
@@ -19,7 +21,13 @@ enum ControlTable: Api {
         guard let service = broker.service(DerivingService.self) else {
             return .reply(context.reply(ControlTableResponse(.brokerNotAvailable)))
         }
-        guard let (outcome, offset) = service.answer(request, on: broker.core) else {
+        // The response has no field for a pause, so a client beyond its quota is only refused.
+        let quota: ClientQuota? = context.quota(.controllerMutationRate)
+        let ledger: QuotaLedger = context.loop.quotas
+        let now: Instant = context.loop.now
+        let allowance: MutationAllowance =
+            quota.map { ledger.allowance($0, isStrict: true, now: now) } ?? .unbounded
+        guard let decision = service.answer(request, within: allowance, on: broker.core) else {
             // Below this level, the controller may not know the request.
             guard broker.core.image.clusterVersion >= 3 else {
                 var refusal: ControlTableResponse = ControlTableResponse(.unsupportedVersion)
@@ -29,15 +37,17 @@ enum ControlTable: Api {
             return request.action == TableAction.report.rawValue
                 ? .reply(context.reply(ControlTableResponse(.notController))) : .forward
         }
+        if let quota { _ = ledger.charge(decision.allowance, to: quota, now: now) }
         var response: ControlTableResponse = ControlTableResponse()
-        do throws(ClusterError) { response = try outcome.get() } catch {
+        do throws(ClusterError) { response = try decision.value.get() } catch {
             (response.errorCode, response.errorMessage) = (error.code.rawValue, error.message)
         }
         guard request.action != TableAction.report.rawValue, response.errorCode == 0 else {
             return .reply(context.reply(response))
         }
         return AwaitedImage.outcome(
-            response, at: offset, late: ControlTableResponse(.requestTimedOut), in: context)
+            response, at: decision.offset, late: ControlTableResponse(.requestTimedOut), in: context
+        )
     }
 
     static func authorize(_ request: inout ControlTableRequest, _ access: Access) -> Refusal<

@@ -1,10 +1,11 @@
 import Bytes
 package import ClusterBroker
+package import ClusterController
 package import ClusterMetadata
 import ClusterReplication
 import Configuration
 package import KafkaMessages
-package import KafkaProtocol
+import KafkaProtocol
 import Scheduling
 import ServiceToolkit
 import Syscalls
@@ -66,10 +67,12 @@ package final class DerivingService: Service {
     }
 
     /// Answers on the controller, with the offset of the metadata that must be committed first; nil on other nodes.
-    package func answer(_ request: ControlTableRequest, on broker: BrokerCore)
-        -> (response: Result<ControlTableResponse, ClusterError>, offset: Offset)?
+    package func answer(
+        _ request: ControlTableRequest, within allowance: MutationAllowance, on broker: BrokerCore
+    )
+        -> Controller.Decision<Result<ControlTableResponse, ClusterError>>?
     {
-        context.control.answer(request, on: broker)
+        context.control.answer(request, within: allowance, on: broker)
     }
 
     /// Starts a follower for each broker from which a partition that this one leads is derived.

@@ -46,7 +46,7 @@ struct CensusJob {
         let census: KeyCensus = try KeyCensus(
             of: leaders, configuration, schemas,
             maxBytes: workspace.comparisonBytes, memory,
-            newSpool: workspace.newSpool)
+            newSpool: { [workspace] in workspace.newSpool(for: "census") })
         // A table can lose a replaced row while the log stays as it is.
         if let last, last.ranges == census.ranges, last.diverged.isEmpty || !census.readsTable,
             last.partitioning == configuration.keyPartitioning

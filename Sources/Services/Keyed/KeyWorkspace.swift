@@ -7,28 +7,23 @@ import Telemetry
 /// The memory and the disk in which keys are compared.
 package final class KeyWorkspace: Sendable {
     let account: ServiceAccount
+    package let scans: ScanCache
     private let ledger: MemoryLedger
-    private let disk: any Disk
-    private let spoolCount: Lock<Int> = Lock(0)
+    private let files: TemporaryFiles
 
     init(_ context: ServiceContext) {
         account = context.memory.openAccount("keyed_tables")
         ledger = context.memory
-        disk = context.files.disk
+        scans = ScanCache(account, ledger)
+        files = TemporaryFiles(on: context.files.disk, scans)
     }
 
     /// How much memory one comparison may take before it goes to the disk.
     package var comparisonBytes: Int { min(ledger.ceiling / 16, 32 << 20) }
 
-    /// The same for all scans that wait for their readers.
-    var cacheBytes: Int { ledger.ceiling / 8 }
+    /// How much memory the plans that wait for their next calls may take.
+    var planBytes: Int { ledger.ceiling / 16 }
 
-    /// Returns a spool in the data directory.
-    package func newSpool() -> Spool {
-        let number: Int = spoolCount.withLock { count in
-            count += 1
-            return count
-        }
-        return Spool(on: disk, name: "keys-\(number).tmp")
-    }
+    /// Returns a spool in the data directory, which counts toward the share of a user or of one of the broker's jobs.
+    package func newSpool(for user: String) -> Spool { files.newSpool(for: user) }
 }

@@ -14,7 +14,6 @@ import Telemetry
 /// It has no thread and no memory until somebody reads a topic's keys as those of a table.
 package final class KeyedTopics: Service {
     package let watch: KeyWatch
-    package let scans: ScanCache
     package let plans: PlanPool
     package let workspace: KeyWorkspace
     private let nodeID: Int32
@@ -30,7 +29,6 @@ package final class KeyedTopics: Service {
         log = context.log
         workspace = KeyWorkspace(context)
         watch = KeyWatch(context, workspace)
-        scans = ScanCache(workspace)
         plans = PlanPool(workspace)
     }
 
@@ -54,7 +52,7 @@ package final class KeyedTopics: Service {
         [
             PeriodicTask(everyMs: 1000) { [self] round in
                 watch.proceed(on: broker)
-                scans.tidy(now: round.now)
+                workspace.scans.tidy(now: round.now)
                 plans.tidy(now: round.now)
             }
         ]

@@ -36,7 +36,7 @@ package final class PlanPool: Sendable {
 
     /// Keeps a plan that its caller no longer uses, and drops the oldest ones for which there is no room.
     package func keep(_ plan: AnyObject, of topic: Uuid, byteCount: Int) {
-        let limit: Int = workspace.cacheBytes / 2
+        let limit: Int = workspace.planBytes
         guard byteCount <= limit else { return }
         let entry: Entry = Entry(topic: topic, plan: plan, byteCount: byteCount)
         workspace.account.enter(byteCount)

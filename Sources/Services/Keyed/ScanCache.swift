@@ -6,6 +6,10 @@ import Telemetry
 package protocol CachedScan: AnyObject {
     /// The memory that it holds between two calls.
     var byteCount: Int { get }
+    /// Whether the pass has ended.
+    var isComplete: Bool { get }
+    /// Whether what it has found is in a temporary file.
+    var usesDisk: Bool { get }
 }
 
 /// Keeps scans between the calls of their readers, who do their work.
@@ -25,64 +29,96 @@ package final class ScanCache: Sendable {
 
     /// It is safe to send, because a call takes the scan out of its entry while it uses it.
     private struct Entry: @unchecked Sendable {
+        let name: Name
+        /// Who has begun the scan.
+        let user: String
         var scan: (any CachedScan)?
         var byteCount: Int = 0
         var lastUse: Instant = .now()
     }
 
     private let entries: Monitor<[Name: Entry]> = Monitor([:])
-    private let workspace: KeyWorkspace
+    private let account: ServiceAccount
+    private let ledger: MemoryLedger
 
     /// Each scan may have two open files.
     private static let maxCount: Int = 256
     private static let maxIdleMs: Int64 = 300_000
+    /// A reader who has not come back to an unfinished scan for so long has probably left.
+    private static let maxPauseMs: Int64 = 30_000
 
-    init(_ workspace: KeyWorkspace) { self.workspace = workspace }
+    init(_ account: ServiceAccount, _ ledger: MemoryLedger) {
+        self.account = account
+        self.ledger = ledger
+    }
 
     /// Lets `body` use, replace or drop a scan; returns nil if another call has it for longer than a second.
     package func use<Scan: CachedScan, Result>(
-        _ name: Name, _ body: (inout Scan?) throws -> Result?
+        _ name: Name, for user: String, _ body: (inout Scan?) throws -> Result?
     ) rethrows -> Result? {
         let taken: Entry? = entries.wait(milliseconds: 1000) { entries in
             if let known = entries[name], known.scan == nil { return nil }
-            return entries.updateValue(Entry(), forKey: name) ?? Entry()
+            let empty: Entry = Entry(name: name, user: user)
+            return entries.updateValue(empty, forKey: name) ?? empty
         }
         guard let taken else { return nil }
-        workspace.account.enter(-taken.byteCount)
+        account.enter(-taken.byteCount)
         var scan: Scan? = taken.scan as? Scan
-        defer { keep(scan.map { Entry(scan: $0, byteCount: 1024 + $0.byteCount) }, as: name) }
+        defer {
+            keep(
+                scan.map {
+                    Entry(name: name, user: taken.user, scan: $0, byteCount: 1024 + $0.byteCount)
+                }, as: name)
+        }
         return try body(&scan)
     }
 
     private func keep(_ entry: Entry?, as name: Name) {
-        workspace.account.enter(entry?.byteCount ?? 0)
+        account.enter(entry?.byteCount ?? 0)
         entries.withLock { $0[name] = entry }
         entries.wakeAll()
-        let limit: Int = workspace.cacheBytes
-        drop { all, _ in
-            all.count > Self.maxCount || all.values.reduce(0) { $0 + $1.byteCount } > limit
+        while dropOne(among: surplus) {}
+    }
+
+    /// If the cache is too full, it chooses the scans of the user who has most of what is scarce.
+    private func surplus(in all: [Entry]) -> [Entry] {
+        let lacksMemory: Bool = all.reduce(0) { $0 + $1.byteCount } > ledger.ceiling / 8
+        guard lacksMemory || all.count > Self.maxCount else { return [] }
+        let users: [[Entry]] = Array(Dictionary(grouping: all, by: \.user).values)
+        func weight(_ own: [Entry]) -> Int {
+            lacksMemory ? own.reduce(0) { $0 + $1.byteCount } : own.count
         }
+        return users.max { weight($0) < weight($1) } ?? []
     }
 
     /// Drops the scans that nobody asks for any more.
     func tidy(now: Instant) {
-        drop { _, oldest in now.milliseconds(since: oldest.lastUse) > Self.maxIdleMs }
+        while dropOne(among: { $0.filter { now.milliseconds(since: $0.lastUse) > Self.maxIdleMs } })
+        {}
     }
 
-    private func drop(while isDue: ([Name: Entry], _ oldest: Entry) -> Bool) {
-        // Their files are closed after the lock is released.
-        let dropped: [Entry] = entries.withLock { entries in
-            var dropped: [Entry] = []
-            while let (name, oldest) = entries.lazy.filter({ $0.value.scan != nil }).min(by: {
-                $0.value.lastUse < $1.value.lastUse
-            }),
-                isDue(entries, oldest)
-            {
-                entries[name] = nil
-                dropped.append(oldest)
+    /// Drops a scan of the chosen users to free its temporary files, and returns false if there is none.
+    ///
+    /// A scan that is under way stays, because two such scans could otherwise drop each other for ever.
+    func dropFiles(ofUser isChosen: (String) -> Bool) -> Bool {
+        let now: Instant = .now()
+        return dropOne { all in
+            all.filter { entry in
+                let isLeft: Bool = now.milliseconds(since: entry.lastUse) > Self.maxPauseMs
+                guard let scan = entry.scan, isChosen(entry.user) else { return false }
+                return scan.isComplete ? scan.usesDisk : isLeft
             }
-            return dropped
         }
-        for entry in dropped { workspace.account.enter(-entry.byteCount) }
+    }
+
+    /// Drops the oldest scan that `choose` returns, of those that no call has; returns false if there is none.
+    private func dropOne(among choose: ([Entry]) -> [Entry]) -> Bool {
+        // Its files are closed after the lock is released.
+        let dropped: Entry? = entries.withLock { entries in
+            choose(entries.values.filter { $0.scan != nil }).min { $0.lastUse < $1.lastUse }
+                .flatMap { entries.removeValue(forKey: $0.name) }
+        }
+        account.enter(-(dropped?.byteCount ?? 0))
+        return dropped != nil
     }
 }

@@ -9,6 +9,9 @@ package struct NumberPiles {
 
     package init(_ spool: Spool) { self.spool = spool }
 
+    /// Whether some of its numbers are on the disk.
+    package var usesDisk: Bool { piles.contains { !$0.pieces.isEmpty } }
+
     /// One more than the highest number of a pile that has something.
     package var count: Int { piles.count }
 

@@ -6,6 +6,8 @@ package import Syscalls
 package struct SpoolError: Error, CustomStringConvertible {
     /// A sentence without a capital and a period.
     package let description: String
+
+    package init(description: String) { self.description = description }
 }
 
 /// Holds bytes on the disk that a job needs later, such as files whose sizes an upload must know first.
@@ -14,11 +16,18 @@ package struct SpoolError: Error, CustomStringConvertible {
 package final class Spool {
     let disk: any Disk
     private let name: String
+    private let reserve: (Int) throws(SpoolError) -> Void
     private var file: (any DiskFile)?
     private var size = 0
 
     /// Creates a spool whose file has `name` only until it is opened; no other spool may use that name.
-    package init(on disk: any Disk, name: String) {
+    ///
+    /// `reserve` gets the size of each write first, and prevents it by throwing.
+    package init(
+        on disk: any Disk, name: String,
+        reserve: @escaping (Int) throws(SpoolError) -> Void = { _ in }
+    ) {
+        self.reserve = reserve
         self.disk = disk
         self.name = name
     }
@@ -26,6 +35,7 @@ package final class Spool {
     /// Moves the bytes that a file has in memory to the disk.
     package func take(from body: inout SpooledFile) throws(SpoolError) {
         guard !body.tail.isEmpty else { return }
+        try reserve(body.tail.count)
         do throws(Errno) {
             let file = try open()
             try file.write(unsafe body.tail.span.bytes, at: size)

@@ -41,7 +41,8 @@ import Testing
         let admitted = ["/catalog", "/registry"].map { path in
             (0..<64).count { _ in table.send("GET", path).answer() == nil }
         }
-        #expect(admitted == [16, 16])
+        // One user gets three quarters of the catalog's 16 places, and of all 32.
+        #expect(admitted == [12, 12])
     }
 
     @Test func `bodies, answers and pages each use up only their own memory`() {
@@ -95,9 +96,9 @@ import Testing
         #expect(exchange.answer()?.status == status)
     }
 
-    @Test func `services get half of the places, and pages still pass`() {
-        let statuses = (0..<33).map { _ in table.send("GET", "/wait").answer()?.status }
-        #expect(statuses == [Int?](repeating: nil, count: 32) + [503])
+    @Test func `one user gets a share of the places of services, and pages still pass`() {
+        let statuses = (0..<25).map { _ in table.send("GET", "/wait").answer()?.status }
+        #expect(statuses == [Int?](repeating: nil, count: 24) + [503])
         #expect(table.send("GET", "/page").answer()?.status == 200)
         _ = waiting.withLock { $0.popLast() }
         #expect(table.send("GET", "/").answer()?.status == 200)

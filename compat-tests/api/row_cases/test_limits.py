@@ -23,6 +23,11 @@ def cpu_seconds(api):
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
+def watched(api):
+    """The numbers of descriptors that the broker's epoll instances watch."""
+    return [info.read_text().count("tfd:") for info in Path(f"/proc/{api.broker.process.pid}/fdinfo").iterdir()]
+
+
 def move_to_lake(api, name):
     strom(api.broker, "lake", "flush", name)
     api.post(f"/topics/{name}/delete-records", {"before": "end"})
@@ -85,21 +90,33 @@ def test_fifty_calls_wait_for_rows_without_a_thread_each(broker_with):
     api = Api(broker_with(SERVED))
     topic = Topic(api, "awaited", {"n": "long"})
     process = Path(f"/proc/{api.broker.process.pid}")
-
-    def watched():
-        """The numbers of descriptors that the broker's epoll instances watch."""
-        return [info.read_text().count("tfd:") for info in (process / "fdinfo").iterdir()]
-
     with ExitStack() as stack:
         callers = []
         for count in range(1, 51):
             callers.append(stack.enter_context(socket.create_connection(api.broker.admin.rsplit(":", 1))))
             callers[-1].sendall(b"GET /api/v1/topics/awaited/partitions/0/rows?from=0&maxWaitMs=10000 HTTP/1.1\r\nHost: localhost\r\n\r\n")
-            until(lambda: count + 1 in watched(), "the wait")  # noqa: B023
+            until(lambda: count + 1 in watched(api), "the wait")  # noqa: B023
         assert sum((task / "comm").read_text().startswith("strom-rows") for task in (process / "task").iterdir()) <= 16
         assert not select.select(callers, [], [], 0)[0]
         topic.write([{"n": 7}])
         assert all(b"Strom-Next-Offset: 1\r\n" in caller.recv(4096) for caller in callers)
+
+
+def test_one_user_gets_a_share_of_the_calls_that_wait_for_rows(api):
+    topic = Topic(api, "crowded", {"n": "long"})
+    topic.page()
+    with ExitStack() as stack:
+        def waits(address, count):
+            """Calls from an address, and returns whether the call waits beside `count` others."""
+            caller = stack.enter_context(socket.create_connection(api.broker.admin.rsplit(":", 1), source_address=(address, 0)))
+            caller.sendall(b"GET /api/v1/topics/crowded/partitions/0/rows?from=0&maxWaitMs=10000 HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            until(lambda: select.select([caller], [], [], 0)[0] or count + 2 in watched(api), "the wait or the answer")
+            return not select.select([caller], [], [], 0)[0]
+
+        count = 0
+        while waits("127.0.0.2", count):
+            count += 1
+        assert count > 0 and waits("127.0.0.3", count)
 
 
 def test_rows_of_the_lake_count_against_the_quota():

@@ -63,6 +63,10 @@ struct ApiError: Error {
     /// Ends a call that would block on the listener's thread; it is never sent (see ``ApiCall/needsThread``).
     static let mustWait: ApiError = ApiError(503, "the call must wait")
 
+    /// The advice for a call that finds no room for its temporary files.
+    static let roomAdvice: String =
+        "Run fewer queries at a time, or make room in the data directory."
+
     private static let retry: String =
         "Try again. The overview (GET /api/v1/cluster) shows what is wrong."
 

@@ -1,6 +1,7 @@
 import ClusterBroker
 import Scheduling
 import Security
+import ServiceToolkit
 import Syscalls
 
 /// The thread pools of the API, one for each ``Endpoint/Lane`` and one for streams.
@@ -9,11 +10,9 @@ import Syscalls
 /// of calls, so a flood of one kind leaves room for the others.
 final class ApiWorkers: Sendable {
     private struct State {
-        /// How many calls of each lane run or wait.
-        var calls: [Int] = Endpoint.Lane.allCases.map { _ in 0 }
+        /// The calls of each lane that run or wait.
+        var calls: [SharedBudget]
         var scans: ScanTurns<@Sendable () -> Void> = ScanTurns()
-        /// The user of each call for rows that runs or waits.
-        var readers: [String] = []
         var isStopping: Bool = false
     }
 
@@ -26,17 +25,17 @@ final class ApiWorkers: Sendable {
     /// The pool for streams, which has a thread for each.
     let streams: WorkQueue
     private let polls: LongPolls = LongPolls()
-    private let maxStreams: Int
-    private let maxInLane: Int
-    /// The principal of each stream.
-    private let followers: Lock<[Principal]> = Lock([])
-    private let state: Monitor<State> = Monitor(State())
+    /// The streams of each principal.
+    private let followers: Lock<SharedBudget>
+    private let state: Monitor<State>
 
     /// Creates pools in which the streams and one lane together cannot take all `slots` that the listener gives the
     /// API.
     init(slots: Int) {
-        maxStreams = min(64, slots / 3)
-        maxInLane = slots / 2
+        let maxStreams: Int = min(64, slots / 3)
+        followers = Lock(SharedBudget(limit: maxStreams, share: 0.5))
+        state = Monitor(
+            State(calls: Endpoint.Lane.allCases.map { _ in SharedBudget(limit: slots / 2) }))
         streams = Self.queue("strom-follow", threads: maxStreams)
     }
 
@@ -46,18 +45,12 @@ final class ApiWorkers: Sendable {
 
     var isStopping: Bool { state.withLock { $0.isStopping } }
 
-    /// Starts a call, or lets it wait; one user's scans or pages of rows leave a quarter of their lane to the others.
+    /// Starts a call, or lets it wait; one user gets only a share of a lane.
     func start(in lane: Endpoint.Lane, for user: String, _ work: @escaping @Sendable () -> Void)
         throws(ApiError)
     {
         let hasSlot = state.withLock { state in
-            guard state.calls[lane.rawValue] < maxInLane, !state.isStopping,
-                lane != .scans || state.scans.count(of: user) < maxInLane * 3 / 4,
-                lane != .rows || state.readers.count(where: { $0 == user }) < maxInLane * 3 / 4
-            else { return false }
-            state.calls[lane.rawValue] += 1
-            if lane == .rows { state.readers.append(user) }
-            return true
+            !state.isStopping && state.calls[lane.rawValue].take(for: user)
         }
         guard hasSlot else {
             throw isStopping
@@ -66,11 +59,8 @@ final class ApiWorkers: Sendable {
         let call: @Sendable () -> Void = { [self] in
             work()
             state.withLock {
-                $0.calls[lane.rawValue] -= 1
+                $0.calls[lane.rawValue].giveBack(of: user)
                 if lane == .scans { $0.scans.end(of: user) }
-                if lane == .rows, let index = $0.readers.firstIndex(of: user) {
-                    $0.readers.remove(at: index)
-                }
             }
             state.wakeAll()
             if lane == .scans { startScan() }
@@ -100,35 +90,23 @@ final class ApiWorkers: Sendable {
     ///
     /// A principal must have fewer streams than are free, so it gets at most about half and cannot lock others out.
     func beginStream(of principal: Principal) throws(ApiError) {
-        let hasSlot = followers.withLock { all in
-            guard all.count(where: { $0 == principal }) < maxStreams - all.count else {
-                return false
-            }
-            all.append(principal)
-            return true
-        }
-        guard !hasSlot else { return }
+        guard !followers.withLock({ $0.take(for: "\(principal)") }) else { return }
         throw ApiError(
             429, "too many clients follow topics at this broker",
             advice: "Close a live view, or read pages with a cursor.")
     }
 
     func endStream(of principal: Principal) {
-        followers.withLock { all in
-            if let index = all.firstIndex(of: principal) { all.remove(at: index) }
-        }
+        followers.withLock { $0.giveBack(of: "\(principal)") }
     }
 
     /// Stops the pools, after giving running calls two seconds to answer with what they have done.
     func stop() {
         state.withLock { $0.isStopping = true }
         polls.stop()
-        let _: Void? = state.wait(milliseconds: 2000) { $0.calls.max() == 0 ? () : nil }
+        let _: Void? = state.wait(milliseconds: 2000) {
+            $0.calls.allSatisfy { $0.total == 0 } ? () : nil
+        }
         for queue in queues + [streams] { queue.stop(waitingMs: 250) }
     }
-}
-
-extension RouteRequest {
-    /// Who takes turns with others; without logins, only addresses tell users apart.
-    var user: String { principal == .anonymous ? "\(address)" : "\(principal)" }
 }

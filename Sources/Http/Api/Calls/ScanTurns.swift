@@ -8,11 +8,6 @@ struct ScanTurns<Work> {
 
     private static var sharedTurns: Int { 4 }
 
-    /// How many scans of a user run or wait.
-    func count(of user: String) -> Int {
-        running.count { $0 == user } + waiting.count { $0.user == user }
-    }
-
     mutating func add(_ work: Work, of user: String) { waiting.append((user, work)) }
 
     mutating func end(of user: String) {

@@ -59,20 +59,25 @@ final class CurrentOffsets: CachedScan {
     /// Between two calls it keeps no more of the winners in memory.
     private static let idleBytes: Int = 64 << 10
 
-    init(of partition: Int32, in range: Range<Offset>, _ workspace: KeyWorkspace) {
+    init(of partition: Int32, in range: Range<Offset>, for user: String, _ workspace: KeyWorkspace)
+    {
         self.partition = partition
         self.range = range
         next = range.lowerBound
         starts = [range.lowerBound.rawValue]
         lasts = KeyComparison(
-            maxKeys: workspace.comparisonBytes / KeyComparison<Last>.keyBytes, workspace.newSpool())
-        winners = NumberPiles(workspace.newSpool())
+            maxKeys: workspace.comparisonBytes / KeyComparison<Last>.keyBytes,
+            workspace.newSpool(for: user))
+        winners = NumberPiles(workspace.newSpool(for: user))
     }
 
     var byteCount: Int {
         (lasts?.heldBytes ?? 0) + winners.byteCount + 128 * starts.count + 8
             * (loaded?.offsets.count ?? 0)
     }
+
+    var isComplete: Bool { lasts == nil }
+    var usesDisk: Bool { winners.usesDisk }
 
     /// Works until the deadline, and returns whether the winners are known.
     func proceed(in table: OpenTable, logStart: Offset, until deadline: Instant) throws -> Bool {

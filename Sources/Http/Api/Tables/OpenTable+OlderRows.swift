@@ -112,7 +112,11 @@ extension OpenTable {
         var notes: KeyNotes = newNotes(partition)
         defer { keyed.watch.take(notes, of: topic.id) }
         try memory.need(RowGroup.fullByteCount, for: .fetched)
+        var byteCount: Int = 0
+        defer { call.charge(read: byteCount) }
         return try snapshot.readKeys(range, of: partition, maxBytes: RowPage.usualBytes) {
+            // Its offset and its time count too.
+            byteCount += 16 + ($0.key?.count ?? 0)
             guard let key = $0.key else { return try take($0, nil) }
             try take($0, keys.rowKey(of: key, header: $0.header))
             unsafe notes.add(key.span.bytes, keys.form, at: $0.offset)

@@ -11,6 +11,7 @@ import LakeService
 import Parquet
 import RecordScanning
 import RowPages
+import ServiceToolkit
 import Spooling
 import Syscalls
 
@@ -69,11 +70,14 @@ extension PartitionRows {
             Int64(partition), range.upperBound.rawValue,
             Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.shownCount),
         ]
-        return try table.keyed.scans.use(ScanCache.Name(table.topic.id, numbers)) {
+        let user: String = table.call.request.user
+        return try table.keyed.workspace.scans.use(
+            ScanCache.Name(table.topic.id, numbers), for: user
+        ) {
             (known: inout CurrentOffsets?) in
             let scan: CurrentOffsets =
                 known.flatMap { $0.range.lowerBound <= range.lowerBound ? $0 : nil }
-                ?? CurrentOffsets(of: partition, in: range, table.keyed.workspace)
+                ?? CurrentOffsets(of: partition, in: range, for: user, table.keyed.workspace)
             known = scan
             do {
                 let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.sliceMs)
@@ -90,7 +94,7 @@ extension PartitionRows {
                 known = nil
                 throw ApiError(
                     507, "the current rows of \(name) cannot be found: \(error)",
-                    advice: "Make room in the data directory.")
+                    advice: ApiError.roomAdvice)
             }
         }
     }

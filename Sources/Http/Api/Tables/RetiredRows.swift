@@ -15,6 +15,7 @@ import RecordText
 import RowPages
 import SchemaFormats
 import ServiceMessages
+import ServiceToolkit
 import Spooling
 import Syscalls
 
@@ -33,10 +34,12 @@ struct RetiredRows {
         var piles: NumberPiles
         var ends: [Int32: Int64] = [:]
         var firstName: String?
+        var isComplete: Bool = false
 
         init(_ spool: Spool) { piles = NumberPiles(spool) }
 
         var byteCount: Int { piles.byteCount + 1024 * piles.count }
+        var usesDisk: Bool { piles.usesDisk }
 
         static func pile(of hash: KeyHash) -> Int { Int(hash.low & 0x3ff) }
     }
@@ -70,14 +73,23 @@ struct RetiredRows {
     func find(_ wanted: [Wanted], among values: [[JSON]], by names: [String]) throws -> [Found] {
         guard !wanted.isEmpty else { return [] }
         let id: Uuid = table.lakeTable?.id ?? table.topic.id
-        let found: [Found]? = try table.keyed.scans.use(ScanCache.Name(id, [])) {
+        let user: String = table.call.request.user
+        let found: [Found]? = try table.keyed.workspace.scans.use(ScanCache.Name(id, []), for: user)
+        {
             (known: inout Positions?) in
-            let all: Positions = known ?? Positions(table.keyed.workspace.newSpool())
+            let all: Positions = known ?? Positions(table.keyed.workspace.newSpool(for: user))
             known = all
             let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
             keys.firstName = all.firstName
             defer { all.firstName = keys.firstName }
-            guard try complete(all, by: keys) else { return nil }
+            do { all.isComplete = try complete(all, by: keys) } catch let error as SpoolError {
+                known = nil
+                throw ApiError(
+                    507,
+                    "the keys of the lake table of \(table.topic.name) cannot be read: \(error)",
+                    advice: ApiError.roomAdvice)
+            }
+            guard all.isComplete else { return nil }
             let speller: TypedKeySpeller = try TypedKeySpeller(
                 of: names, in: table, table.keyForms(needsCensus: false).forms)
             return try wanted.compactMap { lookup, tombstones in

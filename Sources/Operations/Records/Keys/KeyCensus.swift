@@ -170,7 +170,15 @@ package final class KeyCensus {
         var request: AskLakeRequest = AskLakeRequest(
             .retiredKeys, table: leaders.name, timeoutMs: Int32(Self.maxStallMs))
         request.partitions = [asked]
-        let response: AskLakeResponse = try leaders.client.ask(request)
+        var response: AskLakeResponse = try leaders.client.ask(request)
+        let firstAnswer: Instant = .now()
+        while response.errorCode == ErrorCode.throttlingQuotaExceeded.rawValue,
+            Instant.now().milliseconds(since: firstAnswer) < leaders.client.maxQuotaWaitMs
+        {
+            Thread.sleep(milliseconds: 250)
+            try proceed()
+            response = try leaders.client.ask(request)
+        }
         try leaders.client.check(
             response.errorCode, "the table of \(leaders.name)", response.errorMessage)
         guard let next = response.partitions.first?.nextOffset, next > start.rawValue else {

@@ -19,14 +19,17 @@ final class TableControl: Sendable {
     init(_ log: Log) { self.log = log }
 
     /// Returns the response, and the offset of the metadata that it rests on; nil unless this node is the controller.
-    func answer(_ request: ControlTableRequest, on broker: BrokerCore)
-        -> (response: Result<ControlTableResponse, ClusterError>, offset: Offset)?
+    func answer(
+        _ request: ControlTableRequest, within allowance: MutationAllowance = .unbounded,
+        on broker: BrokerCore
+    )
+        -> Controller.Decision<Result<ControlTableResponse, ClusterError>>?
     {
         guard broker.controller.isActive else { return nil }
         let now: Instant = broker.clock()
         let wallTime: Timestamp = broker.wallTime
         do throws(ClusterError) {
-            let decision = try broker.controller.decide(now: wallTime) { draft in
+            return try broker.controller.decide(within: allowance, now: wallTime) { draft in
                 Result { () throws(ClusterError) in
                     var trial: Draft = draft
                     let response = try decide(request, in: &trial, now: now, wallTime)
@@ -34,9 +37,8 @@ final class TableControl: Sendable {
                     return response
                 }
             }
-            return (decision.value, decision.offset)
         } catch {
-            return error == .notController ? nil : (.failure(error), .zero)
+            return error == .notController ? nil : .init(value: .failure(error), offset: .zero)
         }
     }
 

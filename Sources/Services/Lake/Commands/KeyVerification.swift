@@ -1,7 +1,9 @@
+import ClusterBroker
 import ClusterMetadata
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
+import KeyedService
 import LakeColumns
 import Parquet
 import ServiceMessages
@@ -61,8 +63,11 @@ final class KeyVerification {
     }
 
     private static func comparison<Facts>(in lake: Lake) -> KeyComparison<Facts> {
-        KeyComparison(
-            maxKeys: lake.rowBytes / KeyComparison<Facts>.keyBytes, lake.context.newSpool())
+        let budgeted: Spool? = lake.broker.service(KeyedTopics.self)?.workspace.newSpool(
+            for: "verification")
+        return KeyComparison(
+            maxKeys: lake.rowBytes / KeyComparison<Facts>.keyBytes,
+            budgeted ?? lake.context.newSpool())
     }
 
     private func nextStep() async throws {
