@@ -27,6 +27,7 @@ tests:
       - {series: 'strom_fdatasync_seconds_bucket{job="strom",instance="a",le="+Inf"}', values: 0+10x60}
       - {series: 'strom_group_lag_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 700x60}
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 9x60}
+      - {series: 'strom_group_rebalances_total{job="strom",instance="a",group="g",cause="session-expired"}', values: 0+1x60}
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 0+60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 1x60}
@@ -62,6 +63,7 @@ tests:
       - {series: 'strom_group_lag_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 700x60}
       - {series: 'strom_group_unread_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 0x60}
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 1x60}
+      - {series: 'strom_group_rebalances_total{job="strom",instance="a",group="g",cause="joined"}', values: 0+1x60}
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 0x60}

@@ -131,6 +131,12 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} has an offset outside the log of {{ $labels.topic }}"
           description: Records were deleted unread, or the offset lies beyond the end. `strom group describe` says which.
+      - alert: StromGroupLosesMembers
+        expr: sum by (namespace, job, group) (increase(strom_group_rebalances_total{cause=~"session-expired|.*-timeout"}[30m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} keeps rebalancing, because its members time out"
+          description: The command `strom group describe` names the members and their clients.
       - alert: StromTransactionStaysPrepared
         expr: strom_transaction_oldest_prepared_seconds > 900
         labels: {severity: warning}

@@ -111,6 +111,10 @@ package struct AdminPages: Sendable {
                 for (type, state, count) in broker.lagMeter.groupCounts {
                     page.sample(type, state, value: Int64(count))
                 }
+                page.begin(Metrics.groupRebalances)
+                for (group, cause, count) in broker.lagMeter.rebalanceCounts {
+                    page.sample(group, cause, value: count)
+                }
                 page.write(broker.lagMeter.measure(), now: now)
             },
             { page in

@@ -182,6 +182,9 @@ package enum Metrics {
         help: "Time for which the oldest of them has been prepared; 0 if there is none.")
     static let groups = Metric(
         "strom_groups", .gauge, by: "type", "state", help: "Groups that this broker coordinates.")
+    static let groupRebalances: Metric = Metric(
+        "strom_group_rebalances_total", .counter, by: "group", "cause",
+        help: "Rebalances that the group has begun since this broker coordinates it.")
     static let groupLagRecords = Metric(
         "strom_group_lag_records", .gauge, by: "group", "topic", "partition",
         help:
@@ -244,7 +247,8 @@ package enum Metrics {
             logBytes, logStart, logEnd, highWatermark,
         ] + services + [
             preparedTransactions, oldestPreparedSeconds,
-            groups, groupLagRecords, groupLagSeconds, groupUnread, groupDeletedUnread,
+            groups, groupRebalances, groupLagRecords, groupLagSeconds, groupUnread,
+            groupDeletedUnread,
             groupBeyondEnd, groupUncommitted, groupUnreadSeconds, groupUnmeasured,
         ]
     }

@@ -45,6 +45,34 @@ package struct GroupDescription: Sendable {
     package var isEmpty: Bool { members.isEmpty && (state == "Empty" || state == "Dead") }
 }
 
+/// Why a group has begun a rebalance.
+package struct GroupRebalance: Sendable {
+    /// In milliseconds since 1970.
+    package let timeMs: Int64
+    /// A name for programs, such as `session-expired`.
+    package let cause: String
+    /// The cause in words.
+    package let explanation: String
+    /// The member that has caused it; nil, like its other names, if none has.
+    package let memberID: String?
+    package let instanceID: String?
+    package let clientID: String?
+    package let host: String?
+    /// What the member's client gave as its reason (KIP-800).
+    package let reason: String?
+
+    init(_ row: DescribeGroupsResponse.Groups.Rebalances) {
+        timeMs = row.timeMs
+        cause = row.cause
+        explanation = row.explanation
+        memberID = row.memberId
+        instanceID = row.instanceId
+        clientID = row.clientId
+        host = row.clientHost.map(GroupDescription.host)
+        reason = row.reason
+    }
+}
+
 /// Partitions of one topic.
 package struct GroupPartitions: Equatable, Sendable {
     package let topic: String
@@ -148,7 +176,7 @@ extension GroupDescription {
     }
 
     /// Brokers write `/` before an address.
-    private static func host(_ text: String) -> String {
+    fileprivate static func host(_ text: String) -> String {
         text.hasPrefix("/") ? String(text.dropFirst()) : text
     }
 

@@ -24,6 +24,16 @@ extension KafkaClient {
         }
     }
 
+    /// The last rebalances of a group, the newest first; nil if its coordinator does not tell them.
+    package func rebalances(of group: GroupDescription) throws(ClientError) -> [GroupRebalance]? {
+        var request = DescribeGroupsRequest()
+        request.groups = [group.id]
+        request.includeRebalances = true
+        return try withCoordinator(of: group.id) { broker throws(ClientError) in
+            try ask(request, of: .broker(broker)).groups.first?.rebalances?.map(GroupRebalance.init)
+        }
+    }
+
     /// The members of many groups of one coordinator, without the groups that it refuses.
     package func members(
         of groups: [GroupListing], at broker: Int32

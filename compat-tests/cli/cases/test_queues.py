@@ -209,7 +209,7 @@ def test_a_streams_group_is_shown_reset_and_deleted(broker):
     reset = ("group", "reset", name, "-t", name, "--execute", "--to-offset", "1")
     with streams_member(broker, name, name) as member:
         assert [row["member"] for row in described(broker, name)["partitions"]] == [member, member]
-        assert lines(strom("group", "describe", name, broker=broker))[-1].split() == [member, "first", "0_0,0_1", "-", "-"]
+        assert [member, "first", "0_0,0_1", "-", "-"] in map(str.split, lines(strom("group", "describe", name, broker=broker)))
         assert "has members" in strom(*reset, broker=broker, code=1)
         assert "is a streams group" in strom("consume", name, "--group", name, broker=broker, code=1)
     strom(*reset, broker=broker)

@@ -17,6 +17,17 @@ package final class GroupLagMeter: Sendable {
         backlogs.backlogs(of: core.groups.positions, withShares: shares.coordinatedPositions())
     }
 
+    /// How many rebalances the groups that are coordinated here have begun, by their causes.
+    package var rebalanceCounts: [(group: String, cause: String, count: Int64)] {
+        var rows: [(group: String, cause: String, count: Int64)] = []
+        for partition in core.groups.all {
+            for (id, history) in partition.rebalances {
+                rows += history.counts.map { (id, $0.key.rawValue, $0.value) }
+            }
+        }
+        return rows.sorted { ($0.group, $0.cause) < ($1.group, $1.cause) }
+    }
+
     /// How many groups this broker coordinates, by type and state.
     package var groupCounts: [(type: String, state: String, count: Int)] {
         var counts: [[String]: Int] = [:]

@@ -19,6 +19,8 @@ package struct JoinRequest: Sendable {
     package var minInitialDelayMs: Int64 = 0
     /// The end of the id that a newcomer gets.
     package var freshSuffix = ""
+    /// v8 and later: why the client joins (KIP-800).
+    package var reason: String?
 
     package init() {}
 }
@@ -51,8 +53,7 @@ extension ClassicGroup {
             return try joinAnew(request, ticket, now, wallTime)
         }
         if pendingMembers.removeValue(forKey: request.memberID) != nil {
-            add(request, id: request.memberID, ticket, now)
-            rebalanceOrComplete(now, wallTime, minInitialDelayMs: request.minInitialDelayMs)
+            add(request, id: request.memberID, ticket, now, wallTime)
             return nil
         }
         let place = try validated(request.memberID, instanceID: request.instanceID)
@@ -86,8 +87,7 @@ extension ClassicGroup {
             pendingMembers[fresh] = now.advanced(byMilliseconds: request.sessionTimeoutMs)
             throw .memberIDRequired(fresh)
         }
-        add(request, id: fresh, ticket, now)
-        rebalanceOrComplete(now, wallTime, minInitialDelayMs: request.minInitialDelayMs)
+        add(request, id: fresh, ticket, now, wallTime)
         return nil
     }
 
@@ -105,7 +105,10 @@ extension ClassicGroup {
             return answer(for: members[place])
         case .preparingRebalance, .completingRebalance, .stable:
             update(place, request, ticket)
-            rebalanceOrComplete(now, wallTime)
+            let cause = RebalanceCause(
+                isUnchanged ? .leaderRejoined : .metadataChanged, by: members[place].names,
+                reason: request.reason)
+            rebalanceOrComplete(because: cause, now, wallTime)
             return nil
         }
     }
@@ -114,7 +117,8 @@ extension ClassicGroup {
     private static let newMemberTimeoutMs: Int64 = 300_000
 
     private mutating func add(
-        _ request: JoinRequest, id: String, _ ticket: GroupTicket, _ now: Instant
+        _ request: JoinRequest, id: String, _ ticket: GroupTicket, _ now: Instant,
+        _ wallTime: Timestamp
     ) {
         if members.isEmpty {
             protocolType = request.protocolType
@@ -133,6 +137,9 @@ extension ClassicGroup {
             rebalance.initial?.hasNewcomer = true
             state = .preparingRebalance(rebalance)
         }
+        rebalanceOrComplete(
+            because: RebalanceCause(.joined, by: member.names, reason: request.reason), now,
+            wallTime, minInitialDelayMs: request.minInitialDelayMs)
     }
 
     private mutating func update(_ place: Int, _ request: JoinRequest, _ ticket: GroupTicket) {
@@ -168,7 +175,8 @@ extension ClassicGroup {
         update(place, request, ticket)
         touch(place, now)
         guard state == .stable, selectedProtocol() == protocolName else {
-            rebalanceOrComplete(now, wallTime)
+            let cause = RebalanceCause(.restarted, by: members[place].names, reason: request.reason)
+            rebalanceOrComplete(because: cause, now, wallTime)
             return nil
         }
         members[place].join = nil

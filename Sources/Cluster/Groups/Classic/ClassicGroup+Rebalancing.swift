@@ -3,14 +3,25 @@ import Syscalls
 extension ClassicGroup {
     /// Begins a rebalance, or completes the current one if all members have now joined.
     mutating func rebalanceOrComplete(
-        _ now: Instant, _ wallTime: Timestamp, minInitialDelayMs: Int64 = 0
+        because cause: RebalanceCause, _ now: Instant, _ wallTime: Timestamp,
+        minInitialDelayMs: Int64 = 0
     ) {
         switch state {
         case .empty, .completingRebalance, .stable:
+            effects.causes.append(cause)
             prepareRebalance(now, wallTime, minInitialDelayMs)
-        case .preparingRebalance: completeIfAllJoined(now, wallTime)
+        case .preparingRebalance:
+            if cause.kind == .sessionExpired { noteLoss(cause) }
+            completeIfAllJoined(now, wallTime)
         case .dead: break
         }
+    }
+
+    /// Notes that a member was too late for a rebalance that has another cause.
+    mutating func noteLoss(_ cause: RebalanceCause) {
+        var cause: RebalanceCause = cause
+        cause.beginsRebalance = false
+        effects.causes.append(cause)
     }
 
     private mutating func prepareRebalance(
@@ -73,7 +84,11 @@ extension ClassicGroup {
 
     /// Begins the next generation with those who joined, and the static members who did not.
     private mutating func completeJoin(_ now: Instant, _ wallTime: Timestamp) {
-        members.removeAll { $0.join == nil && $0.instanceID == nil }
+        let isLate: (Member) -> Bool = { $0.join == nil && $0.instanceID == nil }
+        for late in members where isLate(late) {
+            noteLoss(RebalanceCause(.rebalanceTimeout, by: late.names))
+        }
+        members.removeAll(where: isLate)
         guard members.isEmpty || electLeader() else {
             state = .preparingRebalance(
                 Rebalance(deadline: now.advanced(byMilliseconds: rebalanceTimeoutMs), initial: nil))

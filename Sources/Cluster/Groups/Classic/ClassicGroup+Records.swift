@@ -53,7 +53,7 @@ extension ClassicGroup {
         }
         followMembers()
         if leaderID == nil, !members.isEmpty {
-            rebalanceOrComplete(now, stateTimestamp)
+            rebalanceOrComplete(because: RebalanceCause(.noLeader), now, stateTimestamp)
         }
     }
 }

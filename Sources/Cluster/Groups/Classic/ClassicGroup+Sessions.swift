@@ -45,24 +45,18 @@ extension ClassicGroup {
 
     /// Takes a member out, by its id or, for a static one, by its instance id alone.
     package mutating func leave(
-        memberID: String, instanceID: String?, now: Instant, wallTime: Timestamp
+        memberID: String, instanceID: String?, reason: String? = nil, now: Instant,
+        wallTime: Timestamp
     ) throws(GroupError) {
         guard state != .dead else { throw .notAvailable }
         if instanceID == nil, pendingMembers.removeValue(forKey: memberID) != nil {
             completeIfAllJoined(now, wallTime)
             return
         }
-        guard let instanceID, memberID.isEmpty else {
-            remove(try validated(memberID, instanceID: instanceID))
-            rebalanceOrComplete(now, wallTime)
-            return
-        }
-        guard let current = self.memberID(ofInstance: instanceID), let place = index(of: current)
-        else {
-            throw .unknownMember
-        }
-        remove(place)
-        rebalanceOrComplete(now, wallTime)
+        let named: String? = memberID.isEmpty ? instanceID.flatMap(self.memberID(ofInstance:)) : nil
+        let member = remove(try validated(named ?? memberID, instanceID: instanceID))
+        rebalanceOrComplete(
+            because: RebalanceCause(.left, by: member, reason: reason), now, wallTime)
     }
 
     /// Removes members whose sessions have expired, and ends a rebalance or sync that took too long.
@@ -70,8 +64,8 @@ extension ClassicGroup {
         pendingMembers = pendingMembers.filter { $0.value > now }
         // Search again after each removal: it may complete the rebalance, which renews the other members' sessions.
         while let silent = members.firstIndex(where: { $0.deadline <= now && !isExcused($0) }) {
-            remove(silent)
-            rebalanceOrComplete(now, wallTime)
+            let cause = RebalanceCause(.sessionExpired, by: remove(silent))
+            rebalanceOrComplete(because: cause, now, wallTime)
         }
         if let syncDeadline, syncDeadline <= now {
             removeWhoDidNotSync(now, wallTime)
@@ -116,7 +110,7 @@ extension ClassicGroup {
         !member.isNew && (member.join != nil || member.sync != nil)
     }
 
-    private mutating func remove(_ place: Int) {
+    private mutating func remove(_ place: Int) -> RebalanceCause.Member {
         let member = members.remove(at: place)
         pendingSync.remove(member.id)
         member.join.map { effects.joined.append(($0, .failure(.unknownMember))) }
@@ -124,16 +118,19 @@ extension ClassicGroup {
         if leaderID == member.id {
             leaderID = members.first?.id
         }
+        return member.names
     }
 
     /// The rebalance timeout went by since the last join: whoever has not synced is out (KAFKA-9752).
     private mutating func removeWhoDidNotSync(_ now: Instant, _ wallTime: Timestamp) {
         syncDeadline = nil
-        let late = pendingSync
-        guard !late.isEmpty else { return }
-        for id in late {
-            index(of: id).map { remove($0) }
+        var causes: [RebalanceCause] = []
+        for id in pendingSync.sorted() {
+            guard let place = index(of: id) else { continue }
+            causes.append(RebalanceCause(.syncTimeout, by: remove(place)))
         }
-        rebalanceOrComplete(now, wallTime)
+        guard let first = causes.first else { return }
+        rebalanceOrComplete(because: first, now, wallTime)
+        for other in causes.dropFirst() { noteLoss(other) }
     }
 }

@@ -104,6 +104,7 @@ package struct ClassicGroup: Sendable {
         package var mustPersist = false
         package var joined: [(ticket: GroupTicket, answer: Result<JoinAnswer, GroupError>)] = []
         package var synced: [(ticket: GroupTicket, answer: Result<SyncAnswer, GroupError>)] = []
+        var causes: [RebalanceCause] = []
 
         package var isEmpty: Bool {
             !mustPersist && joined.isEmpty && synced.isEmpty

@@ -23,8 +23,11 @@ extension ConsumerGroup {
         takeIn(request, subscription, at: place)
         touch(place, now)
         let hasChanged = refreshSubscriptions(topics)
-        if hasChanged || isNew || before.topicNames != members[place].topicNames {
-            moveEpoch()
+        let hasNewSubscription: Bool = before.topicNames != members[place].topicNames
+        if hasChanged || isNew || hasNewSubscription {
+            let change: RebalanceCause.Kind =
+                hasNewSubscription ? .subscriptionChanged : .topicsChanged
+            rebalance(because: isNew ? .joined : change, at: place, reason: request.reason)
         }
         computeTargets(topics)
         reconcile(place, owned: owned(by: subscription, topics), now)

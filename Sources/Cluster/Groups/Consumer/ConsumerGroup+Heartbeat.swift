@@ -59,6 +59,7 @@ extension ConsumerGroup {
         _ request: ConsumerHeartbeat, topics: TopicDirectory, found: PatternMatches, now: Instant
     ) throws(ConsumerGroupError) -> ConsumerHeartbeatAnswer {
         try check(request, found)
+        let count: Int = members.count
         let place = request.epoch == 0 ? try join(request) : try known(request)
         let before = members[place]
         let hasNewSubscription = takeIn(request, at: place)
@@ -66,12 +67,16 @@ extension ConsumerGroup {
         renewMatches(found)
         let hasChanged = refreshSubscriptions(topics)
         if hasNewSubscription || hasChanged || epoch == 0 {
-            moveEpoch()
+            let change: RebalanceCause.Kind =
+                hasNewSubscription ? .subscriptionChanged : .topicsChanged
+            rebalance(because: members.count > count ? .joined : change, at: place)
         }
         computeTargets(topics)
         reconcile(place, owned: request.owned, now)
         let answer = answer(to: request, place, before)
-        takeNewMatches(found, topics)
+        if takeNewMatches(found, topics) {
+            rebalance(because: members.count > count ? .joined : .subscriptionChanged, at: place)
+        }
         return answer
     }
 

@@ -2,6 +2,8 @@ package import Syscalls
 
 /// Members that leave, or are removed.
 extension ConsumerGroup {
+    private typealias Removal = (id: String, kind: RebalanceCause.Kind, reason: String?)
+
     /// Takes out a member that leaves for good (-1), or lets a static one go for a while (-2).
     package mutating func leave(
         _ request: ConsumerHeartbeat, topics: TopicDirectory, now: Instant, wallTime: Timestamp
@@ -10,7 +12,7 @@ extension ConsumerGroup {
         if request.epoch == Member.leftStatically {
             leaveStatically(place, now)
         } else {
-            remove([members[place].id], topics, wallTime)
+            remove([(members[place].id, .left, nil)], topics, wallTime)
         }
     }
 
@@ -18,21 +20,22 @@ extension ConsumerGroup {
     ///
     /// - Returns: for each whether it was there.
     package mutating func remove(
-        _ identities: [(memberID: String, instanceID: String?)], topics: TopicDirectory,
+        _ identities: [LeavingMember], topics: TopicDirectory,
         wallTime: Timestamp
     ) -> [Result<Void, ConsumerGroupError>] {
-        var gone: [String] = []
-        let results = identities.map { memberID, instanceID -> Result<Void, ConsumerGroupError> in
+        var gone: [Removal] = []
+        let results = identities.map {
+            memberID, instanceID, reason -> Result<Void, ConsumerGroupError> in
             guard let instanceID else {
                 guard index(of: memberID) != nil else { return .failure(.unknownMember) }
-                gone.append(memberID)
+                gone.append((memberID, .left, reason))
                 return .success(())
             }
             guard let place = index(ofInstance: instanceID) else { return .failure(.unknownMember) }
             guard memberID.isEmpty || members[place].id == memberID else {
                 return .failure(.fencedInstance)
             }
-            gone.append(members[place].id)
+            gone.append((members[place].id, .left, reason))
             return .success(())
         }
         remove(gone, topics, wallTime)
@@ -42,7 +45,10 @@ extension ConsumerGroup {
     /// Removes members whose sessions have expired, or that did not revoke partitions in time.
     package mutating func tick(topics: TopicDirectory, now: Instant, wallTime: Timestamp) {
         let gone = members.filter { $0.deadline <= now || $0.rebalanceDeadline <= now }
-        remove(gone.map(\.id), topics, wallTime)
+        let removals: [Removal] = gone.map {
+            ($0.id, $0.deadline <= now ? .sessionExpired : .rebalanceTimeout, nil)
+        }
+        remove(removals, topics, wallTime)
     }
 
     /// When ``tick(topics:now:wallTime:)`` has something to do, unless something happens before.
@@ -62,10 +68,16 @@ extension ConsumerGroup {
         records.append(.assignment(members[place].id, members[place]))
     }
 
-    private mutating func remove(_ ids: [String], _ topics: TopicDirectory, _ wallTime: Timestamp) {
-        guard !ids.isEmpty else { return }
-        for id in ids {
+    private mutating func remove(
+        _ removals: [Removal], _ topics: TopicDirectory, _ wallTime: Timestamp
+    ) {
+        guard !removals.isEmpty else { return }
+        let first: Int = causes.count
+        for (id, kind, reason) in removals {
             guard let place = index(of: id) else { continue }
+            var cause = RebalanceCause(kind, by: members[place].names, reason: reason)
+            cause.beginsRebalance = false
+            causes.append(cause)
             disown(members[place])
             unsubscribe(members.remove(at: place))
             targets[id] = nil
@@ -79,6 +91,7 @@ extension ConsumerGroup {
             return
         }
         _ = refreshSubscriptions(topics)
+        causes[first].beginsRebalance = true
         moveEpoch()
     }
 }

@@ -62,7 +62,7 @@ extension ConsumerGroup {
         group.protocolName = group.selectedProtocol()
         group.state = .stable
         group.effects.mustPersist = true
-        group.rebalanceOrComplete(now, wallTime)
+        group.rebalanceOrComplete(because: RebalanceCause(.protocolChanged), now, wallTime)
         return group
     }
 

@@ -17,7 +17,9 @@ extension ConsumerGroup {
     }
 
     /// Takes over what new patterns match; their topics are assigned from the next heartbeat on.
-    mutating func takeNewMatches(_ found: PatternMatches, _ topics: TopicDirectory) {
+    ///
+    /// - Returns: whether there are such topics, so that the epoch must move.
+    mutating func takeNewMatches(_ found: PatternMatches, _ topics: TopicDirectory) -> Bool {
         var isNew = false
         for pattern in subscriptions.patterns.keys.sorted() where matches[pattern] == nil {
             guard let topics = found[pattern] else { continue }
@@ -27,9 +29,8 @@ extension ConsumerGroup {
         if subscriptions.patterns.keys.allSatisfy({ found[$0] != nil }) {
             matchesVersion = found.version
         }
-        guard isNew else { return }
-        _ = refreshSubscriptions(topics)
-        moveEpoch()
+        if isNew { _ = refreshSubscriptions(topics) }
+        return isNew
     }
 
     private mutating func match(_ pattern: String, _ topics: Set<String>) {

@@ -8,6 +8,17 @@ extension ConsumerGroup {
         records.append(.epoch(epoch, subscriptionHash: subscriptionHash))
     }
 
+    /// Begins a rebalance that the member at `place` has caused, or only noticed.
+    mutating func rebalance(because kind: RebalanceCause.Kind, at place: Int, reason: String? = nil)
+    {
+        let isOwn: Bool = kind != .topicsChanged && kind != .partitionsReady
+        causes.append(
+            isOwn
+                ? RebalanceCause(kind, by: members[place].names, reason: reason)
+                : RebalanceCause(kind))
+        moveEpoch()
+    }
+
     /// Finds out which of the topics that somebody subscribes to are there, and how many partitions they have.
     ///
     /// That is done again only after a change of the topics or of what the members subscribe to.

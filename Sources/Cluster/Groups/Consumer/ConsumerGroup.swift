@@ -40,6 +40,8 @@ package struct ConsumerGroup: Sendable {
     /// Whether only classic members are left, so that the group is to become a classic one.
     package internal(set) var mustDowngrade = false
     var records: [ConsumerGroupRecord] = []
+    /// Why the epoch has moved; whoever takes the records takes these too.
+    var causes: [RebalanceCause] = []
     /// The version of the topics that ``subscriptionHash`` is of; nil if other topics are subscribed to since.
     var topicsVersion: Int64?
 

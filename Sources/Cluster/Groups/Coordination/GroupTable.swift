@@ -1,6 +1,9 @@
-/// Groups by their ids, and the memory that they take.
+import Syscalls
+
+/// Groups by their ids, their rebalances, and the memory that they take.
 struct GroupTable: Sendable {
     private var entries: [String: Entry] = [:]
+    private(set) var rebalances: [String: RebalanceHistory] = [:]
     /// The estimated size of all groups in memory, in bytes.
     private(set) var byteCount = 0
 
@@ -37,6 +40,19 @@ struct GroupTable: Sendable {
         self.byteCount -= self.byteCount(of: id)
         entries[id] = group.map { Entry(group: $0, byteCount: byteCount) }
         self.byteCount += self.byteCount(of: id)
+        if group == nil { forgetRebalances(of: id) }
+    }
+
+    /// Adds a cause to the history of a group, if there is one of this id.
+    mutating func note(_ cause: RebalanceCause, of id: String, at time: Timestamp, mayGrow: Bool) {
+        guard contains(id) else { return }
+        byteCount -= rebalances[id]?.byteCount ?? 0
+        rebalances[id, default: RebalanceHistory()].add(cause, at: time, mayGrow: mayGrow)
+        byteCount += rebalances[id]?.byteCount ?? 0
+    }
+
+    private mutating func forgetRebalances(of id: String) {
+        byteCount -= rebalances.removeValue(forKey: id)?.byteCount ?? 0
     }
 
     /// Changes a group in place without recomputing its size, as is enough for a change of deadlines.
@@ -57,6 +73,7 @@ struct GroupTable: Sendable {
                 entries[id] = Entry(group: group, byteCount: byteCount)
             } else {
                 self.byteCount -= byteCount
+                forgetRebalances(of: id)
             }
         }
         return try body(&group)

@@ -13,6 +13,7 @@ struct GroupChange {
     var group: Group?
     var records: [CoordinatorRecord] = []
     var effects = ClassicGroup.Effects()
+    var causes: [RebalanceCause] = []
 
     init(id: String, group: Group?) {
         self.id = id
@@ -34,6 +35,7 @@ struct GroupChange {
     /// Stores a classic group in the draft, with its pending responses and its record if one must be written.
     mutating func put(_ group: inout ClassicGroup) {
         effects = group.takeEffects()
+        causes += effects.causes
         if effects.mustPersist {
             records.append(.classicGroup(id, group.record))
         }
@@ -43,6 +45,7 @@ struct GroupChange {
     /// Stores a consumer group in the draft, with its pending records.
     mutating func put(_ group: inout ConsumerGroup) {
         records += group.takeRecords().map { .consumerGroup(id, $0) }
+        causes += exchange(&group.causes, with: [])
         self.group = .consumer(group)
     }
 
@@ -108,6 +111,7 @@ extension OffsetsPartition {
             guard hasRoom(for: draft, taking: byteCount, state) else { throw .memoryFull }
             let goal = try write(draft.records, now: wallTime)
             state.groups.put(draft.group, at: groupID, taking: byteCount)
+            noteRebalances(of: draft, at: wallTime, &state)
             updateLedger(&state)
             draft.group.map { state.noteDeadline(of: $0) }
             if case .success(.later(let ticket)) = result {
@@ -120,9 +124,7 @@ extension OffsetsPartition {
                 case .later(let ticket): .later(ticket)
                 }
             }
-            return (
-                reply, watches, RebalanceEvent(of: groupID, from: draft.before, to: draft.group)
-            )
+            return (reply, watches, RebalanceEvent(draft))
         }
         tell(watches)
         event?.write(to: log)

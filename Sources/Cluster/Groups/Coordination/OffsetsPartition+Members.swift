@@ -9,6 +9,9 @@ package enum GroupReply<Value: Sendable>: Sendable {
     case later(GroupTicket)
 }
 
+/// A member that a LeaveGroup names, and the reason that the client gives.
+package typealias LeavingMember = (memberID: String, instanceID: String?, reason: String?)
+
 extension OffsetsPartition {
     /// JoinGroup.
     package func join(
@@ -120,7 +123,7 @@ extension OffsetsPartition {
 
     /// LeaveGroup: an outcome for each of the members named.
     package func leave(
-        _ members: [(memberID: String, instanceID: String?)], of groupID: String,
+        _ members: [LeavingMember], of groupID: String,
         topics: TopicDirectory, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> Recorded<[Result<Void, GroupError>]> {
         let reply: GroupReply<[Result<Void, GroupError>]> = try change(groupID, wallTime) {
@@ -130,8 +133,8 @@ extension OffsetsPartition {
                 let results = members.map { member in
                     Result { () throws(GroupError) in
                         try group.leave(
-                            memberID: member.memberID, instanceID: member.instanceID, now: now,
-                            wallTime: wallTime)
+                            memberID: member.memberID, instanceID: member.instanceID,
+                            reason: member.reason, now: now, wallTime: wallTime)
                     }
                 }
                 draft.put(&group)

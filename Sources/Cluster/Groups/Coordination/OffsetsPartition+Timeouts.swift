@@ -15,8 +15,7 @@ extension OffsetsPartition {
             guard state.phase == .serving, state.nextDeadline <= now else { return [] }
             var watches: [GroupRequestWatch] = []
             for (id, group) in state.groups.all where group.nextDeadline <= now {
-                watches += tick(id, group, &state, topics, now, wallTime)
-                RebalanceEvent(of: id, from: group, to: state.groups[id]).map { events.append($0) }
+                watches += tick(id, group, &state, &events, topics, now, wallTime)
             }
             state.updateDeadline()
             updateLedger(&state)
@@ -28,8 +27,8 @@ extension OffsetsPartition {
 
     /// Handles the timeouts of one group; if the append fails, the group stays unchanged until the next tick retries.
     private func tick(
-        _ id: String, _ group: Group, _ state: inout State, _ topics: TopicDirectory,
-        _ now: Instant, _ wallTime: Timestamp
+        _ id: String, _ group: Group, _ state: inout State, _ events: inout [RebalanceEvent],
+        _ topics: TopicDirectory, _ now: Instant, _ wallTime: Timestamp
     ) -> [GroupRequestWatch] {
         var draft = GroupChange(id: id, group: group)
         switch group {
@@ -51,6 +50,8 @@ extension OffsetsPartition {
             draft.group = nil
         }
         state.groups[id] = draft.group
+        noteRebalances(of: draft, at: wallTime, &state)
+        if let event = RebalanceEvent(draft) { events.append(event) }
         return state.file(draft.effects, goal: goal)
     }
 

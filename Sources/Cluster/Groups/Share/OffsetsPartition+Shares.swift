@@ -189,6 +189,7 @@ extension GroupChange {
     /// Takes a share group's changes over; a new group of which nothing is written is not made.
     mutating func put(_ group: inout ShareGroup) {
         records += group.roster.takeRecords().map { .shareGroup(id, .roster($0)) }
+        causes += exchange(&group.roster.causes, with: [])
         if group.partitions != before?.share?.partitions ?? SharedPartitions() {
             records.append(.shareGroup(id, .partitions(group.partitions)))
         }

@@ -40,6 +40,7 @@ package struct ShareGroup: Sendable {
     mutating func heartbeat(
         _ request: ConsumerHeartbeat, topics: TopicDirectory, now: Instant
     ) throws(ConsumerGroupError) -> ConsumerHeartbeatAnswer {
+        let count: Int = roster.members.count
         let place =
             request.epoch == 0
             ? try roster.join(request) : try roster.validated(request.memberID, instanceID: nil)
@@ -50,10 +51,12 @@ package struct ShareGroup: Sendable {
         let hasNewSubscription = roster.takeIn(request, at: place)
         meetSubscribedTopics(topics, isYounger: false)
         roster.touch(place, now)
-        if roster.refreshSubscriptions(topics) || hasNewSubscription
-            || !isSettled && hasUnassignedPartitions
-        {
-            roster.moveEpoch()
+        let hasChanged: Bool = roster.refreshSubscriptions(topics)
+        if hasNewSubscription {
+            roster.rebalance(
+                because: roster.members.count > count ? .joined : .subscriptionChanged, at: place)
+        } else if hasChanged || !isSettled && hasUnassignedPartitions {
+            roster.rebalance(because: hasChanged ? .topicsChanged : .partitionsReady, at: place)
         }
         if roster.assignmentEpoch < roster.epoch { computeTargets() }
         isSettled = true

@@ -64,6 +64,7 @@ extension GroupChange {
     mutating func put(_ group: inout StreamsGroup) {
         records += group.records.map { .streamsGroup(id, $0) }
         group.records = []
+        causes += exchange(&group.causes, with: [])
         self.group = .streams(group)
     }
 }

@@ -14,11 +14,12 @@ extension StreamsGroup {
         let settings = heartbeat.settings
         let memberID = request.memberId
         let isNewGroup = epoch == 0
+        let isNewMember: Bool = members[memberID] == nil
         let oldBasis = basis
         var member = try admit(heartbeat)
         if request.shutdownApplication { shutdownRequester = shutdownRequester ?? memberID }
         guard request.memberEpoch >= 0 else {
-            remove(memberID, wallTime)
+            remove(memberID, because: .left, wallTime)
             var farewell = StreamsHeartbeat.Answer()
             farewell.response.memberId = memberID
             farewell.response.memberEpoch = request.memberEpoch
@@ -36,7 +37,13 @@ extension StreamsGroup {
         let plan = try renewPlan(of: adopt(request.topology), topics)
         try plan.check((request.activeTasks ?? []) + (request.standbyTasks ?? []))
         basis.standbyReplicas = settings.standbyReplicas
-        if hasNews || basis != oldBasis { moveEpoch() }
+        if hasNews {
+            let kind: RebalanceCause.Kind = isNewMember ? .joined : .metadataChanged
+            moveEpoch(because: RebalanceCause(kind, by: names(of: memberID)))
+        } else if basis != oldBasis {
+            let isOfTopics: Bool = basis.standbyReplicas == oldBasis.standbyReplicas
+            moveEpoch(because: RebalanceCause(isOfTopics ? .topicsChanged : .settingsChanged))
+        }
         if epoch > assignmentEpoch, delayEnd == nil { computeTargets(plan) }
 
         let before = member.progress.assigned

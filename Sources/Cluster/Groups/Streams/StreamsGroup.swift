@@ -38,6 +38,8 @@ package struct StreamsGroup: Sendable {
     var emptySince: Timestamp = Timestamp(rawValue: -1)
     /// What must be written before anybody is answered.
     var records: [StreamsGroupRecord] = []
+    /// Why the epoch has moved; whoever takes the records takes these too.
+    var causes: [RebalanceCause] = []
 
     /// What an assignment rests on beside the members; a change moves the group epoch.
     struct Basis: Sendable, Equatable {
@@ -104,16 +106,21 @@ package struct StreamsGroup: Sendable {
             guard room > 0, let member = members[memberID],
                 min(member.deadline, member.rebalanceDeadline) <= now
             else { continue }
-            remove(memberID, wallTime)
+            remove(
+                memberID, because: member.deadline <= now ? .sessionExpired : .rebalanceTimeout,
+                wallTime)
             room -= 4 * (64 + id.utf8.count + memberID.utf8.count)
         }
     }
 
-    mutating func remove(_ memberID: String, _ wallTime: Timestamp) {
+    mutating func remove(
+        _ memberID: String, because kind: RebalanceCause.Kind, _ wallTime: Timestamp
+    ) {
+        let cause = RebalanceCause(kind, by: names(of: memberID))
         if members[memberID]?.profile.userEndpoint != nil { endpointEpoch &+= 1 }
         members[memberID] = nil
         records += [.assignment, .target, .member].map { StreamsGroupRecord($0, of: memberID) }
-        moveEpoch()
+        moveEpoch(because: cause)
         if members.isEmpty {
             emptySince = wallTime
             shutdownRequester = nil
@@ -121,8 +128,17 @@ package struct StreamsGroup: Sendable {
         }
     }
 
+    func names(of memberID: String) -> RebalanceCause.Member? {
+        members[memberID].map {
+            .init(
+                id: memberID, instanceID: $0.profile.instanceId, clientID: $0.profile.clientId,
+                clientHost: $0.profile.clientHost)
+        }
+    }
+
     /// The first epoch is 2: members have 1 while the first assignment is delayed.
-    mutating func moveEpoch() {
+    mutating func moveEpoch(because cause: RebalanceCause) {
+        causes.append(cause)
         epoch = max(epoch, assignmentEpoch, 1) + 1
         records.append(epochRecord)
     }

@@ -2,12 +2,15 @@ import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
 import Security
+import Syscalls
 
 /// DescribeGroups (key 15): classic groups with their members.
 ///
 /// - v3: authorized operations, where asked for
 /// - v4: static members
 /// - v6: an unknown group is an error (KIP-1043)
+///
+/// With a tagged field, Strom's own clients ask for the last rebalances, which they get for a group of any type.
 package enum DescribeGroups: Api {
     package static let key = ApiKey.describeGroups
     package static let versions: ClosedRange<Int16> = 0...6
@@ -20,6 +23,9 @@ package enum DescribeGroups: Api {
             var row = row(id, context)
             if request.includeAuthorizedOperations, row.errorCode == 0 {
                 row.authorizedOperations = context.authorizedOperations(on: .group, id)
+            }
+            if request.includeRebalances {
+                row.rebalances = (try? context.groups(of: id).rebalances(of: id))?.latest.map(entry)
             }
             return row
         }
@@ -43,6 +49,22 @@ package enum DescribeGroups: Api {
             row.errorMessage = error == .groupNotFound ? "Group \(id) not found." : nil
         }
         return row
+    }
+
+    private static func entry(_ rebalance: (time: Timestamp, cause: RebalanceCause))
+        -> DescribeGroupsResponse.Groups.Rebalances
+    {
+        let cause: RebalanceCause = rebalance.cause
+        var entry = DescribeGroupsResponse.Groups.Rebalances()
+        entry.timeMs = rebalance.time.rawValue
+        entry.cause = cause.kind.rawValue
+        entry.explanation = cause.kind.explanation
+        entry.memberId = cause.member?.id
+        entry.instanceId = cause.member?.instanceID
+        entry.clientId = cause.member?.clientID
+        entry.clientHost = cause.member?.clientHost
+        entry.reason = cause.reason
+        return entry
     }
 
     /// Until a rebalance is complete members are shown without metadata and assignment.

@@ -11,6 +11,7 @@ import Syscalls
 /// - v4: a newcomer is given its id first (KIP-394)
 /// - v5: static members (KIP-345)
 /// - v7: the reply has the protocol type (KIP-559)
+/// - v8: a reason (KIP-800)
 /// - v9: a static leader may be told to keep the assignment (KIP-814)
 package enum JoinGroup: Api {
     package static let key = ApiKey.joinGroup
@@ -67,6 +68,7 @@ package enum JoinGroup: Api {
         joining.canSkipAssignment = context.version >= 9
         joining.minInitialDelayMs = minInitialDelayMs(context)
         joining.freshSuffix = request.memberId.isEmpty ? context.freshMemberSuffix : ""
+        joining.reason = request.reason
         return joining
     }
 

@@ -14,9 +14,10 @@ package enum LeaveGroup: Api {
     package static func begin(
         _ request: LeaveGroupRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let named: [(memberID: String, instanceID: String?)] =
+        let named: [LeavingMember] =
             context.version < 3
-            ? [(request.memberId, nil)] : request.members.map { ($0.memberId, $0.groupInstanceId) }
+            ? [(request.memberId, nil, nil)]
+            : request.members.map { ($0.memberId, $0.groupInstanceId, $0.reason) }
         do throws(GroupError) {
             let partition = try context.namedGroup(request.groupId)
             let outcome = try partition.leave(
@@ -32,7 +33,7 @@ package enum LeaveGroup: Api {
     }
 
     private static func response(
-        _ results: [Result<Void, GroupError>], _ named: [(memberID: String, instanceID: String?)],
+        _ results: [Result<Void, GroupError>], _ named: [LeavingMember],
         _ version: Int16
     ) -> LeaveGroupResponse {
         var response = LeaveGroupResponse()

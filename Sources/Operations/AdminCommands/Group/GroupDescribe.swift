@@ -10,13 +10,14 @@ import Syscalls
 struct GroupDescribe: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe",
-        abstract: "Show the state, the members and the lag of groups.",
+        abstract: "Show the state, the members, the lag and the rebalances of groups.",
         discussion: """
             LAG is the number of offsets after the committed offset. SECONDS is the age
             of the first of them. A share group has a START in the place of that offset,
             and its lag leaves out the records that are acknowledged. The line "progress"
             counts records without transaction markers, and tells of records that were
             deleted unread, offsets beyond the end, and partitions never committed.
+            The last table tells who caused the latest rebalances, and how.
 
             EXAMPLES
               strom group describe billing

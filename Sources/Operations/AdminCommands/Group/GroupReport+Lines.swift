@@ -1,6 +1,8 @@
 import Administration
 import Commands
 import KafkaClient
+import Syscalls
+import Telemetry
 
 extension GroupDescription {
     /// The name of the column with its offsets.
@@ -23,7 +25,7 @@ extension GroupReport {
         }
         if !partitions.isEmpty { lines.append("progress     \(progress.text)") }
         lines += progress.warnings.map { "warning      \($0)" }
-        return lines + partitionLines + memberLines + taskLines
+        return lines + partitionLines + memberLines + taskLines + rebalanceLines
     }
 
     private var partitionLines: [String] {
@@ -59,6 +61,18 @@ extension GroupReport {
             guard let tasks = member.tasks else { continue }
             let lists = [tasks.active, tasks.standby, tasks.warmup]
             table.add([member.id, tasks.process] + lists.map { $0.joined(separator: ",").orDash })
+        }
+        return table.lines
+    }
+
+    private var rebalanceLines: [String] {
+        guard let rebalances, !rebalances.isEmpty else { return [] }
+        var table = Table("REBALANCE", "MEMBER", "CLIENT", "HOST", "CAUSE")
+        for each in rebalances {
+            table.add(
+                Timestamp(rawValue: each.timeMs).iso8601, each.instanceID ?? each.memberID ?? "-",
+                (each.clientID ?? "").orDash, (each.host ?? "").orDash,
+                each.explanation + (each.reason.map { " (\($0))" } ?? ""))
         }
         return table.lines
     }

@@ -8,6 +8,8 @@ package struct GroupReport {
     package let partitions: [PartitionLag]
     /// The other partitions of their topics.
     private let others: [PartitionLag]
+    /// The newest first; nil if the coordinator does not tell them.
+    package let rebalances: [GroupRebalance]?
 
     /// The total time allowed for finding the lags in seconds, which takes one fetch for each lagging partition.
     private static let agesMs: Int64 = 5000
@@ -55,6 +57,7 @@ package struct GroupReport {
         self.group = group
         partitions = counted[0]
         others = counted[1]
+        rebalances = try poll.client.rebalances(of: group)
     }
 
     package var progress: GroupProgress { GroupProgress(partitions + others) }
@@ -112,7 +115,17 @@ package struct GroupReport {
             ("partitions", .array(partitions.map(row))),
             ("members", .array(group.members.map(json(of:)))),
             ("otherPartitions", .array(others.map(row))),
+            ("rebalances", rebalances.map { .array($0.map(json(of:))) } ?? .null),
         ]).with(progress.members)
+    }
+
+    private func json(of rebalance: GroupRebalance) -> JSON {
+        .object([
+            ("timeMs", JSON(rebalance.timeMs)), ("cause", .string(rebalance.cause)),
+            ("explanation", .string(rebalance.explanation)), ("member", JSON(rebalance.memberID)),
+            ("instance", JSON(rebalance.instanceID)), ("client", JSON(rebalance.clientID)),
+            ("host", JSON(rebalance.host)), ("reason", JSON(rebalance.reason)),
+        ])
     }
 
     private func json(of member: GroupDescription.Member) -> JSON {

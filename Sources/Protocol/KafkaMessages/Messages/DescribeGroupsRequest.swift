@@ -12,6 +12,8 @@ package struct DescribeGroupsRequest: RequestMessage {
     package var groups: [String] = []
     /// In versions 3+.
     package var includeAuthorizedOperations: Bool = false
+    /// In versions 5+.
+    package var includeRebalances: Bool = false
 
     package init() {}
 
@@ -21,7 +23,15 @@ package struct DescribeGroupsRequest: RequestMessage {
         if version >= 3 {
             includeAuthorizedOperations = reader.bool()
         }
-        reader.skipTags(flexible)
+        if flexible {
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: includeRebalances = reader.bool()
+                default: break
+                }
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -30,6 +40,13 @@ package struct DescribeGroupsRequest: RequestMessage {
         if version >= 3 {
             writer.bool(includeAuthorizedOperations)
         }
-        writer.noTags(flexible)
+        if flexible {
+            var tags = writer.tags()
+            if includeRebalances {
+                writer.begin(10000, &tags)
+                writer.bool(includeRebalances)
+                writer.end(&tags)
+            }
+        }
     }
 }

@@ -44,6 +44,8 @@ package struct DescribeGroupsResponse: ResponseMessage {
         package var members: [Members] = []
         /// In versions 3+.
         package var authorizedOperations: Int32 = -2147483648
+        /// In versions 5+.
+        package var rebalances: [Rebalances]? = nil
 
         package init() {}
 
@@ -61,7 +63,15 @@ package struct DescribeGroupsResponse: ResponseMessage {
             if version >= 3 {
                 authorizedOperations = reader.int32()
             }
-            reader.skipTags(flexible)
+            if flexible {
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: rebalances = reader.optionalStructs(true, nullable: true, version)
+                    default: break
+                    }
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -78,7 +88,14 @@ package struct DescribeGroupsResponse: ResponseMessage {
             if version >= 3 {
                 writer.int32(authorizedOperations)
             }
-            writer.noTags(flexible)
+            if flexible {
+                var tags = writer.tags()
+                if rebalances != nil {
+                    writer.begin(10000, &tags)
+                    writer.optionalStructs(rebalances, true, nullable: true, version)
+                    writer.end(&tags)
+                }
+            }
         }
 
         /// What one of `members` holds.
@@ -117,6 +134,44 @@ package struct DescribeGroupsResponse: ResponseMessage {
                 writer.bytes(memberMetadata, flexible)
                 writer.bytes(memberAssignment, flexible)
                 writer.noTags(flexible)
+            }
+        }
+
+        /// What one of `rebalances` holds.
+        package struct Rebalances: Fields {
+            package var timeMs: Int64 = 0
+            package var cause: String = ""
+            package var explanation: String = ""
+            package var memberId: String? = nil
+            package var instanceId: String? = nil
+            package var clientId: String? = nil
+            package var clientHost: String? = nil
+            package var reason: String? = nil
+
+            package init() {}
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                timeMs = reader.int64()
+                cause = reader.string(true)
+                explanation = reader.string(true)
+                memberId = reader.optionalString(true, nullable: true)
+                instanceId = reader.optionalString(true, nullable: true)
+                clientId = reader.optionalString(true, nullable: true)
+                clientHost = reader.optionalString(true, nullable: true)
+                reason = reader.optionalString(true, nullable: true)
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.int64(timeMs)
+                writer.string(cause, true)
+                writer.string(explanation, true)
+                writer.optionalString(memberId, true, nullable: true)
+                writer.optionalString(instanceId, true, nullable: true)
+                writer.optionalString(clientId, true, nullable: true)
+                writer.optionalString(clientHost, true, nullable: true)
+                writer.optionalString(reason, true, nullable: true)
+                writer.noTags(true)
             }
         }
     }

@@ -33,10 +33,12 @@ import Testing
         var request = CoordinatedWorld.request("a")
         request.memberID = "a-1"
         request.protocols = [("range", [UInt8](repeating: 1, count: 3000))]
+        let history = try #require(world.partition.rebalances["g"]).byteCount
         _ = try world.join(request)
-        #expect(entered(world) == alone + 3000)
+        let longer = try #require(world.partition.rebalances["g"]).byteCount
+        #expect(entered(world) == alone + 3000 + longer - history)
         _ = try world.partition.leave(
-            [("a-1", nil)], of: "g",
+            [("a-1", nil, nil)], of: "g",
             topics: world.broker.broker.groupDriver.topicDirectory(of: world.broker.broker.image),
             now: world.clock, wallTime: world.broker.now)
         for partition in 0..<10 as Range<Int32> { try world.commit(5, of: partition) }

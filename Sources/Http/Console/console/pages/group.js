@@ -6,7 +6,7 @@ import { loadQueue, queueParts } from "../groups/queue.js";
 import { note, samplesOf, trendOf } from "../groups/trend.js";
 import { path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
-import { count, duration, plural, rounded, UNKNOWN } from "../lib/format.js";
+import { count, duration, moment, plural, rounded, sentence, UNKNOWN } from "../lib/format.js";
 import { chart } from "../ui/chart.js";
 import { action, badge, empty, facts, heading, link } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -84,6 +84,14 @@ function render(view, group) {
             { title: "Standby", value: (m) => m.standbyTasks?.join(", "), classes: "wrap" },
             { title: "Warming up", value: (m) => m.warmupTasks?.join(", "), classes: "minor" },
         ], { title: "Tasks" }),
+        !!group.rebalances?.length && table(view, "rebalances", group.rebalances, [
+            { title: "Time", value: (r) => r.timeMs, format: moment },
+            { title: "Cause", value: (r) => sentence(r.explanation), classes: "wrap" },
+            { title: "Client", value: (r) => r.client },
+            { title: "Host", value: (r) => r.host, classes: "minor" },
+            { title: "Member", value: (r) => r.instance ?? r.member, classes: "minor" },
+            { title: "Client's reason", value: (r) => r.reason, classes: "wrap" },
+        ], { title: "Last rebalances" }),
     ];
 }
 
