@@ -25,8 +25,8 @@ ALL = [1, 2, 3]
 class NodeWithDrive(Node):
     """A broker whose files go wrong on request, if their paths in its home begin with `prefix`."""
 
-    def __init__(self, library: str, prefix: str, arguments: Sequence[str]):
-        super().__init__(["strom.admin.listener=HTTP://127.0.0.1:0"], arguments)
+    def __init__(self, library: str, prefix: str, arguments: Sequence[str], settings: Sequence[str] = ()):
+        super().__init__(["strom.admin.listener=HTTP://127.0.0.1:0", *settings], arguments)
         self.library, self.drive = library, f"{self.home}/{prefix}"
         self.directories = dict.fromkeys([super().data, f"{self.home}/{prefix.split('/')[0]}"])
 
@@ -46,14 +46,14 @@ class NodeWithDrive(Node):
 
 
 @contextmanager
-def three_nodes(prefix: str = "data") -> Iterator[list[NodeWithDrive]]:
-    """Three voters with default settings, of which the first is the controller."""
+def three_nodes(prefix: str = "data", settings: Sequence[str] = ()) -> Iterator[list[NodeWithDrive]]:
+    """Three voters, of which the first is the controller."""
     with TemporaryDirectory(prefix="strom-drives-") as scratch, Cluster([]) as cluster:
         library = f"{scratch}/bad-drive.so"
         subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("bad-drive.c")], check=True)
         nodes: list[NodeWithDrive] = []
         for _ in ALL:
-            nodes.append(NodeWithDrive(library, prefix, ["--join", nodes[0].bootstrap] if nodes else []))
+            nodes.append(NodeWithDrive(library, prefix, ["--join", nodes[0].bootstrap] if nodes else [], settings))
             cluster.nodes.append(nodes[-1].start())
         await_voters(cluster)
         yield nodes

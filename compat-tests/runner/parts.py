@@ -99,7 +99,7 @@ LONG = [
 #: For a folder of the repository, the tests from outside that `make check` runs after a change to it.
 NEAREST = {
     "Sources/Base/EventLoop": "wakeups",
-    "Sources/Cluster/Broker": "cluster/test_directories.py cluster/test_forming.py",
+    "Sources/Cluster/Broker": "cluster/test_directories.py cluster/test_forming.py cluster/test_late_metadata.py",
     "Sources/Cluster/Controller": "cluster/test_elections.py cluster/test_placement.py",
     "Sources/Cluster/Groups": "groups",
     "Sources/Cluster/Quorum": "cluster/test_failover.py cluster/test_roles.py",

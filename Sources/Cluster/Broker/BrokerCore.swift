@@ -40,6 +40,7 @@ package final class BrokerCore: Sendable {
     /// This node among the others.
     let member: ClusterMember
     let signal = SchedulerSignal()
+    let barrier: MetadataBarrier = MetadataBarrier()
     private let wallClock: Lock<Timestamp>
     private let resolvedSettings: ResolvedSettings = ResolvedSettings()
     private let joined = Lock(false)

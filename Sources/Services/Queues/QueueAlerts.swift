@@ -17,10 +17,7 @@ struct QueueAlerts: Sendable {
                 .failingQueue, subject: group,
                 problem:
                     "share group \(group) gets no records: its state cannot be stored (\(callFailure.code))",
-                advice: callFailure.code == .kafkaStorageError
-                    ? "It must first be compared with the partition's records in the tier. Check the object store."
-                    : "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION."
-            )
+                advice: Self.advice(after: callFailure.code))
         } else if let callFailure = state.letterFailure,
             now.milliseconds(since: callFailure.since) >= Self.alertDelayMs
         {
@@ -31,6 +28,17 @@ struct QueueAlerts: Sendable {
                 advice:
                     "The records wait, and will stop the group. Mend the topic, or delete the group's errors.deadletterqueue.topic.name to drop them."
             )
+        }
+    }
+
+    private static func advice(after code: ErrorCode) -> String {
+        switch code {
+        case .kafkaStorageError:
+            "It must first be compared with the partition's records in the tier. Check the object store."
+        case .notController:
+            "This broker cannot confirm that it has the group's latest settings. Check that it reaches a controller."
+        default:
+            "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION."
         }
     }
 

@@ -1,7 +1,9 @@
 import ClusterBroker
+package import ClusterGroups
 package import ClusterMetadata
 package import ClusterReplication
 import ClusterShares
+import Configuration
 package import EventLoop
 import KafkaProtocol
 import LogEngine
@@ -161,10 +163,12 @@ package final class SharePartition: Sendable {
             store.lastLeaderEpoch(of: key) { [self] code, last in
                 end(call, with: code) { $0.lastLeader = LeaderEpoch(rawValue: last) }
             }
-        case .read(let check):
-            store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
-                code == .none ? take(stored, check: check) : end(call, with: code)
+        case .read(let check) where withLock({ $0.state.checks.done == 0 }):
+            // The settings decide for good where the group begins, which records it gets, and which it gives up.
+            broker?.core.catchUpMetadata { [self] isCurrent in
+                isCurrent ? read(check: check) : end(call, with: .notController)
             }
+        case .read(let check): read(check: check)
         case .write(let changes, _):
             store.write(changes, of: key, leaderEpoch: leaderEpoch.rawValue) { [self] in
                 end(call, with: $0)
@@ -179,10 +183,23 @@ package final class SharePartition: Sendable {
         }
     }
 
+    private func read(check: Int) {
+        broker?.shareStates.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
+            code == .none ? take(stored, check: check) : end(.read(check: check), with: code)
+        }
+    }
+
+    /// The group's settings in the broker's newest image; a fetch that has waited for the state began with older ones.
+    package var settings: ShareGroupSettings? {
+        broker.map { ShareGroupSettings(of: key.groupID, in: $0.image, $0.configuration.shares) }
+    }
+
     /// Ends a read that has succeeded.
     private func take(_ stored: ShareState, check: Int) {
         let call = SharePartitionState.Call.read(check: check)
-        guard let image = broker?.image, let log = try? replica.lineage(in: leaderEpoch) else {
+        guard let image = broker?.image, let settings,
+            let log = try? replica.lineage(in: leaderEpoch)
+        else {
             return close(now: context.clock())
         }
         let cut: Int64
@@ -203,6 +220,7 @@ package final class SharePartition: Sendable {
         end(call, with: .none) {
             let isFirst: Bool = $0.checks.done == 0
             $0.cut = cut
+            $0.rules = DeliveryRules(settings)
             if isFirst, image.countsLosses { $0.unstoredLossCount = log.lossCount }
             $0.take(stored, check: check, logEnd: log.end.rawValue, epochs: epochs)
             if isFirst, isNewLeader { $0.inFlight?.restartDelays(now: now) }

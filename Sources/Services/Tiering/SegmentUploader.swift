@@ -20,6 +20,7 @@ final class SegmentUploader: Sendable {
     private let requests: PointerRequests
     /// The partitions with a pointer that the controller has not taken yet, or took just now.
     private let pending = Lock<[ObjectIdentifier: TieredPartition]>([:])
+    private let pendingGate: MetadataGate = MetadataGate()
 
     /// So many manifests are looked up before the first upload of a partition.
     private static let samples = 16
@@ -39,6 +40,7 @@ final class SegmentUploader: Sendable {
     /// Does the next step of each pending partition.
     func proceedWithPending(on broker: BrokerCore, _ times: SchedulerRound) {
         let due = pending.withLock { Array($0.values) }
+        guard !due.isEmpty, let times = pendingGate.pass(times, on: broker) else { return }
         for partition in due.sorted(by: { $0.replica.partition < $1.replica.partition }) {
             if !partition.awaitsPointer {
                 pending.withLock { $0[ObjectIdentifier(partition.replica)] = nil }

@@ -79,21 +79,25 @@ package final class TieringService: Service {
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         let configuration = jobs.configuration
-        return history.sweeps + [
-            PeriodicTask(everyMs: configuration.intervalMs) { [self] round in
-                configure(from: broker)
-                for replica in broker.replicas.inUse {
-                    uploader.proceed(with: TieredPartition(replica), on: broker, round)
-                }
-                compactor.compact(on: broker, now: round.trustedTime)
-            },
-            // What the tier lacks of a diskless partition fills the cache and slows a failover down.
-            PeriodicTask(everyMs: 1000) { [self] round in
-                guard broker.image.usesWals else { return }
+        // A round of uploads also applies retention in the store.
+        let uploads: [PeriodicTask] = PeriodicTask.withLatestSettings(
+            of: broker, everyMs: configuration.intervalMs
+        ) { [self] round in
+            configure(from: broker)
+            for replica in broker.replicas.inUse {
+                uploader.proceed(with: TieredPartition(replica), on: broker, round)
+            }
+            compactor.compact(on: broker, now: round.trustedTime)
+        }
+        // What the tier lacks of a diskless partition fills the cache and slows a failover down.
+        let diskless: [PeriodicTask] = PeriodicTask.withLatestSettings(
+            of: broker, everyMs: 1000, if: { broker.image.usesWals },
+            { [self] round in
                 for replica in broker.replicas.inUse where replica.configuration.isDiskless {
                     uploader.proceed(with: TieredPartition(replica), on: broker, round)
                 }
-            },
+            })
+        return history.sweeps + uploads + diskless + [
             PeriodicTask { [self] round in
                 // The other history's catalog will be deleted, so all pages are due again.
                 if TierHistory.isBehind(broker.image) { catalog.forgetPages() }

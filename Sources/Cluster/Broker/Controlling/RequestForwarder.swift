@@ -3,10 +3,8 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
-import Configuration
 import KafkaMessages
 package import KafkaProtocol
-import Raft
 package import Security
 package import Syscalls
 
@@ -80,7 +78,7 @@ package final class RequestForwarder: Sendable {
             guard let self else { return done(.unknown) }
             switch result {
             case .success(let response) where response.errorCode == 0:
-                readMetadataEnd(during: time) { end in
+                core.readMetadataEnd(during: time) { end in
                     done(end.map { .answered(response.responseData ?? [], end: $0) } ?? .unknown)
                 }
             case .success(let response)
@@ -88,16 +86,11 @@ package final class RequestForwarder: Sendable {
                 done(.unknown)
             case .success, .failure(.refused), .failure(.unsupported), .failure(.disconnected):
                 // Another node is about to lead.
-                retry(since: time.lowerBound, again)
+                core.retry(since: time.lowerBound) { _ in again() }
             case .failure: done(.unknown)
             }
         }
         watch(leader, while: isOpen, again)
-    }
-
-    /// Tries again after an eighth of the time so far: a handover takes milliseconds, and an outage minutes.
-    private func retry(since start: Instant, _ again: @escaping @Sendable () -> Void) {
-        core.member.later(withinMs: 1 + core.clock().milliseconds(since: start) / 8, again)
     }
 
     /// Calls `again` if the quorum's leader changes before the response arrives, since the old leader may be hung.
@@ -110,52 +103,6 @@ package final class RequestForwarder: Sendable {
                 return watch(leader, while: isOpen, again)
             }
             if isOpen.take() { again() }
-        }
-    }
-
-    /// Asks the controller for the high watermark of the metadata log; nil if no controller answers in time.
-    ///
-    /// The records of every request that was already answered are below that offset, even if the controller has
-    /// changed.
-    fileprivate func readMetadataEnd(
-        during time: Range<Instant>, _ done: @escaping @Sendable (Offset?) -> Void
-    ) {
-        guard core.clock() < time.upperBound else { return done(nil) }
-        let fetch = core.quorum.state.withLock { state in
-            RaftRequest.Fetch(
-                epoch: state.node.election.epoch, replica: nil, log: state.node.log.tip,
-                highWatermark: LogOffset(rawValue: .max), waitMs: 0)
-        }
-        // A deposed voter with its metadata in the store can live on behind another connection to the same address.
-        let purpose: ConnectionKey.Purpose =
-            core.configuration.diskless.isMetadataInTier ? .forwarding : .controller
-        core.member.ask(
-            FetchRequest(fetch, from: core.member.identity), of: core.quorum, for: purpose
-        ) {
-            [weak self] result in
-            let partition = (try? result.get())?.responses.only?.partitions.only
-            if let partition, partition.errorCode == 0, partition.highWatermark > 0 {
-                return done(Offset(rawValue: partition.highWatermark))
-            }
-            guard let self else { return done(nil) }
-            retry(since: time.lowerBound) { [weak self] in
-                guard let self else { return done(nil) }
-                readMetadataEnd(during: time, done)
-            }
-        }
-    }
-}
-
-extension BrokerCore {
-    /// Finds out how far the metadata is committed; `done` gets nil, on any thread, if no controller says it in time.
-    package func readMetadataEnd(
-        withinMs milliseconds: Int64, _ done: @escaping @Sendable (Offset?) -> Void
-    ) {
-        guard !controller.isActive else { return done(image.end) }
-        let forwarder = RequestForwarder(self)
-        let now = clock()
-        forwarder.readMetadataEnd(during: now..<now.advanced(byMilliseconds: milliseconds)) { end in
-            withExtendedLifetime(forwarder) { done(end) }
         }
     }
 }

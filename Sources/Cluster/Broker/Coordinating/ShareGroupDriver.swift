@@ -74,13 +74,14 @@ package final class ShareGroupDriver: Sendable {
     ) {
         let keys = plan.partitions.keys(of: groupID)
         let coordinatorEpoch = coordinatorEpoch(of: partition)
-        starts.find(for: plan, of: groupID) { [weak self] offsets in
+        starts.find(for: plan, of: groupID) { [weak self] offsets, isCurrent in
             let complete: @Sendable ([ShareStateAnswer]) -> Void = { [weak self] answers in
                 if answers.contains(where: \.isFailure) { self?.starts.keep(offsets, of: groupID) }
                 self?.complete(
                     plan, Dictionary(uniqueKeysWithValues: zip(keys, answers)), groupID, partition
                 ) { _ in }
             }
+            guard isCurrent else { return complete(keys.map { _ in .init(.notController) }) }
             self?.commits.after(partition.goal(offset)) { [weak self] isCommitted in
                 guard isCommitted else {
                     return complete(keys.map { _ in .init(.coordinatorNotAvailable) })

@@ -12,8 +12,12 @@ import Telemetry
 /// A partition that was added begins at offset 0, and the child of a rescaling where the group is in its parent. With `latest` any other begins where it ends at the subscription; after a
 /// failure, the records' timestamps tell where that was. The
 /// rest get no start here: their leaders choose it at the first fetch.
+///
+/// A stored start stays, so the setting is read behind the ``MetadataBarrier``.
 final class ShareStartOffsets: Sendable {
     typealias Offsets = [SharePartitionKey: Int64]
+    /// Gets the start offsets, which must not be stored unless they rest on the latest settings.
+    typealias Completion = @Sendable (Offsets, _ isCurrent: Bool) -> Void
 
     private let core: BrokerCore
     private let states: ShareStateClient
@@ -47,7 +51,7 @@ final class ShareStartOffsets: Sendable {
 
     /// Finds the start offsets of a plan's partitions; `then` is called once, on any thread.
     func find(
-        for plan: ShareStatePlan, of groupID: String, then: @escaping @Sendable (Offsets) -> Void
+        for plan: ShareStatePlan, of groupID: String, then: @escaping Completion
     ) {
         let keys: [SharePartitionKey] = plan.added.keys(of: groupID)
         guard !keys.isEmpty else { return find(for: plan, of: groupID, besides: [:], then: then) }
@@ -70,13 +74,34 @@ final class ShareStartOffsets: Sendable {
         }
     }
 
+    /// The ends are asked for before the barrier too, since the group must get the records that come while it waits.
     private func find(
         for plan: ShareStatePlan, of groupID: String, besides added: Offsets,
+        then: @escaping Completion
+    ) {
+        let kept: Offsets = unstored.withLock { $0.removeValue(forKey: groupID) }?.starts ?? [:]
+        let seemedLatest: Bool = beginsAtEnd(groupID)
+        let decide: @Sendable (Offsets) -> Void = { [weak self] early in
+            self?.core.catchUpMetadata { [weak self] isCurrent in
+                guard let self, isCurrent else { return then(early, false) }
+                guard beginsAtEnd(groupID) else { return then(added, true) }
+                guard !seemedLatest else { return then(early, true) }
+                findEnds(for: plan, of: groupID, besides: added, kept: kept) { then($0, true) }
+            }
+        }
+        guard seemedLatest else { return decide(added) }
+        findEnds(for: plan, of: groupID, besides: added, kept: kept, then: decide)
+    }
+
+    private func beginsAtEnd(_ groupID: String) -> Bool {
+        ShareGroupSettings(of: groupID, in: core.image, core.configuration.shares).offsetReset
+            == .latest
+    }
+
+    private func findEnds(
+        for plan: ShareStatePlan, of groupID: String, besides added: Offsets, kept: Offsets,
         then: @escaping @Sendable (Offsets) -> Void
     ) {
-        let settings = ShareGroupSettings(of: groupID, in: core.image, core.configuration.shares)
-        guard settings.offsetReset == .latest else { return then(added) }
-        let kept: Offsets = unstored.withLock { $0.removeValue(forKey: groupID) }?.starts ?? [:]
         let keys = plan.partitions.subtracting(plan.added).keys(of: groupID)
         var known: Offsets = added
         for key in keys { known[key] = kept[key] }

@@ -46,14 +46,11 @@ final class FullFollowers: Sendable {
     }
 
     private func askLeaders() {
-        let storage = core.storage
-        let full = storage.directories.filter {
-            storage.disks.health(of: $0).fault == .full
-        }
+        let full: [Replica] = core.replicasInFullDirectories
         guard !full.isEmpty, awaited.withLock({ $0 == 0 }) else { return }
         let topics = core.image.topics
         var queries = LeaderStarts<Replica>()
-        for replica in full.flatMap({ storage.share(of: $0, in: core.replicas.inUse) }) {
+        for replica in full {
             guard
                 let partition = topics[replica.topicID]?
                     .partition(replica.partition.partition.rawValue),
@@ -66,5 +63,12 @@ final class FullFollowers: Sendable {
             if let start { starts.withLock { $0.append((question, start)) } }
             awaited.withLock { $0 -= 1 }
         }
+    }
+}
+
+extension BrokerCore {
+    var replicasInFullDirectories: [Replica] {
+        storage.directories.filter { storage.disks.health(of: $0).fault == .full }
+            .flatMap { storage.share(of: $0, in: replicas.inUse) }
     }
 }

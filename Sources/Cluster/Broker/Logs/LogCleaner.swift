@@ -17,6 +17,8 @@ private struct Cleaning {
     var postponed: Set<TopicPartition> = []
     /// Whether a log is compacted further than the checkpoint says.
     var isCheckpointDue = false
+    /// Whether the gate has opened, and no thread has woken for that.
+    var isGateOpen: Bool = false
 
     /// Whether a thread may pick this partition now.
     func isFree(_ partition: TopicPartition) -> Bool {
@@ -27,11 +29,12 @@ private struct Cleaning {
 /// Schedules log compaction: each cleaner thread picks the log with the highest dirty ratio.
 ///
 /// Only one thread works on a partition at a time. A log whose compaction fails is postponed until all others have had
-/// their turn, so that it cannot starve them.
+/// their turn, so that it cannot starve them. Each compaction waits for the latest settings (``MetadataGate``).
 package final class LogCleaner: Sendable {
     private let core: BrokerCore
     private let trustedClock: TrustedClock
     private let cleaning = Monitor(Cleaning())
+    private let gate: MetadataGate = MetadataGate()
 
     init(_ core: BrokerCore, trustedClock: TrustedClock) {
         self.core = core
@@ -49,8 +52,16 @@ package final class LogCleaner: Sendable {
         progress: @escaping (Int) -> Void = { _ in }
     ) -> Bool {
         let trustedTime = trustedClock.time(wallTime, at: now.advanced(byMilliseconds: asleepMs))
-        while let replica = takeDirtiest(now: trustedTime) {
-            if compact(replica, now: trustedTime, progress) { return true }
+        let wake: @Sendable () -> Void = { [cleaning] in
+            cleaning.withLock { $0.isGateOpen = true }
+            cleaning.wakeAll()
+        }
+        // An open gate is passed even if nothing is dirty any more, since its answer would be old for a later log.
+        if core.decidesAlone || gate.isOpen || dirtiest(now: trustedTime) != nil {
+            guard let time = gate.pass(at: trustedTime, on: core, wake: wake) else { return false }
+            while let replica = dirtiest(now: time), pause(replica.partition) {
+                if compact(replica, now: time, progress) { return true }
+            }
         }
         cleaning.withLock { $0.postponed = [] }
         return false
@@ -89,7 +100,8 @@ package final class LogCleaner: Sendable {
     /// - Returns: false once the broker stops.
     package func waitForCompaction(milliseconds: Int64) -> Bool {
         let stopping = cleaning.wait(milliseconds: milliseconds) { cleaning -> Bool? in
-            cleaning.isStopping ? true : nil
+            cleaning.isStopping || exchange(&cleaning.isGateOpen, with: false)
+                ? cleaning.isStopping : nil
         }
         return stopping != true
     }
@@ -117,7 +129,7 @@ package final class LogCleaner: Sendable {
     /// Notes that a truncation has lowered the cleaned offset of a log.
     func noteTruncation() { cleaning.withLock { $0.isCheckpointDue = true } }
 
-    private func takeDirtiest(now: Timestamp) -> Replica? {
+    private func dirtiest(now: Timestamp) -> Replica? {
         guard !cleaning.withLock({ $0.isStopping }) else { return nil }
         var dirtiest: (replica: Replica, ratio: Double)?
         for replica in core.replicas.inUse {
@@ -127,8 +139,7 @@ package final class LogCleaner: Sendable {
             else { continue }
             dirtiest = (replica, dirtiness.ratio)
         }
-        guard let replica = dirtiest?.replica else { return nil }
-        return pause(replica.partition) ? replica : nil
+        return dirtiest?.replica
     }
 
     /// Writes the checkpoints of cleaned offsets if any offset has changed.

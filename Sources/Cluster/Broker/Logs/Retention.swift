@@ -5,13 +5,16 @@ import Syscalls
 
 /// The periodic tasks that delete old segments, expire idle producers, and remove the folders of deleted topics.
 ///
-/// Deletion and expiry use the time of ``TrustedClock`` instead of the raw wall clock, which can jump.
+/// Deletion and expiry use the time of ``TrustedClock`` instead of the raw wall clock, which can jump. They
+/// wait for the latest settings (``MetadataGate``), except in a full directory: a node that has no room for metadata
+/// would never get them.
 final class Retention: Sendable {
     private let core: BrokerCore
     private let checkpoints: Checkpoints
     private let cleaner: LogCleaner
-    /// Whether segments can be removed as soon as a sync has ended, so that the next round tries again.
+    /// Whether the next round is to apply retention.
     private let isDue = Lock(false)
+    private let gate: MetadataGate = MetadataGate()
 
     init(_ core: BrokerCore, checkpoints: Checkpoints, cleaner: LogCleaner) {
         self.core = core
@@ -22,22 +25,26 @@ final class Retention: Sendable {
     var tasks: [PeriodicTask] {
         let interval = core.configuration.logs.retentionCheckIntervalMs
         let first = min(core.configuration.logs.initialTaskDelayMs, interval)
+        let expiry: [PeriodicTask] = PeriodicTask.withLatestSettings(
+            of: core, everyMs: core.configuration.transactions.producerExpirationCheckIntervalMs
+        ) { [self] round in
+            if round.trustsStamps { expireProducers(now: round.trustedTime) }
+        }
         return [
-            PeriodicTask(everyMs: interval, first: first) { [self] round in
-                applyRetention(now: round.trustedTime)
+            PeriodicTask(everyMs: interval, first: first) { [self] _ in applySoon() },
+            PeriodicTask { [self] round in
+                guard isDue.withLock({ $0 }), let round = gate.pass(round, on: core) else { return }
+                isDue.withLock { $0 = false }
+                applyRetention(to: core.replicas.all, now: round.trustedTime)
+            },
+            PeriodicTask(everyMs: 1000) { [self] round in
+                guard isDue.withLock({ $0 }) else { return }
+                applyRetention(to: core.replicasInFullDirectories, now: round.trustedTime)
             },
             PeriodicTask(everyMs: interval, first: first) { [self] round in
                 reportFutureTimestamps(now: round.wallTime)
             },
-            PeriodicTask { [self] round in
-                if isDue.take() { applyRetention(now: round.trustedTime) }
-            },
-            PeriodicTask(everyMs: core.configuration.transactions.producerExpirationCheckIntervalMs)
-            {
-                [self] round in
-                if round.trustsStamps { expireProducers(now: round.trustedTime) }
-            },
-        ]
+        ] + expiry
     }
 
     /// Removes the folders of deleted topics in every round.
@@ -60,8 +67,8 @@ final class Retention: Sendable {
     /// Makes the next round apply retention.
     func applySoon() { isDue.withLock { $0 = true } }
 
-    private func applyRetention(now: Timestamp) {
-        for replica in core.replicas.all {
+    private func applyRetention(to replicas: [Replica], now: Timestamp) {
+        for replica in replicas {
             if core.isStopping { return }
             if replica.applyRetention(now: now) { applySoon() }
         }

@@ -124,6 +124,11 @@ package final class QuorumServer: Sendable {
     package func answer(
         _ request: FetchRequest, _ done: @escaping Done<(FetchResponse, FileSlice?)>
     ) {
+        // A fetch of no replica asks how far the log is committed, which a successor would know better.
+        guard max(request.replicaId, request.replicaState.replicaId) >= 0 || !core.mayBeDeposed
+        else {
+            return done((FetchRequest.refusal(.notLeaderOrFollower), nil))
+        }
         pass(request) { [weak self] reply, response in
             guard let self, let reply, case .records(let records) = reply.content,
                 !records.range.isEmpty

@@ -33,7 +33,7 @@ package struct SchedulerRound: Sendable {
     package let now: Instant
     package let wallTime: Timestamp
     /// The time by which the age of things is measured (``RetentionClock``).
-    package let trustedTime: Timestamp
+    package internal(set) var trustedTime: Timestamp
     /// Whether timestamps that the broker has assigned are reliable for expiry (``RetentionClock/hasCaughtUp``).
     let trustsStamps: Bool
     /// Whether the whole process stood still before this round.

@@ -25,6 +25,12 @@ extension RaftNode {
         }
     }
 
+    /// Whether this node leads, and no other can have been elected: a majority has fetched too lately to give it up.
+    package func holdsLease(at moment: Moment) -> Bool {
+        guard case .leader(let leader) = role else { return false }
+        return voters.isOnly(local.key) || moment < leader.lastQuorum + settings.leaseMs
+    }
+
     private var roleDeadline: Moment? {
         switch role {
         case .unattached(let deadline): mayCampaign ? deadline : nil

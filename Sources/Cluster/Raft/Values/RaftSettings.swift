@@ -30,6 +30,11 @@ package struct RaftSettings: Equatable, Sendable {
     /// It is longer than the followers' timeout, which starts later: when they receive a reply.
     package var checkQuorumMs: Int64 { fetchTimeoutMs * 3 / 2 }
 
+    /// A leader knows that it has no successor for this time after the fetches of a majority.
+    ///
+    /// It is shorter than the followers' timeout, which has started before their fetches arrive.
+    var leaseMs: Int64 { fetchTimeoutMs * 3 / 4 }
+
     /// A leader sends BeginQuorumEpoch to voters that have not fetched for this time.
     var beginEpochMs: Int64 { fetchTimeoutMs / 2 }
 

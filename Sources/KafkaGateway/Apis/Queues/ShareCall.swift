@@ -13,7 +13,6 @@ struct ShareCall {
     let queues: QueueService
     let consumer: ShareConsumerID
     let rules: DeliveryRules
-    let offsetReset: ShareOffsetReset
     var context: RequestContext
     private let access: Access?
 
@@ -39,7 +38,6 @@ struct ShareCall {
             ? Int(bitPattern: ObjectIdentifier(connection)) : Int(connection.relay ?? -1)
         consumer = ShareConsumerID(groupID: group, memberID: member, route: route)
         rules = DeliveryRules(settings)
-        offsetReset = settings.offsetReset
     }
 
     /// The bytes of the request that this value keeps in memory.

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterGroups
 import ClusterMetadata
 import ClusterReplication
 import ClusterShares
@@ -129,7 +130,8 @@ struct ShareFetchReading {
                 mayBeReplaced: loop.image.brokers.count > 1, now: loop.now, tell: loop.mailbox)
             if case .needsStart = outcome {
                 _ = replica.progress(tell: loop.mailbox)
-                reader.begin(at: try call.offsetReset.start(in: replica, loop))
+                reader.begin(
+                    at: try reader.partition.settings?.offsetReset.start(in: replica, loop))
             }
             return outcome
         } catch .awaitsTier, .offsetNotAvailable {

@@ -62,6 +62,7 @@ final class TableSync {
     /// Runs all rounds; a long backlog of upserts pauses for `maintenance`.
     func run(with maintenance: inout TableMaintenance) async throws -> Result {
         do {
+            try await catchUpMetadata()
             guard try await findGoals() else { return result }
             var next: Next
             repeat {
@@ -72,6 +73,14 @@ final class TableSync {
             note(error)
         }
         return result
+    }
+
+    /// Waits for the latest settings, since they decide what this sync writes, and what the maintenance after it deletes.
+    private func catchUpMetadata() async throws {
+        guard !lake.broker.decidesAlone else { return }
+        guard try await lake.runner.result(of: { lake.broker.catchUpMetadata($0) }) else {
+            throw LakeError.transient("this broker may lack the latest settings")
+        }
     }
 
     private func note(_ fault: LakeError?) { result.fault = result.fault ?? fault }

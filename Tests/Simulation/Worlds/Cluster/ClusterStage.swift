@@ -24,6 +24,8 @@ final class ClusterStage: Sendable {
         var rates: [Double]
         /// How many milliseconds the wall clock of each node is wrong.
         var errors: [Int64]
+        /// How much later than other messages the metadata log reaches a node.
+        var metadataDelaysMs: [Int: Int64] = [:]
         var listeners: [Listener] = []
         /// The open connections, and some that have ended.
         var connections: [SimulatedConnection] = []

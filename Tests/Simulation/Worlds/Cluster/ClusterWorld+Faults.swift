@@ -42,6 +42,7 @@ extension ClusterWorld {
         if random.happens(rates.clockJump) { turnClock(of: node) }
         if random.happens(rates.voterChange) { removeVoter() }
         refuseCalls(of: node)
+        delayMetadata(of: node)
         changeStore()
     }
 
@@ -56,6 +57,7 @@ extension ClusterWorld {
         try registerSchema()
         try changeLake()
         try changeQueue()
+        subscribeInHaste()
         try disturbBalance()
         try diskless?.takeStep(in: self)
         disturbRelays()
@@ -67,6 +69,7 @@ extension ClusterWorld {
             state.network.restoreLinks()
             state.network.loss = 0
             state.network.lateness = 0
+            state.metadataDelaysMs = [:]
         }
         diskless?.endFaults(in: self)
         store?.spoilUploads(under: "", chance: 0)

@@ -20,6 +20,8 @@ struct QueueClients {
     var consumers: [SimulatedShareConsumer] = []
     /// How many consumers there were.
     var count = 0
+    /// Other groups, which have subscribed right after a change of their settings.
+    var hastyGroups: [String] = []
 }
 
 /// Share consumers that come, pause and crash (SH1 to SH4).
@@ -85,10 +87,13 @@ extension ClusterWorld {
         for consumer in queue.consumers { consumer.isDiligent = true }
         let lags = Lock<[Int64]>([])
         try wait("the share group keeps the lags \(lags.withLock { $0 })", breaking: "SH3") {
-            askForLags(of: queue) { found in lags.withLock { $0 = found } }
+            askForOffsets(of: QueueClients.group, at: queue.coordinators) { found in
+                lags.withLock { $0 = found?.map(\.lag) ?? [] }
+            }
             return lags.withLock { $0 == [0, 0, 0, 0] }
         }
         for consumer in queue.consumers { consumer.end(isNoticed: true) }
+        try checkHastyGroups(of: queue)
         let committed = zip(queue.topics, [clients.readers[0], transactions.reader]).flatMap {
             topic, reader in
             zip(topic.partitions, reader.records).flatMap { partition, records in
@@ -106,15 +111,21 @@ extension ClusterWorld {
         )
     }
 
-    private func askForLags(of queue: QueueClients, _ done: @escaping @Sendable ([Int64]) -> Void) {
+    /// `done` gets nil if no coordinator answers.
+    func askForOffsets(
+        of groupID: String, at coordinators: SharedTopic,
+        _ done:
+            @escaping @Sendable ([DescribeShareGroupOffsetsResponse.Groups.Topics.Partitions]?) ->
+            Void
+    ) {
         var group = DescribeShareGroupOffsetsRequest.Groups()
-        group.groupId = QueueClients.group
+        group.groupId = groupID
         group.topics = nil
         var request = DescribeShareGroupOffsetsRequest()
         request.groups = [group]
-        stage.findLeader(of: 0, of: queue.coordinators) { [stage, request] route in
+        stage.findLeader(of: 0, of: coordinators) { [stage, request] route in
             stage.request(request, to: route?.address) {
-                done($0?.groups.flatMap(\.topics).flatMap(\.partitions).map(\.lag) ?? [])
+                done($0?.groups.first { $0.errorCode == 0 }?.topics.flatMap(\.partitions))
             }
         }
     }

@@ -29,6 +29,7 @@ internal import Telemetry
 /// - `ClusterWorld+Faults`: what befalls the nodes
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
 /// - `ClusterWorld+Refusals`: calls that disks refuse
+/// - `ClusterWorld+LateMetadata`: nodes that hear of changes late
 /// - `ClusterWorld+Voters`: changes of the voters
 /// - `Operator`: procedures of the manual, with every other seed
 /// - `ClusterWorld+Health`, `ClusterWorld+Settling`: what returns when the faults end
@@ -56,6 +57,8 @@ package final class ClusterWorld: SeededWorld {
     var hasDamagedFile = false
     /// Chooses the calls that disks refuse, with some seeds.
     var refusals: SeededGenerator?
+    /// Chooses the nodes whose metadata is late, with some seeds.
+    var lateness: SeededGenerator?
     var clients: RecordClients?
     var committer: SimulatedCommitter?
     let hasRenewedTopic: Bool
@@ -121,6 +124,7 @@ package final class ClusterWorld: SeededWorld {
         journal = Journal.Limits(forSeed: seed)
         hasKeys = workload.happens(0.3) && !hasZones
         refusals = workload.happens(0.3) ? workload : nil
+        lateness = workload.happens(hasQueues ? 0.7 : 0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
         if isSmall { settings.shortenTimeouts() }

@@ -42,6 +42,13 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         if line.purpose.isExclusive, slot.current?.isAwaitingReply == true { slot.current?.close() }
         let connection = slot.connection(to: address)
         connection.check = PeerCheck(of: line.end, clusterID: clusterID)
+        let delayMs: Int64 = stage.state.withLock { $0.metadataDelaysMs[origin.machine ?? -1] ?? 0 }
+        if delayMs > 0, line.purpose == .quorum, request is FetchRequest {
+            return connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs) {
+                [stage, origin] result in
+                stage.add(origin.event { _ in completion(result) }, after: delayMs * 1_000)
+            }
+        }
         guard let relayed = request as? RelayRequest else {
             return connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
         }
