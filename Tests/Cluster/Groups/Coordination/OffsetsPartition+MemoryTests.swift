@@ -46,9 +46,10 @@ import Testing
         #expect(kept > 10 * 150)
         try world.commit(6, of: 3)
         #expect(entered(world) == kept)
+        let unwritten = try #require(world.partition.rebalances["g"]).byteCount
         world.broker.settle()
         try world.restart()
-        #expect(entered(world) == kept)
+        #expect(entered(world) == kept - unwritten)
         _ = try world.partition.delete("g", wallTime: world.broker.now)
         #expect(entered(world) == 0)
     }
@@ -93,7 +94,9 @@ import Testing
             }
         }
         #expect(3...9 ~= joined)
-        #expect(entered(world) <= (16 << 10) / 5 * 4)
+        // The first rebalance of a group is noted when the group is admitted.
+        let last = try #require(world.partition.rebalances["group-\(joined - 1)"])
+        #expect(entered(world) - last.byteCount <= (16 << 10) / 5 * 4)
         #expect(try world.partition.list().count == joined + 1)
         try join(world, "m", to: "g", as: "m-1", bytes: 1500)
         #expect(throws: GroupError.memoryFull) {
