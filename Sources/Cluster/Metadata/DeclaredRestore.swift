@@ -16,7 +16,7 @@ package struct DeclaredRestore: Sendable, Equatable {
     /// More leader epochs than a partition is expected to have had since a backup.
     private static let unknownEpochs: Int64 = 100_000
     /// The beginning of 2026, in seconds.
-    private static let firstSecond: Int64 = 1_767_225_600
+    static let firstSecond: Int64 = 1_767_225_600
 
     package init(offset: Offset, epoch: LeaderEpoch) {
         self.offset = offset
@@ -43,8 +43,13 @@ package struct DeclaredRestore: Sendable, Equatable {
     ///
     /// It rises with the clock, because the same backup may have been restored before.
     package static func epoch(after image: MetadataImage, now: Timestamp) -> LeaderEpoch {
+        epoch(after: Array(image.topics.all), now: now)
+    }
+
+    /// The same for the partitions of some topics.
+    package static func epoch(after topics: [TopicImage], now: Timestamp) -> LeaderEpoch {
         var highest = LeaderEpoch.none
-        for topic in image.topics.all {
+        for topic in topics {
             for partition in topic.partitions { highest = max(highest, partition.leaderEpoch) }
         }
         let seconds = min(now.rawValue / 1000 - firstSecond, Int64(Int32.max / 2))

@@ -1,4 +1,5 @@
 import KafkaMessages
+package import Syscalls
 
 /// The topic of the schema registry.
 ///
@@ -31,6 +32,15 @@ package enum SchemasTopic {
     /// The record that counts one loss more than an image has.
     package static func loss(after image: MetadataImage) -> MetadataRecord {
         .config(ConfigRecord(.cluster, name: lossesKey, value: "\(losses(in: image) &+ 1)"))
+    }
+
+    /// The record that counts the loss of what another cluster had not yet passed on.
+    ///
+    /// The copied topic may hold that cluster's count. This one is negative and taken from the clock, so that it differs.
+    package static func failover(at now: Timestamp) -> MetadataRecord {
+        let seconds: Int64 = max(1, now.rawValue / 1000 - DeclaredRestore.firstSecond)
+        return .config(
+            ConfigRecord(.cluster, name: lossesKey, value: "\(Int32(clamping: -seconds))"))
     }
 
     /// Whether a record deletes the topic, gives it a leader that may lack records, or lets its records expire.

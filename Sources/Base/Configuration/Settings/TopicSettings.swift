@@ -168,7 +168,7 @@ package enum TopicSettings {
         ),
         Setting(
             "strom.mirror", .boolean, "false", update: .clusterWide,
-            "If true, the topic is a copy of one in another cluster. Only strom mirror writes to it."
+            "If true, the topic is a copy of one in another cluster. Only strom mirror writes to it. Only a new topic can become a copy. Setting it to false opens the topic as after a failover."
         ),
         Setting(
             "strom.mirror.topic.id", .string, "", update: .clusterWide,

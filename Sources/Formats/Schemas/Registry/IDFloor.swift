@@ -34,7 +34,9 @@ struct IDFloor: Sendable {
     func id(above known: [Subject: Int32]) -> Int32 {
         guard mustRise else { return recorded.id }
         let highest = known.values.reduce(recorded.id, max)
-        let steps = max(Int64(losses) - Int64(recorded.losses), 1)
+        // A negative count is that of a failover, and cannot be compared with one that began at 0.
+        let isComparable: Bool = (losses < 0) == (recorded.losses < 0)
+        let steps = isComparable ? max(Int64(losses) - Int64(recorded.losses), 1) : 1
         // Fibonacci hashing spreads even times that are close together over eight million ids.
         let extra: Int64 = (timeMs &* 5_184_445) & (1 << 23 - 1)
         return highest + Int32(min(steps * Self.step + extra, Int64(Int32.max - highest) / 2))
