@@ -64,6 +64,8 @@ package struct NodeAlert: Sendable, Equatable {
         case failingMerge
         /// A new partition of a rescaling cannot copy its keys.
         case failingRescaling
+        /// No `strom mirror` feeds a copied topic, or its copying keeps failing.
+        case staleCopy
         /// A share group cannot write its dead letters or its state.
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.

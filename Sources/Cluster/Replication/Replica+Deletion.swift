@@ -9,13 +9,18 @@ extension Replica {
     /// Moves the log's start up to `offset`, or to the high watermark where it is nil.
     ///
     /// The records are gone for readers on return. They stay gone once ``isStartDurable(at:)``.
+    /// With `followsSource`, a mirror deletes what the other cluster has deleted, whatever its own settings keep.
     ///
     /// - Returns: the new start.
-    package func deleteRecords(before offset: Offset?) throws(ReplicaError) -> Offset {
+    package func deleteRecords(
+        before offset: Offset?, followsSource: Bool = false
+    ) throws(ReplicaError) -> Offset {
         let (start, loops) = try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
             try state.checkWritable(by: .coordinator)
-            try state.raiseStart(to: offset ?? state.highWatermark)
+            try state.raiseStart(
+                to: offset ?? state.highWatermark,
+                isForced: followsSource && state.configuration.isMirror)
             return (state.startOffset, state.takeWatchers())
         }
         requestSync()
@@ -112,9 +117,9 @@ extension Replica.State {
         }
     }
 
-    fileprivate mutating func raiseStart(to goal: Offset) throws(ReplicaError) {
+    fileprivate mutating func raiseStart(to goal: Offset, isForced: Bool) throws(ReplicaError) {
         let policy = configuration.cleanupPolicy
-        guard policy.contains(.delete) || !policy.contains(.compact) else {
+        guard isForced || policy.contains(.delete) || !policy.contains(.compact) else {
             throw .policyViolation
         }
         guard goal >= .zero, goal <= highWatermark else {
@@ -122,7 +127,9 @@ extension Replica.State {
         }
         guard let log, goal > startOffset else { return }
         // An input keeps the changes that its table lacks.
-        guard configuration.mergeInput == nil || goal <= mergedEnd else { throw .policyViolation }
+        guard isForced || configuration.mergeInput == nil || goal <= mergedEnd else {
+            throw .policyViolation
+        }
         recordedStart = max(recordedStart, goal)
         try deleteRecords(before: goal, of: log)
     }

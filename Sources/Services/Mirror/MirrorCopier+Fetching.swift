@@ -1,6 +1,7 @@
 import Bytes
 import ClusterBroker
 import ClusterReplication
+import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -11,10 +12,17 @@ import Telemetry
 
 /// The requests to the other cluster.
 extension MirrorCopier {
-    /// How long a partition is paused that has no new records, and one that has failed.
-    private static let backoffMs: (idle: Int64, failed: Int64) = (500, 1000)
+    /// How long a partition is paused that has no new records, one that has failed, and one with a harmful gap.
+    private static let backoffMs: (idle: Int64, failed: Int64, gap: Int64) = (500, 1000, 3_600_000)
     /// How long an append waits for descriptors; syncs that free them take far less.
     private static let maxDescriptorWaitMs: Int64 = 5000
+
+    /// Where and when a response was asked for.
+    private struct Origin {
+        let client: KafkaClient
+        let leader: Int32
+        let time: Instant
+    }
 
     /// Fetches the next batches of the partitions, and appends them.
     func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
@@ -28,6 +36,8 @@ extension MirrorCopier {
         let byLeader = Dictionary(grouping: copies) { originals[$0.key]?.leader }
         for case (let leader?, let copies) in byLeader {
             do throws(ClientError) {
+                let origin: Origin = Origin(
+                    client: client, leader: leader, time: broker.core.clock())
                 var fetched = try client.fetchBatches(
                     copies.map(\.position), maxBytes: maxBytes / byLeader.count + 1, at: leader)
                 let byteCount = fetched.frame.capacity
@@ -35,7 +45,7 @@ extension MirrorCopier {
                 defer { memory.enter(-byteCount) }
                 for copy in copies {
                     try awaitDescriptors(for: copy)
-                    take(copy, from: &fetched, client)
+                    take(copy, from: &fetched, origin)
                 }
             } catch {
                 // Paused partitions would not notice that their leader has restarted.
@@ -97,13 +107,15 @@ extension MirrorCopier {
     }
 
     /// Takes what the other cluster has answered for a partition.
-    private func take(_ copy: Copy, from fetched: inout FetchedBatches, _ client: KafkaClient) {
+    private func take(_ copy: Copy, from fetched: inout FetchedBatches, _ origin: Origin) {
         do throws(ClientError) {
             guard var part = fetched.parts[copy.position.partition] else {
                 if fetched.isThrottled { return }
                 throw copy.refusal(.unknownServerError, "The other cluster has left it out.")
             }
-            guard part.code != .offsetOutOfRange else { return try passDeleted(copy, client) }
+            guard part.code != .offsetOutOfRange else {
+                return try passDeleted(copy, origin.client)
+            }
             guard part.code == .none else { throw copy.refusal(part.code) }
             if part.end == copy.position.offset, part.end < copy.status.endOffset {
                 throw copy.refusalAsLonger
@@ -118,12 +130,13 @@ extension MirrorCopier {
                     job.throttle.take(first.byteCount)
                 }
             }
+            guard try passesGaps(in: part, fetched.frame.bytes, of: copy, origin) else { return }
             try append(part, in: &fetched.frame, to: copy)
             // Without batches it waits only if no other partition has filled the response.
             if part.batches.isEmpty, part.end <= copy.position.offset || fetched.isEmpty {
                 pause(copy, forMs: Self.backoffMs.idle)
             }
-            note(part, of: copy)
+            note(part, of: copy, origin)
         } catch {
             fail([copy], error)
         }
@@ -145,6 +158,52 @@ extension MirrorCopier {
         originals[copy.key]?.epoch = epoch
         originals[copy.key]?.isCompared = true
         return true
+    }
+
+    /// Whether the copy loses nothing by the records that the source has removed before and between these batches.
+    private func passesGaps(
+        in part: FetchedBatches.Part, _ frame: RawSpan, of copy: Copy, _ origin: Origin
+    ) throws(ClientError) -> Bool {
+        let batches: RawSpan = frame.extracting(part.batches)
+        let name: PartitionName = copy.position.partition
+        let end: Offset = copy.status.endOffset
+        let isDeleted: Bool = copy.position.offset > end
+        let isCompacted: Bool = batches.lacksRecords(from: end)
+        var known: GapClearance? = originals[copy.key]?.clearance
+        if try known?.take(batches, of: name) == false { known = nil }
+        originals[copy.key]?.clearance = known
+        let holds: Bool? = known?.holds(
+            at: broker.core.clock(), for: origin.leader,
+            retentionMs: copy.replica.configuration.deleteRetentionMs)
+        guard end > .zero, isDeleted || isCompacted && holds != true else { return true }
+        job.note(copy.key, copied: copy.status.highWatermark, of: part.end, failure: nil)
+        let check: GapCheck = GapCheck(
+            copy: copy, source: origin.client, leader: origin.leader, start: part.start,
+            memory: memory, proceed: awaitRate)
+        switch try check.run(fetched: origin.time, now: broker.core.wallTime) {
+        case .clear(var clearance):
+            let isComplete: Bool = try clearance.take(batches, of: name)
+            originals[copy.key]?.clearance = isComplete ? clearance : nil
+            return isComplete
+        case .lacks(let what):
+            let message: String =
+                "The other cluster has removed \(what). Delete the copy to have it copied anew."
+            fail([copy], copy.refusal(.offsetOutOfRange, message))
+            pause(copy, forMs: Self.backoffMs.gap)
+            return false
+        }
+    }
+
+    /// Counts bytes from the source, and waits until the rate allows more; false if the job has ended.
+    private func awaitRate(after byteCount: Int) -> Bool {
+        job.count(byteCount)
+        while let rate = job.assignment(at: broker.core.clock())?.bytesPerSecond {
+            if job.throttle.allows(rate: rate > 0 ? rate : .max, at: broker.core.clock()) {
+                return true
+            }
+            Thread.sleep(milliseconds: Self.sleepMs.rate)
+        }
+        return false
     }
 
     private func append(
@@ -171,8 +230,12 @@ extension MirrorCopier {
         }
     }
 
-    private func note(_ part: FetchedBatches.Part, of copy: Copy) {
+    private func note(_ part: FetchedBatches.Part, of copy: Copy, _ origin: Origin) {
         guard var original = originals[copy.key] else { return }
+        if copy.status.endOffset == .zero || copy.replica.status.endOffset >= part.end {
+            original.clearance = GapClearance(since: origin.time, leader: origin.leader)
+        }
+        original.goal = original.goal ?? (part.end, origin.time)
         original.start = max(original.start, part.start)
         original.end = part.end
         original.failure = nil
@@ -208,7 +271,7 @@ extension MirrorCopier {
 }
 
 extension MirrorCopier.Copy {
-    fileprivate func refusal(_ code: ErrorCode, _ message: String? = nil) -> ClientError {
+    func refusal(_ code: ErrorCode, _ message: String? = nil) -> ClientError {
         let partition = position.partition
         return .refused(
             code, subject: "partition \(partition.index) of \(partition.topic)", message: message)
@@ -249,7 +312,7 @@ extension MirrorCopier.Copy {
     }
 
     /// Says why the replica does not take records.
-    fileprivate func refusal(_ error: ReplicaError) -> ClientError {
+    func refusal(_ error: ReplicaError) -> ClientError {
         switch error {
         case .policyViolation: refusal(.policyViolation, "The topic is no copy any more.")
         case .notEnoughReplicas: refusal(.notEnoughReplicas, "Too few copies are in sync.")

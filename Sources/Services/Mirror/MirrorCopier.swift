@@ -19,6 +19,8 @@ import Telemetry
 /// first, after a failure and in a new leader epoch of the source, the fetch begins at the copy's last batch. Nothing is
 /// appended if the source has another batch there.
 ///
+/// The source may also remove records before they are copied. Batches after such a gap need a ``GapCheck``.
+///
 /// `MirrorCopier+Fetching` talks to the source cluster.
 final class MirrorCopier {
     let job: MirrorJob
@@ -45,6 +47,9 @@ final class MirrorCopier {
         var isCompared = false
         /// The source's leader epoch with which the next response is expected to begin.
         var epoch: LeaderEpoch?
+        var clearance: GapClearance?
+        /// An end of the source that the copy has yet to commit, and when the source had it.
+        var goal: (end: Offset, time: Instant)?
     }
 
     /// A partition that is fetched in this round.
@@ -56,7 +61,7 @@ final class MirrorCopier {
     }
 
     /// How long the thread sleeps when it has no work, when it is throttled, and additionally while it awaits a commit.
-    private static let sleepMs = (idle: 250, rate: 50, commit: 2)
+    static let sleepMs = (idle: 250, rate: 50, commit: 2)
     /// A fetch asks for at most this many bytes, which bounds the memory of a response.
     private static let fetchBytes: Int64 = 4 << 20
 
@@ -110,6 +115,10 @@ final class MirrorCopier {
             var original = originals[key] ?? Original()
             trim(replica, status, to: original.start)
             job.note(key, copied: status.highWatermark, of: original.end, failure: original.failure)
+            if let goal = original.goal, status.highWatermark >= goal.end {
+                job.note(key, hasAllUntil: goal.time)
+                original.goal = nil
+            }
             // A new leader may have less than was appended before.
             original.awaited = min(original.awaited, status.endOffset)
             led[key] = original
@@ -148,11 +157,9 @@ final class MirrorCopier {
     }
 
     /// Deletes the records that the other cluster has deleted.
-    ///
-    /// A compacted topic refuses that, and keeps all keys.
     private func trim(_ replica: Replica, _ status: Replica.Status, to start: Offset) {
         let goal = min(start, status.highWatermark)
         guard goal > status.startOffset, replica.configuration.isMirror else { return }
-        _ = try? broker.checkpoints.deleteRecords(of: replica, before: goal)
+        _ = try? broker.checkpoints.deleteRecords(of: replica, before: goal, followsSource: true)
     }
 }

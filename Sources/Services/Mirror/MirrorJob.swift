@@ -21,6 +21,8 @@ final class MirrorJob: Sendable {
         /// Nil once the job has ended.
         var expiry: Instant?
         var entries: [PartitionKey: Report.Partitions] = [:]
+        /// The copies have all that their originals had at these times.
+        var completeAt: [PartitionKey: Instant] = [:]
         /// What was copied since the last report.
         var byteCount: Int64 = 0
 
@@ -72,7 +74,33 @@ final class MirrorJob: Sendable {
     }
 
     /// Reports a partition no more: another broker leads it.
-    func forget(_ key: PartitionKey) { state.withLock { $0.entries[key] = nil } }
+    func forget(_ key: PartitionKey) {
+        state.withLock { state in
+            state.entries[key] = nil
+            state.completeAt[key] = nil
+        }
+    }
+
+    /// Notes that a partition has committed all that its original had at a time.
+    func note(_ key: PartitionKey, hasAllUntil time: Instant) {
+        state.withLock { $0.completeAt[key] = time }
+    }
+
+    /// What is known of the partitions that are assigned; nothing once the job has ended.
+    func feeds(at now: Instant) -> [PartitionKey: CopyLags.Feed] {
+        state.withLock { state in
+            guard state.isRunning(at: now) else { return [:] }
+            var feeds: [PartitionKey: CopyLags.Feed] = [:]
+            for (key, entry) in state.entries {
+                feeds[key] = CopyLags.Feed(
+                    completeAt: state.completeAt[key],
+                    offsets: entry.sourceEndOffset < 0
+                        ? nil : max(0, entry.sourceEndOffset - entry.copiedOffset),
+                    failure: entry.errorMessage)
+            }
+            return feeds
+        }
+    }
 
     func count(_ byteCount: Int) {
         throttle.take(byteCount)

@@ -2,9 +2,12 @@ import Bytes
 package import ClusterBroker
 package import KafkaMessages
 import KafkaProtocol
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
 import Scheduling
 import Syscalls
-import Telemetry
+package import Telemetry
 
 /// Copies partitions from another cluster; each is fetched by its leader in this one (decision 9).
 ///
@@ -16,15 +19,21 @@ package final class MirrorService: Service {
     private let log: Log
     /// The responses of the other cluster that the copiers hold.
     private let memory: ServiceAccount
+    private let alerts: NodeAlerts
+    /// Nil until this broker has a replica of a copy.
+    private let lags: Lock<CopyLags?> = Lock(nil)
 
     /// How many commands can have this broker copy at a time.
     private static let maxMirrors = 16
 
     /// The service of every broker.
-    package static var factory: ServiceFactory { ServiceFactory { MirrorService($0) } }
+    package static var factory: ServiceFactory {
+        ServiceFactory(metrics: CopyLags.metrics) { MirrorService($0) }
+    }
 
     private init(_ context: ServiceContext) {
         log = context.log
+        alerts = context.alerts
         memory = context.memory.openAccount("mirror")
     }
 
@@ -75,6 +84,62 @@ package final class MirrorService: Service {
     private func forget(_ job: MirrorJob, _ id: Uuid) {
         job.end()
         jobs.withLock { if $0[id] === job { $0[id] = nil } }
+    }
+
+    /// Brings the lags up to date, and returns them; nil on a broker that has had no copy.
+    private func measureLags(on broker: BrokerCore, at now: Instant) -> CopyLags? {
+        guard lags.withLock({ $0 != nil }) else { return nil }
+        var copies: [PartitionKey: String] = [:]
+        for topic in broker.image.topics.all {
+            for (index, partition) in topic.partitions.enumerated()
+            where partition.leader == broker.nodeID
+                && broker.replica(of: topic.id, Int32(index))?.configuration.isMirror == true
+            {
+                copies[PartitionKey(topic: topic.id, partition: Int32(index))] = topic.name
+            }
+        }
+        var feeds: [PartitionKey: CopyLags.Feed] = [:]
+        for job in jobs.withLock({ Array($0.values) }) {
+            feeds.merge(job.feeds(at: now)) { $0.failure == nil ? $0 : $1 }
+        }
+        return lags.withLock { [copies, feeds] lags in
+            lags?.update(copies, feeds: feeds, at: now)
+            return lags
+        }
+    }
+
+    // MARK: Service
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {
+        if configuration.isMirror { lags.withLock { $0 = $0 ?? CopyLags() } }
+    }
+
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 2000) { [self] round in
+                guard let found = measureLags(on: broker, at: round.now)?.alerts(at: round.now)
+                else { return }
+                let topics: Set<String> = Set(found.map(\.subject))
+                for alert in alerts.all(of: .staleCopy) where !topics.contains(alert.subject) {
+                    alerts.clear(.staleCopy, subject: alert.subject)
+                }
+                for alert in found where alerts.raise(alert) {
+                    log.warning("\(alert.problem). \(alert.advice)")
+                }
+            }
+        ]
+    }
+
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
+        let now: Instant = broker.clock()
+        let figures = measureLags(on: broker, at: now)?.figures(at: now) ?? []
+        for (index, metric) in CopyLags.metrics.enumerated() {
+            page.begin(metric)
+            for (topic, values) in figures { page.sample(topic, value: values[index]) }
+        }
     }
 
     /// Ends all jobs; their copiers end after their present fetch.

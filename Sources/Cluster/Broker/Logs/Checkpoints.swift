@@ -56,9 +56,9 @@ package final class Checkpoints: Sendable {
     ///
     /// Before responding, the caller waits with ``Replica/watch(durableStartBefore:tell:)`` for the returned offset.
     package func deleteRecords(
-        of replica: Replica, before offset: Offset?
+        of replica: Replica, before offset: Offset?, followsSource: Bool = false
     ) throws(ReplicaError) -> Offset {
-        let start = try replica.deleteRecords(before: offset)
+        let start = try replica.deleteRecords(before: offset, followsSource: followsSource)
         if !replica.isStartDurable(at: start) {
             core.storage.directory(of: replica)?.starts.withLock { $0.isDue = true }
             core.signal.wake()
