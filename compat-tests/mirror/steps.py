@@ -2,13 +2,14 @@
 
 import json
 import pathlib
+import subprocess
 from contextlib import contextmanager
 from functools import partial
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource
 from lib import commands
-from lib.strom import Broker
+from lib.strom import Broker, binary
 
 strom = partial(commands.said, seconds=120)
 
@@ -29,6 +30,28 @@ def catch_up(source, target, *topics, succeeds=True):
     return strom("mirror", "--from", source, "--until-caught-up", *topics, to=target, succeeds=succeeds)
 
 
+@contextmanager
+def mirroring(source, target, *options):
+    with subprocess.Popen([binary(), "mirror", "--from", source, "-b", target, "--json", *options],
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as running:
+        try:
+            yield running
+        finally:
+            running.kill()
+
+
+def fill(source, count):
+    strom("perf", "produce", "t", "--count", str(count), "--size", "1000", to=source)
+
+
+def copy(source, target, *words, code=0):
+    return commands.strom(target, "mirror", "--from", source.bootstrap, "--until-caught-up", "--strict", *words, code=code)
+
+
+def finish(source, target, *words, code=0):
+    return commands.strom(target, "mirror", "finish", "--from", source.bootstrap, "--strict", *words, code=code)
+
+
 def refusal_to_finish(source, target):
     return strom("mirror", "finish", "--from", source, to=target, succeeds=False)
 
@@ -40,10 +63,10 @@ def write(cluster, count):
         producer.flush()
 
 
-def edges(cluster):
+def edges(cluster, topic="t"):
     with Consumer({"bootstrap.servers": cluster, "group.id": "reader"}) as consumer:
-        assert "t" in consumer.list_topics(timeout=5).topics
-        return consumer.get_watermark_offsets(TopicPartition("t", 0), 5)
+        assert topic in consumer.list_topics(timeout=5).topics
+        return consumer.get_watermark_offsets(TopicPartition(topic, 0), 5)
 
 
 def setting(cluster, name):

@@ -15,15 +15,7 @@ from lib.members import streams_member
 from lib.strom import Broker, binary
 
 from .rights import PROTECTED, admin, mirror, protected_source
-from .steps import edges, write
-
-
-def copy(source, target, *words, code=0):
-    return strom(target, "mirror", "--from", source.bootstrap, "--until-caught-up", "--strict", *words, code=code)
-
-
-def finish(source, target, *words, code=0):
-    return strom(target, "mirror", "finish", "--from", source.bootstrap, "--strict", *words, code=code)
+from .steps import copy, edges, finish, write
 
 
 def finish_anyway(source, target, *words):

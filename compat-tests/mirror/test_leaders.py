@@ -1,28 +1,12 @@
 """The leaders of the copy fetch the records."""
 
 import signal
-import subprocess
 import time
-from contextlib import contextmanager
 
+from confluent_kafka.admin import AdminClient
 from lib.cluster import Cluster, until
-from lib.strom import binary
 
-from .steps import catch_up, copiers, edges, last_report, pair, refusal_to_finish, strom, write
-
-
-@contextmanager
-def mirroring(source, target, *options):
-    with subprocess.Popen([binary(), "mirror", "--from", source, "-b", target, "--json", *options],
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as running:
-        try:
-            yield running
-        finally:
-            running.kill()
-
-
-def fill(source, count):
-    strom("perf", "produce", "t", "--count", str(count), "--size", "1000", to=source)
+from .steps import catch_up, copiers, edges, fill, last_report, mirroring, pair, refusal_to_finish, strom, write
 
 
 def records(cluster):
@@ -72,9 +56,11 @@ def test_refused_by_the_source():
     with pair() as (source, target):
         write(source, 3)
         catch_up(source, target)
-        strom("config", "set", "--topic", "t", "strom.mirror=false", to=target)
-        write(target, 1)
-        strom("config", "set", "--topic", "t", "strom.mirror=true", to=target)
+        # As with a Kafka that has no topic ids.
+        strom("config", "delete", "--topic", "t", "strom.mirror.topic.id", to=target)
+        admin = AdminClient({"bootstrap.servers": source})
+        admin.delete_topics(["t"])["t"].result(20)
+        strom("topic", "create", "t", to=source)
         told = catch_up(source, target, "--timeout", "2", succeeds=False)
         assert "broker 1 cannot copy" in told and "more records" in told, told
         assert "longer than the original" in refusal_to_finish(source, target)

@@ -22,6 +22,15 @@ package struct QueueState: Equatable, Sendable {
         self.runs = runs
     }
 
+    /// Whether it starts later than `other`, or starts at the same offset and is done with more records.
+    package func isAhead(of other: QueueState) -> Bool {
+        (start, doneCount) > (other.start, other.doneCount)
+    }
+
+    private var doneCount: Int64 {
+        runs.filter(\.isDone).reduce(0) { $0 &+ $1.last &- $1.first &+ 1 }
+    }
+
     /// The state of the records before an offset, in its shortest form, so that states of equal meaning are equal.
     package func shortened(before end: Int64 = .max) -> QueueState {
         var result = QueueState(start: min(start, end))

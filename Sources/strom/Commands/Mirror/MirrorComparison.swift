@@ -14,17 +14,58 @@ struct MirrorComparison {
     let target: KafkaClient
 
     /// Compares the offsets of groups in these partitions.
-    func offsets(in partitions: [PartitionName]) -> [String] {
-        guard !partitions.isEmpty else { return [] }
-        return MirrorSide.gaps(or: "offsets of groups are not compared") { () throws(ClientError) in
+    func offsets(in partitions: [PartitionName]) -> MirrorGaps {
+        var gaps: MirrorGaps = MirrorGaps()
+        guard !partitions.isEmpty else { return gaps }
+        let topics: Set<String> = Set(partitions.map(\.topic))
+        gaps.add(or: "offsets of groups are not compared") { () throws(ClientError) in
             let ends = try target.offsets(.end, of: partitions)
-            return try source.groups().filter { !$0.isShare }.flatMap { group in
-                MirrorSide.gaps(or: "offsets of group \(group.id) are not compared") {
+            var found: MirrorGaps = MirrorGaps()
+            for group in try source.groups() where !group.isShare {
+                found.add(or: "offsets of group \(group.id) are not compared") {
                     () throws(ClientError) in
-                    try MirroredOffsets(of: group.id, from: source, to: target) { ends[$0]?.offset }
-                        .gaps(copying: false)
+                    try MirroredOffsets(of: group.id, in: topics, from: source)
+                        .compare(with: target) { ends[$0]?.offset }
                 }
             }
+            return found
+        }
+        return gaps
+    }
+
+    /// Compares the share groups of these topics.
+    func queues(of topics: [String]) -> MirrorGaps {
+        let queues = MirroredQueues(
+            source: source, target: target, topics: Set(topics), overview: nil)
+        var gaps: MirrorGaps = MirrorGaps()
+        gaps.add(or: "share groups are not compared") { () throws(ClientError) in
+            var found: MirrorGaps = MirrorGaps()
+            for stored in queues.read(try source.groups(), noting: &found) {
+                found.add(or: "share group \(stored.group) is not compared") {
+                    () throws(ClientError) in
+                    var copied: [PartitionName: QueueState] = [:]
+                    return try queues.follow(stored, copied: &copied)
+                }
+            }
+            return found
+        }
+        return gaps
+    }
+
+    /// Names the settings in which these copies would behave differently from their originals.
+    func settings(of topics: [String]) -> [String] {
+        MirrorSide.gaps(or: "the settings of topics are not compared") { () throws(ClientError) in
+            let originals = try source.topicsByName()
+            var gaps: [String] = []
+            for topic in topics where originals[topic]?.isMergeInput == false {
+                let changes = try MirroredSettings(of: topic, in: source) { _ in }
+                    .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }
+                guard !changes.isEmpty else { continue }
+                gaps.append(
+                    "topic \(topic) differs from its original in \(changes.map(\.key).joined(separator: ", ")); "
+                        + "`strom mirror` copies settings")
+            }
+            return gaps
         }
     }
 

@@ -21,6 +21,10 @@ struct MirrorFinish: ParsableCommand {
             It ends when every leader takes writes, and has aborted the transactions that
             were copied while open. If it is interrupted, run it again.
 
+            --force is for a failover. The cluster then skips the schema ids, producer
+            ids and leader epochs that the other one may have given. The command lists
+            the transactions that it aborts although another partition has their commit.
+
             EXAMPLES
               strom mirror finish --from kafka:9092
               strom mirror finish --from kafka:9092 orders --force
@@ -35,6 +39,9 @@ struct MirrorFinish: ParsableCommand {
 
     private static let copying = "`strom mirror --until-caught-up` with the same options"
 
+    /// How long a forced finish waits for one answer of the other cluster.
+    private static let forcedTimeoutMs: Int64 = 3000
+
     func run() throws {
         let target = try options.client()
         let copies = try copies(target)
@@ -48,16 +55,18 @@ struct MirrorFinish: ParsableCommand {
         let closed = copies.filter(\.mark.isClosed)
         let access = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
         let compares = !force && !closed.isEmpty
-        let source = compares ? try access.connected() : try? access.connected()
+        let source: KafkaClient? =
+            force
+            ? try sourceIfAlive() : compares ? try access.connected() : try? access.connected()
         if let source, compares {
             try checkTopics(closed.map(\.name), source, target)
             try check(closed.flatMap(\.partitions), source, target)
         }
         let comparison = source.map { MirrorComparison(source: $0, target: target) }
         var records = force ? [] : try comparison?.records(of: copies) ?? []
-        let offsets = comparison?.offsets(in: closed.flatMap(\.partitions)) ?? []
         let names = closed.map(\.name)
         let validation = source.map { MirroredValidation(of: names, source: $0, target: target) }
+        let offsets = comparison?.offsets(in: closed.flatMap(\.partitions)) ?? MirrorGaps()
         var gaps =
             source.map {
                 MirroredProtections(source: $0, target: target).gaps(of: copies.map(\.name))
@@ -65,37 +74,49 @@ struct MirrorFinish: ParsableCommand {
                 "the old cluster does not answer, so its ACLs, quotas and schema validation are not compared"
             ]
         gaps += validation?.gaps ?? []
-        let queues = source.map { compareQueues(of: names, $0, target) } ?? MirroredQueues.Gaps()
-        let hidden = try source.map(mirror.hiddenTopics) ?? []
-        let ofClosed: [String] = closed.isEmpty ? [] : gaps + offsets + queues.losses + hidden
+        gaps += comparison?.settings(of: names) ?? []
+        let queues = comparison?.queues(of: names) ?? MirrorGaps()
+        let hidden: [String] = MirrorSide.gaps(or: "hidden topics are not looked for") {
+            () throws(ClientError) in
+            guard let source else { return [] }
+            return try mirror.hiddenTopics(in: source)
+        }
+        let ofClosed: [String] =
+            closed.isEmpty ? [] : gaps + offsets.losses + queues.losses + hidden
         try mirror.check(gaps: records + ofClosed)
-        for warning in try hidden + MirrorOpener.warnings(about: target) { Notice.print(warning) }
-        let aborted = try MirrorOpener(target, timeoutMs: Int64(options.timeout.milliseconds))
-            .open(copies, with: validation?.settings ?? [:]) { open in
-                if !force { records += try comparison?.transactions(of: open) ?? [] }
-                try mirror.check(gaps: records)
+        for warning in try hidden + offsets.doubts + MirrorOpener.warnings(about: target) {
+            Notice.print(warning)
+        }
+        var torn: [String] = []
+        let aborted = try MirrorOpener(
+            target, timeoutMs: Int64(options.timeout.milliseconds), isForced: force
+        ).open(copies, with: validation?.settings ?? [:]) { producers in
+            if force {
+                torn = TornTransactions(target: target, producers: producers).find()
+            } else {
+                let open = producers.filter { $0.transactionStart != nil }
+                records += try comparison?.transactions(of: open) ?? []
             }
+            try mirror.check(gaps: records)
+        }
         try report(
             copies.map(\.name), aborted: aborted,
             gaps: [
                 ("missingProtections", gaps),
                 ("missingInShareGroups", queues.losses + queues.doubts),
-                ("missingOffsets", offsets), ("missingRecords", records),
+                ("missingOffsets", offsets.losses), ("missingRecords", records),
+                ("tornTransactions", torn),
             ], users: try? source?.users())
     }
 
-    /// What the share groups of these topics lack.
-    private func compareQueues(of topics: [String], _ source: KafkaClient, _ target: KafkaClient)
-        -> MirroredQueues.Gaps
-    {
-        do {
-            return MirroredQueues(
-                source: source, target: target, topics: Set(topics), overview: nil
-            )
-            .update(try source.groups())
-        } catch {
-            return .init(losses: ["share groups are not compared: \(error.message)"])
-        }
+    /// Returns a client of the other cluster that gives up early, since that may be lost; nil if it does not answer.
+    private func sourceIfAlive() throws -> KafkaClient? {
+        let limitMs: Int64 = Int64(options.timeout.milliseconds)
+        let access = try mirror.source(timeoutMs: Int32(min(limitMs, Self.forcedTimeoutMs)))
+        let client: KafkaClient? = try? access.connected()
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: limitMs)
+        client?.isAbandoned = { Instant.now() > deadline }
+        return client
     }
 
     /// The copied topics that are to be opened.

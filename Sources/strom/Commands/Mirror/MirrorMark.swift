@@ -31,9 +31,12 @@ struct MirrorMark {
         [(flag, "true")] + (original.isZero ? [] : [(id, "\(original)")])
     }
 
-    /// The changes that let producers in.
-    var opening: [(key: String, value: String?)] {
-        [(Self.flag, nil), (Self.id, originalID.isEmpty ? "\(Uuid.zero)" : originalID)]
+    /// The changes that let producers in; the value `false` tells the controller that records may be missing.
+    func opening(isForced: Bool) -> [(key: String, value: String?)] {
+        [
+            (Self.flag, isForced ? "false" : nil),
+            (Self.id, originalID.isEmpty ? "\(Uuid.zero)" : originalID),
+        ]
     }
 
     /// False if the copy is known to be that of another topic.

@@ -1,4 +1,5 @@
 import Administration
+import ClusterController
 import ClusterMetadata
 import Commands
 import Configuration
@@ -6,6 +7,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Mirroring
+import ServiceMessages
 import Syscalls
 
 /// Opens copied topics for producers, and waits until their leaders take writes.
@@ -23,8 +25,11 @@ struct MirrorOpener {
     private let target: KafkaClient
     private let timeoutMs: Int64
     private let leadersEndCopies: Bool
+    /// Whether the other cluster may have had more than the copies have.
+    private let isForced: Bool
 
-    init(_ target: KafkaClient, timeoutMs: Int64) throws(ClientError) {
+    init(_ target: KafkaClient, timeoutMs: Int64, isForced: Bool) throws(ClientError) {
+        self.isForced = isForced
         self.target = target
         self.timeoutMs = timeoutMs
         leadersEndCopies = try Self.warnings(about: target).isEmpty
@@ -37,14 +42,14 @@ struct MirrorOpener {
         }
         return [
             "below level 3 of \(SupportedFeature.clusterVersion), a producer that runs in the new cluster before a "
-                + "topic is opened can lose records in it, and an interrupted finish can leave a copied transaction "
-                + "open; run `strom cluster upgrade` first, or restart such producers"
+                + "topic is opened can lose records in it, an interrupted finish can leave a copied transaction "
+                + "open, and a forced one can give schema ids again; run `strom cluster upgrade` first, or restart such producers"
         ]
     }
 
     /// Opens the copies, each together with its further `settings`.
     ///
-    /// `confirm` sees the open transactions first, and prevents all changes by throwing.
+    /// `confirm` sees the transactional producers first, and prevents all changes by throwing.
     ///
     /// - Returns: how many copied transactions were open, and are aborted.
     func open(
@@ -54,22 +59,24 @@ struct MirrorOpener {
         let closed: [Copy] = copies.filter(\.mark.isClosed)
         let copied: [ActiveProducer] = try producers(in: closed.flatMap(\.partitions))
         let open: [ActiveProducer] = copied.filter { $0.transactionStart != nil }
-        try confirm(open)
+        try confirm(copied)
         try reserveProducerIDs(above: copied)
         for copy in closed {
             // In one change, so that no record gets in unchecked.
-            let changes = (settings[copy.name] ?? []) + copy.mark.opening
+            let changes = (settings[copy.name] ?? []) + copy.mark.opening(isForced: isForced)
             try MirrorSide.new.needing("ALTER_CONFIGS on topic \(copy.name)") {
                 () throws(ClientError) in try target.change(.topic(copy.name), changes)
             }
         }
         try awaitLeaders(of: copies)
         if !leadersEndCopies { try abort(open) }
+        try resumeTables(among: copies)
+        try target.reset(MirrorMark.flag, ofTopics: copies.map(\.name))
         try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
         return open.count
     }
 
-    /// The producers with an open transaction, and of each partition the one with the largest id.
+    /// The transactional producers, and of each partition the one with the largest id.
     private func producers(in partitions: [PartitionName]) throws(ClientError) -> [ActiveProducer] {
         var found: [ActiveProducer] = []
         for partition in partitions {
@@ -77,19 +84,41 @@ struct MirrorOpener {
                 () throws(ClientError) in
                 try target.producers(topic: partition.topic, partition: partition.index)
             }
-            found += all.filter { $0.transactionStart != nil || $0 == all.last }
+            found += all.filter {
+                $0.transactionStart != nil || $0.coordinatorEpoch >= 0 || $0 == all.last
+            }
         }
         return found
     }
 
-    /// Makes new producers get ids that no copied record has.
+    /// Makes new producers get ids that no copied record has, and if it is forced, that the other cluster cannot have given.
     private func reserveProducerIDs(above copied: [ActiveProducer]) throws(ClientError) {
-        guard let largest = copied.map(\.id.rawValue).max() else { return }
+        let unused: [Int64] =
+            isForced ? [MetadataImage(clusterID: "").unusedProducerID(now: .now())] : []
+        guard let largest = (copied.map(\.id.rawValue) + unused).max() else { return }
         let name: String = TransactionConfiguration.firstProducerID
         try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
             let present = try target.configs(of: .allBrokers, keys: [name]).first?.value
             guard largest >= (present.flatMap { Int64($0) } ?? 0) else { return }
             try target.change(.allBrokers, [(name, "\(largest + 1)")])
+        }
+    }
+
+    /// Lets merged tables go on, whose inputs have counted a loss at a forced opening.
+    private func resumeTables(among copies: [Copy]) throws {
+        guard isForced else { return }
+        let topics = try target.topicsByName()
+        let opened: Set<String> = Set(copies.map(\.name))
+        for copy in copies {
+            guard let topic = topics[copy.name], topic.isMerged, opened.contains(topic.writtenName)
+            else { continue }
+            let wait: Wait = target.wait()
+            while try target.control(.resume, topic: copy.name).partitions.contains(
+                where: \.isStopped)
+            {
+                try wait.pause(
+                    for: "the merged table \(copy.name)", advice: "Run this command again.")
+            }
         }
     }
 

@@ -22,6 +22,9 @@ final class MirrorOverview: Sendable {
         /// By the id of the copy and the partition; they stay while no leader reports.
         var places: [Uuid: [Int32: Place]] = [:]
         var ids: [String: Uuid] = [:]
+        /// The partitions whose copying has failed in a way that does not pass, by the id of the copy.
+        var halted: [Uuid: Set<Int32>] = [:]
+        var leftOutCount: Int = 0
         var byteCount: Int64 = 0
         var isStopped = false
         var failure: Failure?
@@ -45,9 +48,10 @@ final class MirrorOverview: Sendable {
 
     var topics: [Topic] { state.withLock { $0.topics } }
 
-    /// Says what is copied from now on.
-    func copy(_ topics: [Topic]) {
+    /// Says what is copied from now on, and how many topics should be but are not.
+    func copy(_ topics: [Topic], leavingOut count: Int = 0) {
         state.withLock { state in
+            state.leftOutCount = count
             state.topics = topics
             state.ids = Dictionary(topics.map { ($0.name, $0.topicId) }) { $1 }
             state.places = Dictionary(topics.map { ($0.topicId, state.places[$0.topicId] ?? [:]) })
@@ -63,12 +67,31 @@ final class MirrorOverview: Sendable {
         }
     }
 
+    /// Whether the copying of a partition cannot go on without an operator.
+    func hasStopped(_ partition: PartitionName) -> Bool {
+        state.withLock { state in
+            state.ids[partition.topic].flatMap { state.halted[$0]?.contains(partition.index) }
+                == true
+        }
+    }
+
+    /// A report has only the text of an error, which ends with its code.
+    private static let lastingErrors: [String] = [
+        ErrorCode.offsetOutOfRange, .topicAuthorizationFailed, .unsupportedForMessageFormat,
+        .corruptMessage,
+    ].map { "(\($0))" }
+
     /// Takes the reports of all brokers that have answered.
     func note(_ reports: [Report]) {
         state.withLock { state in
             state.byteCount += reports.reduce(0) { $0 + $1.byteCount }
             state.places = state.places.mapValues { places in
                 places.mapValues { Place(next: $0.next, end: $0.end, isCurrent: false) }
+            }
+            state.halted = [:]
+            for entry in reports.flatMap(\.partitions)
+            where Self.lastingErrors.contains(where: (entry.errorMessage ?? "").hasSuffix) {
+                state.halted[entry.topicId, default: []].insert(entry.partitionIndex)
             }
             for entry in reports.flatMap(\.partitions) where entry.sourceEndOffset >= 0 {
                 state.places[entry.topicId]?[entry.partitionIndex] = Place(
@@ -121,7 +144,8 @@ final class MirrorOverview: Sendable {
                 partitions: state.partitionCount, byteCount: state.byteCount, recordsLeft: left,
                 newBytes: state.byteCount - last.byteCount, fewerLeft: last.left - left,
                 milliseconds: max(1, now.milliseconds(since: last.time)),
-                waiting: state.partitionCount - state.current.count)
+                waiting: state.partitionCount - state.current.count,
+                topicsLeftOut: state.leftOutCount)
         }
     }
 }
@@ -138,6 +162,8 @@ struct MirrorProgress: Equatable {
     let milliseconds: Int64
     /// How many partitions have not begun, or have failed; their records count as they were last known.
     var waiting = 0
+    /// How many topics should be copied, and are not.
+    var topicsLeftOut: Int = 0
 
     private var bytesPerSecond: Int64 { newBytes * 1000 / milliseconds }
 
@@ -153,7 +179,9 @@ struct MirrorProgress: Equatable {
             "\(Count.of(partitions, "partition")), \(ByteCount.text(byteCount)) copied, "
             + "\(ByteCount.text(bytesPerSecond))/s"
             + (waiting > 0 ? ", \(Count.of(waiting, "partition")) waiting" : "")
-        guard recordsLeft > 0 else { return waiting > 0 ? copied : "\(copied), up to date" }
+            + (topicsLeftOut > 0 ? ", \(Count.of(topicsLeftOut, "topic")) left out" : "")
+        let rest: String = topicsLeftOut > 0 ? "the rest " : ""
+        guard recordsLeft > 0 else { return waiting > 0 ? copied : "\(copied), \(rest)up to date" }
         let time = secondsLeft.map { ", about \(LengthOfTime(seconds: $0).words) left" } ?? ""
         return "\(copied), \(Count.of(Int(recordsLeft), "record")) behind\(time)"
     }
@@ -163,7 +191,7 @@ struct MirrorProgress: Equatable {
             ("partitions", .int(Int64(partitions))), ("copiedBytes", JSON(byteCount)),
             ("bytesPerSecond", JSON(bytesPerSecond)), ("recordsBehind", JSON(recordsLeft)),
             ("secondsLeft", secondsLeft.map { JSON($0) } ?? .null),
-            ("partitionsWaiting", JSON(waiting)),
+            ("partitionsWaiting", JSON(waiting)), ("topicsLeftOut", JSON(topicsLeftOut)),
         ])
     }
 }

@@ -19,7 +19,9 @@ struct MirrorRun: ParsableCommand {
             `strom mirror finish`.
 
             The brokers fetch the records themselves, so they must reach the other
-            cluster. It can be stopped at any time, and goes on where it was.
+            cluster. It can be stopped at any time, and goes on where it was. If the
+            other cluster has meanwhile purged a deletion or the end of a transaction
+            that a copy needs, that partition stops with an error.
 
             EXAMPLES
               strom mirror --from kafka.example.org:9092
@@ -69,13 +71,12 @@ struct MirrorRun: ParsableCommand {
                 rate: rate, givesUp: untilCaughtUp
             ).run()
         }
-        let signal = try watch(follower, overview, signals)
+        let outcome = Result { try watch(follower, overview, signals) }
         let progress = overview.progress()
         overview.stop()
         thread.join()
-        if let signal { Process.end(128 + signal) }
+        if let signal = try outcome.get() { Process.end(128 + signal) }
         if let failure = overview.failure { throw failure }
-        try follower.update()
         try mirror.check(gaps: follower.gaps)
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
@@ -88,17 +89,23 @@ struct MirrorRun: ParsableCommand {
         _ follower: MirroredCluster, _ overview: MirrorOverview, _ signals: borrowing Signals
     ) throws -> Int32? {
         var lastReport = Instant.now()
+        var isEnding: Bool = false
         while true {
             if let signal = try signals.wait(milliseconds: 200) {
                 Signals.endAtNext()
                 return signal
             }
-            if untilCaughtUp && overview.isCaughtUp || overview.failure != nil { return nil }
+            if overview.failure != nil { return nil }
+            if untilCaughtUp, !isEnding, overview.isCaughtUp {
+                try follower.update(isLast: true)
+                isEnding = true
+            }
+            if isEnding, try follower.completeGroups() { return nil }
             guard Instant.now().milliseconds(since: lastReport) >= Self.reportMs else { continue }
             lastReport = .now()
             try report(overview.progress())
             do {
-                try follower.update()
+                if !isEnding { try follower.update() }
             } catch let error as ClientError {
                 Notice.print("\(error.message); trying again")
             }

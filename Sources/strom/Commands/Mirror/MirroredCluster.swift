@@ -1,7 +1,5 @@
 import Commands
 import KafkaClient
-import KafkaMessages
-import KafkaProtocol
 
 /// Copies everything but the records to the new cluster: topics, groups, ACLs and quotas.
 ///
@@ -13,8 +11,10 @@ final class MirroredCluster {
     private let overview: MirrorOverview
     private var topics: MirroredTopics
     private let protections: MirroredProtections
-    /// The ways in which the new cluster was more open than the old one at the last update, and what groups lacked.
-    private(set) var gaps: [String] = []
+    private lazy var groups: MirroredGroups = MirroredGroups(
+        from: source, to: target, overview: overview
+    ) { [unowned self] in notify($0) }
+    private var otherLosses: [String] = []
     /// The gaps that only a restart of the new cluster can close, so they are computed once.
     private lazy var otherGaps = protections.otherGaps()
     /// The notices that were printed, so that each appears only once.
@@ -35,38 +35,21 @@ final class MirroredCluster {
     /// The topics that should be copied, and were not at the last update.
     var leftOut: [String] { topics.leftOut }
 
-    /// Copies what has changed.
-    func update() throws {
-        overview.copy(try topics.update(options, notify))
-        gaps = try copyGroups() + protections.copy() + otherGaps + options.hiddenTopics(in: source)
+    /// The ways in which the new cluster was more open than the old one at the last update, and what it lacked.
+    var gaps: [String] { groups.losses + topics.gaps + otherLosses }
+
+    /// Copies what has changed; with `isLast`, the groups are to get the positions that they have now.
+    func update(isLast: Bool = false) throws {
+        overview.copy(try topics.update(options, notify), leavingOut: topics.leftOut.count)
+        otherLosses = try protections.copy() + otherGaps + options.hiddenTopics(in: source)
+        try groups.update(afresh: isLast)
         gaps.forEach(notify)
     }
 
-    /// Copies the offsets and state of all groups, and returns a sentence for each gap that remains.
-    private func copyGroups() -> [String] {
-        var groups: [GroupListing] = []
-        var losses = MirrorSide.gaps(or: "groups are not copied") { () throws(ClientError) in
-            groups = try source.groups()
-            return []
-        }
-        let queues = MirroredQueues(
-            source: source, target: target, topics: Set(overview.topics.map(\.name)),
-            overview: overview)
-        for group in groups where !group.isShare {
-            losses += MirrorSide.gaps(or: "offsets of group \(group.id) are not copied") {
-                () throws(ClientError) in
-                let offsets = try MirroredOffsets(of: group.id, from: source, to: target) {
-                    overview[$0]?.next
-                }
-                if group.type == "streams", !offsets.wanted.isEmpty {
-                    queues.updateSettings(of: group.id).forEach(notify)
-                }
-                return try offsets.gaps(copying: true)
-            }
-        }
-        let found: MirroredQueues.Gaps = queues.update(groups)
-        found.doubts.forEach(notify)
-        return losses + found.losses
+    /// Copies the positions of the groups if their records are copied, and returns whether none wait any more.
+    func completeGroups() throws -> Bool {
+        defer { gaps.forEach(notify) }
+        return try groups.writeIfDue()
     }
 
     private func notify(_ sentence: String) {

@@ -1,57 +1,89 @@
 import KafkaClient
 import KafkaProtocol
 
-/// Copies or compares the offsets of one group that is no share group.
+/// The offsets that one group, which is no share group, had in the old cluster at one moment.
 struct MirroredOffsets {
-    private let group: String
-    private let target: KafkaClient
-    /// The offsets in copied partitions, capped at the end of the copy so that no consumer starts beyond it.
-    let wanted: [CommittedOffset]
+    let group: String
+    let originals: [CommittedOffset]
 
-    /// `end` says where the copy of a partition ends; nil leaves the partition out.
-    init(
-        of group: String, from source: KafkaClient, to target: KafkaClient,
-        end: (PartitionName) -> Offset?
-    ) throws(ClientError) {
+    /// Reads the offsets in these topics.
+    init(of group: String, in topics: Set<String>, from source: KafkaClient) throws(ClientError) {
         self.group = group
-        self.target = target
-        let originals = try MirrorSide.old.needing("DESCRIBE on group \(group)") {
+        originals = try MirrorSide.old.needing("DESCRIBE on group \(group)") {
             () throws(ClientError) in try source.committedOffsets(of: group)
-        }
-        wanted = originals.compactMap { offset in
+        }.filter { topics.contains($0.topic) }
+    }
+
+    /// Returns what the new cluster lacks, without a change; `end` says where the copy of a partition ends.
+    func compare(with target: KafkaClient, end: (PartitionName) -> Offset?) throws(ClientError)
+        -> MirrorGaps
+    {
+        var copied: [PartitionName: Offset] = [:]
+        return try follow(in: target, end: end, copied: &copied, commits: false)
+    }
+
+    /// Commits the offsets that differ, and returns what the new cluster lacks afterwards.
+    ///
+    /// An offset is capped at the end of the copy, so that no consumer starts beyond it. It is lowered only if it is still
+    /// the one in `copied`, which this command has put or found there. Any other may be the group's own.
+    ///
+    /// A group that has members in the new cluster refuses the commit. That does no harm if they have read further.
+    func follow(
+        in target: KafkaClient, end: (PartitionName) -> Offset?,
+        copied: inout [PartitionName: Offset], commits: Bool = true
+    ) throws(ClientError) -> MirrorGaps {
+        let wanted: [CommittedOffset] = originals.compactMap { offset in
             end(offset.place).map { end in
                 CommittedOffset(
                     topic: offset.topic, partition: offset.partition,
                     offset: min(offset.offset, end), metadata: offset.metadata)
             }
         }
-    }
-
-    /// Commits the offsets that differ if `copying`, and returns a sentence if one remains missing or behind.
-    ///
-    /// A group that has members in the new cluster refuses the commit. That does no harm if they have read further.
-    func gaps(copying: Bool) throws(ClientError) -> [String] {
-        guard !wanted.isEmpty else { return [] }
+        guard !wanted.isEmpty else { return MirrorGaps() }
         return try MirrorSide.new.needing("READ on group \(group) and on its topics") {
             () throws(ClientError) in
-            let present = try target.committedOffsets(of: group)
-            let missing = wanted.filter { !present.contains($0) }
-            if copying, !missing.isEmpty {
-                do throws(ClientError) {
-                    try target.commit(missing, for: group)
-                    return []
-                } catch {
-                    guard case .refused(.unknownMemberId, _, _) = error else { throw error }
+            let present = Dictionary(try target.committedOffsets(of: group).map { ($0.place, $0) })
+            {
+                $1
+            }
+            var gaps: MirrorGaps = MirrorGaps()
+            var missing: [CommittedOffset] = []
+            for offset in wanted {
+                let own: Offset = present[offset.place]?.offset ?? Offset.none
+                if present[offset.place] == offset {
+                    copied[offset.place] = own
+                } else if own <= offset.offset || own == copied[offset.place] {
+                    missing.append(offset)
+                } else if gaps.doubts.isEmpty {
+                    gaps.doubts = [
+                        "group \(group) is further on in the new cluster, as in \(offset.place), and stays there"
+                    ]
                 }
             }
-            let behind = missing.first { offset in
-                !present.contains { $0.place == offset.place && $0.offset >= offset.offset }
+            if commits, !missing.isEmpty, try commit(missing, in: target) {
+                for offset in missing { copied[offset.place] = offset.offset }
+            } else if let behind = missing.first(where: {
+                present[$0.place]?.offset ?? Offset.none < $0.offset
+            }) {
+                gaps.losses = [
+                    "offsets of group \(group) are not copied, such as that in \(behind.place): "
+                        + "stop its members in both clusters, and run `strom mirror` before the topic is opened"
+                ]
             }
-            guard let behind else { return [] }
-            return [
-                "offsets of group \(group) are not copied, such as that in \(behind.place): "
-                    + "stop its members in both clusters, and run `strom mirror` before the topic is opened"
-            ]
+            return gaps
+        }
+    }
+
+    /// Returns false if the group has members.
+    private func commit(_ offsets: [CommittedOffset], in target: KafkaClient) throws(ClientError)
+        -> Bool
+    {
+        do throws(ClientError) {
+            try target.commit(offsets, for: group)
+            return true
+        } catch {
+            guard case .refused(.unknownMemberId, _, _) = error else { throw error }
+            return false
         }
     }
 }

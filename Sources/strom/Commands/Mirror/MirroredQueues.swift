@@ -17,35 +17,33 @@ struct MirroredQueues {
     /// How far the records are copied; nil to compare, and change nothing.
     let overview: MirrorOverview?
 
-    /// A sentence for each thing that the new cluster lacks.
-    struct Gaps {
-        var losses: [String] = []
-        /// What the old cluster has not stored, so that no run can copy it.
-        var doubts: [String] = []
+    /// What one group had stored in the old cluster at one moment.
+    struct Stored {
+        let group: String
+        var states: [(place: PartitionName, state: QueueState)] = []
     }
 
-    /// Returns what the new cluster lacks afterwards.
-    func update(_ groups: [GroupListing]) -> Gaps {
-        var losses: [String] = []
-        var doubts: [String] = []
+    /// Follows the settings of the share groups and reads their states; `gaps` gets what cannot be copied.
+    func read(_ groups: [GroupListing], noting gaps: inout MirrorGaps) -> [Stored] {
+        var found: [Stored] = []
         for group in groups where group.isShare {
-            do throws(ClientError) {
+            gaps.add(or: "the state of share group \(group.id) is not copied") {
+                () throws(ClientError) in
                 let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
                     () throws(ClientError) in try source.startOffsets(of: group.id)
                 }.filter { topics.contains($0.topic) }
                 let ends = try unstoredStarts(of: group.id, starts)
-                doubts += try skippedRecords(of: group.id, before: ends)
                 let begun = starts.filter { $0.offset.rawValue >= 0 || ends[$0.place] != nil }
-                losses += leftovers(of: group.id, beside: Set(begun.map(\.place)))
-                guard !starts.isEmpty else { continue }
-                losses += updateSettings(of: group.id)
-                losses += try updateState(of: group.id, begun, unstored: ends)
-            } catch {
-                losses.append(
-                    "the state of share group \(group.id) is not copied: \(error.message)")
+                var own: MirrorGaps = MirrorGaps(
+                    losses: leftovers(of: group.id, beside: Set(begun.map(\.place))),
+                    doubts: try skippedRecords(of: group.id, before: ends))
+                guard !starts.isEmpty else { return own }
+                own.losses += updateSettings(of: group.id)
+                found.append(try readState(of: group.id, begun, unstored: ends, noting: &own))
+                return own
             }
         }
-        return Gaps(losses: losses, doubts: doubts)
+        return found
     }
 
     /// Copies or compares the dynamic settings of a group of any type, and returns a sentence for each one not copied.
@@ -72,27 +70,11 @@ struct MirroredQueues {
                         changes.append((original.name, own(original)))
                     }
                 }
-                return try changes.isEmpty ? losses : losses + apply(changes, to: group)
+                return try losses + target.changeWhereValid(.group(group), changes)
             }
         } catch {
             return ["the settings of group \(group) are not copied: \(error.message)"]
         }
-    }
-
-    /// Changes settings; if the new cluster refuses them as invalid, retries one by one to copy the valid ones.
-    private func apply(
-        _ changes: [(key: String, value: String?)], to group: String
-    ) throws(ClientError) -> [String] {
-        do throws(ClientError) {
-            try target.change(.group(group), changes)
-            return []
-        } catch {
-            guard case .refused(.invalidConfig, _, _) = error else { throw error }
-            guard changes.count > 1 else { return ["a setting is not copied: \(error.message)"] }
-        }
-        var losses: [String] = []
-        for change in changes { losses += try apply([change], to: group) }
-        return losses
     }
 
     /// The ends of the partitions in which a group with `latest` still waits for its first record.
@@ -142,15 +124,12 @@ struct MirroredQueues {
         return []
     }
 
-    private func updateState(
-        of group: String, _ starts: [CommittedOffset], unstored: [PartitionName: FoundOffset]
-    ) throws(ClientError) -> [String] {
-        let right = "READ on group \(group) and on its topics, and CLUSTER_ACTION on the cluster"
-        let copies = try MirrorSide.new.needing(right) { () throws(ClientError) in
-            try target.startOffsets(of: group)
-        }
+    private func readState(
+        of group: String, _ starts: [CommittedOffset], unstored: [PartitionName: FoundOffset],
+        noting gaps: inout MirrorGaps
+    ) throws(ClientError) -> Stored {
+        var stored: Stored = Stored(group: group)
         var mayRead = true
-        var differs = false
         for start in starts {
             var original = QueueState(start: start.offset.rawValue)
             do throws(ClientError) {
@@ -158,28 +137,52 @@ struct MirroredQueues {
             } catch {
                 guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
                 mayRead = false
+                gaps.losses.append(
+                    "share group \(group) keeps only its start offsets, so it will deliver records again that were "
+                        + "acknowledged after them: the user needs CLUSTER_ACTION on the old cluster"
+                )
             }
             if original.start < 0, let found = unstored[start.place] {
                 original.start = found.offset.rawValue
             }
-            let end: Int64? = overview == nil ? Int64.max : overview?[start.place]?.next.rawValue
-            guard original.start >= 0, let end else { continue }
-            let wanted = original.shortened(before: end)
-            try MirrorSide.new.needing(right) { () throws(ClientError) in
-                if let copy = copies.first(where: { $0.place == start.place }),
-                    try target.state(of: group, at: copy).shortened() == wanted
-                {
-                    return
-                }
-                guard overview != nil else { return differs = true }
-                try target.setState(wanted, of: group, in: start.place)
-            }
+            if original.start >= 0 { stored.states.append((start.place, original)) }
         }
-        let stale =
-            "share group \(group) differs in the two clusters: stop its consumers, and run `strom mirror` again"
-        let partial =
-            "share group \(group) keeps only its start offsets, so it will deliver records again that were "
-            + "acknowledged after them: the user needs CLUSTER_ACTION on the old cluster"
-        return (differs ? [stale] : []) + (mayRead ? [] : [partial])
+        return stored
+    }
+
+    /// Gives a group its states, and returns what it lacks afterwards.
+    ///
+    /// A state is set back only if it is still the one in `copied`, which this command has put or found there.
+    func follow(_ stored: Stored, copied: inout [PartitionName: QueueState]) throws(ClientError)
+        -> MirrorGaps
+    {
+        let group: String = stored.group
+        let right = "READ on group \(group) and on its topics, and CLUSTER_ACTION on the cluster"
+        return try MirrorSide.new.needing(right) { () throws(ClientError) in
+            let copies: [CommittedOffset] = try target.startOffsets(of: group)
+            var gaps: MirrorGaps = MirrorGaps()
+            for (place, original) in stored.states {
+                let end: Int64? = overview == nil ? Int64.max : overview?[place]?.next.rawValue
+                guard let end else { continue }
+                let wanted: QueueState = original.shortened(before: end)
+                var present: QueueState?
+                if let copy = copies.first(where: { $0.place == place }) {
+                    present = try target.state(of: group, at: copy).shortened()
+                }
+                if let present, present.isAhead(of: wanted), present != copied[place] {
+                    gaps.doubts = [
+                        "share group \(group) is further on in the new cluster, and stays there"
+                    ]
+                } else if present != wanted, overview == nil {
+                    gaps.losses = [
+                        "share group \(group) differs in the two clusters: stop its consumers, and run `strom mirror` again"
+                    ]
+                } else {
+                    if present != wanted { try target.setState(wanted, of: group, in: place) }
+                    copied[place] = wanted
+                }
+            }
+            return gaps
+        }
     }
 }

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 
 /// The settings of a topic in the other cluster.
 struct MirroredSettings {
@@ -33,19 +34,34 @@ struct MirroredSettings {
             guard let present = copy.first(where: { $0.name == config.name }),
                 present.value != config.value
             else { return nil }
-            if config.isOfTopic || Self.deleting.contains(config.name) {
+            guard !config.isOfTopic, Self.yields(config, to: present) else {
                 return (config.name, config.value)
             }
             return present.isOfTopic ? (config.name, nil) : nil
         }
     }
 
-    /// These are copied also where the topic inherits them: with this cluster's defaults, the copy could delete
-    /// records that the original keeps.
-    private static let deleting = [
-        "cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms",
-        "min.compaction.lag.ms",
-    ]
+    /// Whether a value that the original inherits gives way to the new cluster's default.
+    ///
+    /// It does if it only tunes the brokers' files, or if the new cluster is stricter about what it acknowledges.
+    private static func yields(_ inherited: Config, to present: Config) -> Bool {
+        switch inherited.name {
+        case "segment.index.bytes", "segment.jitter.ms", "index.interval.bytes", "preallocate",
+            "file.delete.delay.ms":
+            true
+        case minInSync:
+            !present.isOfTopic && Int(inherited.value ?? "") ?? 1 < Int(present.value ?? "") ?? 1
+        case "strom.durability": !present.isOfTopic && present.value == "sync"
+        default: false
+        }
+    }
+
+    /// How many replicas the original needs for a write.
+    var minInSyncReplicas: Int {
+        configs.first { $0.name == Self.minInSync }?.value.flatMap { Int($0) } ?? 1
+    }
+
+    private static let minInSync: String = "min.insync.replicas"
 
     /// What a merged table needs to go on as it did.
     private static let merging: [String] =
@@ -58,11 +74,30 @@ struct MirroredSettings {
             !name.hasPrefix("remote.") && !name.hasPrefix("local.") && !name.hasPrefix("strom.")
                 && !name.hasPrefix("confluent.") && !name.hasSuffix(".replicas")
                 && name != TopicSettings.disklessName
-                || name == "min.insync.replicas"
+                || name == minInSync || name == "strom.durability"
         })
 }
 
 extension MirroredSettings.Config {
     /// Whether the topic has the setting of its own (KIP-226).
     fileprivate var isOfTopic: Bool { configSource == ConfigSource.topic.rawValue }
+}
+
+extension KafkaClient {
+    /// Changes settings, and returns a sentence for each that the cluster refuses as invalid; the others are changed.
+    func changeWhereValid(
+        _ resource: ConfigResource, _ changes: [(key: String, value: String?)]
+    ) throws(ClientError) -> [String] {
+        guard !changes.isEmpty else { return [] }
+        do throws(ClientError) {
+            try change(resource, changes)
+            return []
+        } catch {
+            guard case .refused(.invalidConfig, _, _) = error else { throw error }
+            guard changes.count > 1 else { return ["a setting is not copied: \(error.message)"] }
+        }
+        var losses: [String] = []
+        for change in changes { losses += try changeWhereValid(resource, [change]) }
+        return losses
+    }
 }

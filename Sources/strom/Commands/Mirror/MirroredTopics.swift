@@ -14,6 +14,7 @@ struct MirroredTopics {
     private let target: KafkaClient
     /// The topics that should be copied, and were not at the last update.
     private(set) var leftOut: [String] = []
+    private var differences: [String: [String]] = [:]
     /// When the settings of a topic were compared last.
     private var compared: [String: Instant] = [:]
 
@@ -25,27 +26,50 @@ struct MirroredTopics {
         self.target = target
     }
 
-    /// - Returns: the topics to copy.
+    /// A sentence for each way in which a copy's settings or partitions could not follow its original.
+    var gaps: [String] { differences.sorted { $0.key < $1.key }.flatMap(\.value) }
+
+    /// Returns the topics to copy; one that a cluster refuses is left out, and tried again by the next call.
     mutating func update(
         _ options: MirrorOptions, _ notify: (String) -> Void
     ) throws(ClientError) -> [MirrorOverview.Topic] {
         var present = try target.topicsByName()
         let originals = try source.topicsByName()
-        var leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
+        leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
         for name in leftOut {
-            try MirrorSide.old.checkMissing(name, in: source)
-            notify("the other cluster has no topic \(name)")
+            do throws(ClientError) {
+                try MirrorSide.old.checkMissing(name, in: source)
+                notify("the other cluster has no topic \(name)")
+            } catch {
+                notify("topic \(name) is not copied: \(error.message)")
+            }
         }
         var copies: [MirrorOverview.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
-        where topic.errorCode == 0 && !topic.isInternal && options.includes(name) {
-            // A table comes before its input, and its copy brings that of the input.
-            let table: String =
-                topic.isMergeInput ? String(name.dropLast(MergeInput.suffix.count)) : name
-            guard options.includes(table), options.includes(topic.writtenName),
-                !leftOut.contains(table)
-            else {
-                notify("the merged table \(table) and its input are copied only together")
+        where !topic.isInternal && options.includes(name) {
+            var entry = MirrorOverview.Topic()
+            entry.name = name
+            entry.originalId = topic.topicId
+            entry.partitionCount = Int32(topic.partitions.count)
+            do throws(ClientError) {
+                try source.check(topic.errorCode, "the old cluster", nil)
+                if let obstacle = try obstacle(to: topic, isPresent: present[name] != nil, options)
+                {
+                    notify(obstacle)
+                    leftOut.append(name)
+                    continue
+                }
+                if let copy = present[name] {
+                    entry.topicId = copy.topicId
+                } else {
+                    entry.topicId = try create(name, like: topic, notify)
+                    if topic.isMerged {
+                        present[topic.writtenName] = try target.topic(topic.writtenName)
+                    }
+                }
+            } catch {
+                guard error.isAnswer else { throw error }
+                notify("topic \(name) is not copied: \(error.message)")
                 leftOut.append(name)
                 continue
             }
@@ -54,41 +78,59 @@ struct MirroredTopics {
                     "topic \(name) was rescaled, so its copy can have a key in two partitions; "
                         + "run `strom topic repair-keys` on it after the finish")
             }
-            let count = Int32(topic.partitions.count)
-            var entry = MirrorOverview.Topic()
-            entry.name = name
-            entry.originalId = topic.topicId
-            entry.partitionCount = count
-            if let copy = present[name] {
-                guard let mark = try MirrorMark(of: name, in: target), mark.isClosed else {
-                    notify("topic \(name) exists, and is no copy; --exclude \(name) leaves it out")
-                    leftOut.append(name)
-                    continue
-                }
-                guard mark.isOf(topic.topicId) else {
-                    notify(
-                        "topic \(name) was created again in the other cluster; "
-                            + "delete the copy to have it copied anew")
-                    leftOut.append(name)
-                    continue
-                }
-                if copy.partitions.count < count {
-                    try MirrorSide.new.needing("ALTER on topic \(name)") { () throws(ClientError) in
-                        try target.addPartitions(to: name, count: count)
-                    }
-                }
-                entry.topicId = copy.topicId
-            } else {
-                entry.topicId = try create(name, like: topic, notify)
-                if topic.isMerged {
-                    present[topic.writtenName] = try target.topic(topic.writtenName)
-                }
+            if try !follow(topic, with: present[name], notify) {
+                entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
+                leftOut.append(name)
             }
-            if !topic.isMergeInput { try followSettings(of: name, notify) }
             copies.append(entry)
         }
-        self.leftOut = leftOut
+        let names: Set<String> = Set(copies.map(\.name))
+        differences = differences.filter { names.contains($0.key) }
         return copies
+    }
+
+    /// Says why a topic must not be copied; nil if it may be.
+    private func obstacle(
+        to topic: MetadataResponse.Topics, isPresent: Bool, _ options: MirrorOptions
+    ) throws(ClientError) -> String? {
+        let name: String = topic.name ?? ""
+        // A table comes before its input, and its copy brings that of the input.
+        let table: String =
+            topic.isMergeInput ? String(name.dropLast(MergeInput.suffix.count)) : name
+        guard options.includes(table), options.includes(topic.writtenName), !leftOut.contains(table)
+        else { return "the merged table \(table) and its input are copied only together" }
+        guard isPresent else { return nil }
+        guard let mark = try MirrorMark(of: name, in: target), mark.isClosed else {
+            return "topic \(name) exists, and is no copy; --exclude \(name) leaves it out"
+        }
+        guard !mark.isOf(topic.topicId) else { return nil }
+        return "topic \(name) was created again in the other cluster; "
+            + "delete the copy to have it copied anew"
+    }
+
+    /// Gives a copy the partitions and settings of its original, and returns false if it lacks partitions.
+    ///
+    /// The partitions that it has are copied even if a cluster refuses these requests.
+    private mutating func follow(
+        _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?,
+        _ notify: (String) -> Void
+    ) throws(ClientError) -> Bool {
+        let name: String = topic.name ?? ""
+        var isWhole: Bool = copy?.partitions.count ?? .max >= topic.partitions.count
+        do throws(ClientError) {
+            if !isWhole {
+                try MirrorSide.new.needing("ALTER on topic \(name)") { () throws(ClientError) in
+                    try target.addPartitions(to: name, count: Int32(topic.partitions.count))
+                }
+                isWhole = true
+            }
+            if !topic.isMergeInput { try followSettings(of: name, notify) }
+        } catch {
+            guard error.isAnswer else { throw error }
+            differences[name] = ["topic \(name) does not follow its original: \(error.message)"]
+            compared[name] = nil
+        }
+        return isWhole
     }
 
     private mutating func create(
@@ -110,15 +152,20 @@ struct MirroredTopics {
         let now = Instant.now()
         if let last = compared[name], now.milliseconds(since: last) < Self.compareMs { return }
         let settings = try MirroredSettings(of: name, in: source, notify)
-        do throws(ClientError) {
-            // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
-            try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
-                let changes = settings.changes(from: try target.configs(of: .topic(name)))
-                if !changes.isEmpty { try target.change(.topic(name), changes) }
-            }
-        } catch {
-            guard case .refused(.invalidConfig, _, _) = error else { throw error }
-            notify("settings are not copied: \(error.message)")
+        // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
+        differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
+            () throws(ClientError) in
+            try target.changeWhereValid(
+                .topic(name), settings.changes(from: try target.configs(of: .topic(name))))
+        }
+        if settings.minInSyncReplicas > 1,
+            try target.topic(name).partitions.contains(where: {
+                $0.replicaNodes.count < settings.minInSyncReplicas
+            })
+        {
+            notify(
+                "topic \(name) has min.insync.replicas=\(settings.minInSyncReplicas), and its copy has fewer replicas; "
+                    + "`strom topic reassign \(name) --replicas N` adds some")
         }
         compared[name] = now
     }
