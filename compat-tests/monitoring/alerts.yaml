@@ -29,6 +29,7 @@ tests:
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 9x60}
       - {series: 'strom_group_rebalances_total{job="strom",instance="a",group="g",cause="session-expired"}', values: 0+1x60}
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 0+60x60}
+      - {series: 'strom_mirror_lag_seconds{job="strom",instance="a",topic="t"}', values: 0+60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_alerts{job="strom",instance="a",kind="fullCache"}', values: 1x60}
@@ -65,6 +66,7 @@ tests:
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 1x60}
       - {series: 'strom_group_rebalances_total{job="strom",instance="a",group="g",cause="joined"}', values: 0+1x60}
       - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 60x60}
+      - {series: 'strom_mirror_lag_seconds{job="strom",instance="a",topic="t"}', values: 1x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_alerts{job="strom",instance="a",kind="fullCache"}', values: 0x60}

@@ -143,6 +143,13 @@ groups:
         annotations:
           summary: "A transaction on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its commit"
           description: It holds up readers, tables and tiering. `strom txn list --prepared` names it. Restore its job; an abort loses its records.
+      - alert: StromMirrorLags
+        expr: strom_mirror_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of {{ $labels.topic }} is {{ $value | humanizeDuration }} behind its original"
+          description: A failover would lose these records. `strom cluster status` says whether the mirror has stopped.
       - alert: StromLakeFails
         expr: strom_lake_failing_tables > 0
         for: 10m

@@ -87,6 +87,13 @@ auth:
 topics: [] # {name: orders, partitions: 6, replicas: 3, config: {retention.ms: 7d}}
 acls: [] # the options of `strom acl add`: {allow: alice, producer: true, topic: orders}
 
+# Keeps a copy of another cluster, for a migration or a failover.
+mirror:
+  from: "" # its brokers: HOST:PORT, separated by commas; empty stops the copying
+  topics: [] # all, if none is named
+  exclude: []
+  secretName: "" # a Secret with client.properties for that cluster; its files are in /secrets/mirror
+
 tier:
   url: "" # s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, or file:///FOLDER in one of extraVolumes
   endpoint: ""
