@@ -187,7 +187,7 @@ let table: [Row] = [
     .tests("DisklessTests", in: "Services/Diskless", imports: "Bytes Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterBroker Diskless Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
     .tests("KeyIndexTests", in: "Services/Index", imports: "Bytes Syscalls SchemaFormats KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterReplication ClusterBroker KeyIndex StorageSimulation ClusterFixtures"),
     .tests("LakeServiceTests", in: "Services/Lake", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol Parquet KafkaMessages ServiceMessages ObjectStorage Iceberg LogEngine Spooling ClusterMetadata ClusterController ClusterReplication ClusterBroker LakeService StorageSimulation BrokerSimulation ClusterFixtures ServiceFixtures"),
-    .tests("MirroringTests", in: "Services/Mirror", imports: "Bytes ClusterBroker ClusterMetadata Configuration KafkaMessages KafkaProtocol Mirroring Security Syscalls Telemetry"),
+    .tests("MirroringTests", in: "Services/Mirror", imports: "Bytes ClusterBroker ClusterMetadata Configuration KafkaClient KafkaMessages KafkaProtocol Mirroring Security Syscalls Telemetry"),
     .tests("OtlpTests", in: "Services/Otlp", imports: "OtlpService"),
     .tests("QueuesTests", in: "Services/Queues", imports: "Bytes ClusterMetadata ClusterShares KafkaProtocol LogEngine Queues SimulationCore Syscalls"),
     .tests("RelayingTests", in: "Services/Relay", imports: "Relaying"),
