@@ -81,6 +81,34 @@ def test_groups_count_in_kafkas_protocol_at_the_controller_and_at_another_leader
         api.post("/topics", {"topic": "dry", "dryRun": True}, 201 if teams else 403)
 
 
+def test_a_deny_matches_a_part_of_one_string_of_groups_and_an_allow_only_with_a_separator(provider, settings, cluster_of, broker_with):
+    claim = "strom.sasl.oauthbearer.groups.claim.name=clients.kafka.example.com.teams"
+
+    def grant(broker):
+        strom(broker, "acl", "add", "--deny", "Group:the guests", "--topic", "*", *ROOT)
+        strom(broker, "acl", "add", "--allow", "Group:shop", "--allow", "User:ann", "--topic", "*", *ROOT)
+
+    def may_create(broker, user, teams):
+        token = provider.token(user, clients={"kafka.example.com": {"teams": teams}})
+        admin = AdminClient(client(provider, broker) | {"oauth_cb": lambda _: (token, 2e9)})
+        admin.poll(1)
+        error = admin.create_topics([NewTopic("dry", 1)], validate_only=True)["dry"].exception(60)
+        assert error is None or "TOPIC_AUTHORIZATION_FAILED" in str(error)
+        api = Api(broker)
+        api.headers = {"Authorization": f"Bearer {token}"}
+        api.post("/topics", {"topic": "dry", "dryRun": True}, 403 if error else 201)
+        return error is None
+
+    # The second broker passes the groups on to the controller.
+    second = cluster_of(2, [*settings, claim]).nodes[1]
+    grant(second)
+    assert may_create(second, "ann", "shop,others") and may_create(second, "bob", ["shop"])
+    assert not may_create(second, "ann", "shop, the guests") and not may_create(second, "bob", "shop,others")
+    separating = broker_with([*settings, claim, "strom.sasl.oauthbearer.groups.claim.separator=space"])
+    grant(separating)
+    assert may_create(separating, "bob", "others shop") and not may_create(separating, "bob", "shop the guests")
+
+
 def test_an_earlier_allow_for_a_group_grants_only_when_it_is_added_again(provider, settings, broker_with):
     broker = broker_with([*settings, CLAIM, "strom.feature.upgrade.enable=false"])
     add = ["acl", "add", "--allow", "Group:shop", "--topic", "orders", *ROOT]

@@ -109,7 +109,8 @@ final class RelayedClient {
     fileprivate func update(_ named: RelayRequest.Client, from sequence: Int64) {
         nextSequence = sequence
         info.principal = Principal(
-            type: named.principalType, name: named.principalName, groups: named.groups)
+            type: named.principalType, name: named.principalName,
+            groups: UserGroups(encoded: named.groups))
         info.usesToken = named.usesToken
         guard info.clientSoftwareName != named.softwareName else { return }
         info.clientSoftwareName = named.softwareName

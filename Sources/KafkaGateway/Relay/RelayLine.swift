@@ -147,7 +147,7 @@ extension RelayRequest.Client {
         relayId = loop.broker.nodeID
         principalType = connection.principal.type
         principalName = connection.principal.name
-        groups = connection.principal.groups.map(\.wrappedValue)
+        groups = connection.principal.groups.encoded
         usesToken = connection.usesToken
         hostAddress = connection.peerAddress.ip.bytes
         port = connection.peerAddress.port

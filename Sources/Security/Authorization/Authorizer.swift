@@ -1,6 +1,7 @@
 package import ClusterMetadata
 package import Configuration
 package import Security
+import Syscalls
 package import Telemetry
 
 /// Decides by the ACLs what clients may do, and caches the decisions.
@@ -27,6 +28,8 @@ package final class Authorizer {
 
     /// A requester, as the authorizer knows it.
     struct Identity {
+        /// The state of the ACLs for which the subject holds.
+        let edition: AclTable.Edition
         let subject: AclSubject
         let number: Int64
         let isSuperUser: Bool
@@ -56,7 +59,7 @@ package final class Authorizer {
 
     /// What a client may do; nil for a super user.
     package func rule(for client: inout Requester, by acls: AclTable) -> AccessRule? {
-        let identity = client.identity ?? identify(&client)
+        let identity = identity(of: &client, by: acls)
         return identity.isSuperUser ? nil : rule(for: identity.subject, by: acls)
     }
 
@@ -70,7 +73,7 @@ package final class Authorizer {
         _ right: Right, _ name: String?, _ client: inout Requester, _ acls: AclTable,
         _ ask: (AccessRule) -> Bool
     ) -> Bool {
-        let identity = client.identity ?? identify(&client)
+        let identity = identity(of: &client, by: acls)
         guard !identity.isSuperUser else { return true }
         if edition !== acls.edition {
             edition = acls.edition
@@ -89,8 +92,9 @@ package final class Authorizer {
     }
 
     /// Finds the client's number, which other connections of the same user from the same address share.
-    private func identify(_ client: inout Requester) -> Identity {
-        let subject = AclSubject(client.principal, at: client.address)
+    private func identity(of client: inout Requester, by acls: AclTable) -> Identity {
+        if let known = client.identity, known.edition === acls.edition { return known }
+        let subject = acls.subject(client.principal, in: IPNetwork(client.address))
         var number = numbers[subject]
         if number == nil {
             if numbers.count >= Self.maxKept { numbers.removeAll(keepingCapacity: true) }
@@ -99,7 +103,7 @@ package final class Authorizer {
             nextNumber += 1
         }
         let identity = Identity(
-            subject: subject, number: number ?? 0,
+            edition: acls.edition, subject: subject, number: number ?? 0,
             isSuperUser: configuration.superUsers.contains(ExactName(subject.principal)))
         client.identity = identity
         return identity

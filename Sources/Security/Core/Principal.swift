@@ -4,15 +4,15 @@ package struct Principal: Hashable, Sendable, CustomStringConvertible {
     @ExactName package var type: String
     @ExactName package var name: String
     /// The groups that the identity provider has named at this login; principals that differ only in them are equal.
-    package let groups: [ExactName]
+    package let groups: UserGroups
 
     /// The type by which an ACL names a group.
     package static let groupType: String = "Group"
 
-    package init(type: String = "User", name: String, groups: [String] = []) {
+    package init(type: String = "User", name: String, groups: UserGroups = UserGroups()) {
         _type = ExactName(type)
         _name = ExactName(name)
-        self.groups = groups.map { ExactName($0) }
+        self.groups = groups
     }
 
     /// Whether both are the same user.

@@ -17,6 +17,6 @@ package struct ConsoleGroups: Sendable {
 
     /// Whether the user may log in.
     package func admit(_ user: Principal) -> Bool {
-        names.isEmpty || user.groups.contains(where: names.contains)
+        names.isEmpty || user.groups.names.contains(where: names.contains)
     }
 }

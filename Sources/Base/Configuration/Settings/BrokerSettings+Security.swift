@@ -254,6 +254,10 @@ extension BrokerSettings {
             "Name of the claim with a user's groups, such as groups or realm_access.roles. ACLs name them as Group:NAME."
         ),
         Setting(
+            BearerConfiguration.groupsSeparator, .string, nil,
+            "Characters that separate the groups if the claim is one string, such as a comma; the word space means a space. Without it, only ACLs that deny match a part of that string."
+        ),
+        Setting(
             "sasl.oauthbearer.token.endpoint.url", .string, nil,
             "URL at which brokers request tokens."),
         Setting(

@@ -28,6 +28,8 @@ package struct BearerConfiguration: Equatable, Sendable {
 extension BearerConfiguration {
     /// The setting that names the claim with a user's groups.
     package static let groupsClaim: String = "strom.sasl.oauthbearer.groups.claim.name"
+    /// The setting with the characters that separate the groups in that claim, if it is one string.
+    static let groupsSeparator: String = "strom.sasl.oauthbearer.groups.claim.separator"
     private static let handler = "sasl.server.callback.handler.class"
     private static let url = "sasl.oauthbearer.jwks.endpoint.url"
 
@@ -48,6 +50,8 @@ extension BearerConfiguration {
                 "\(Self.handler) has the Java class \(name ?? ""), which Strom cannot load")
         }
         rules.groupsClaim = settings[Self.groupsClaim]
+        // Settings lose the blanks around their values.
+        rules.groupsSeparator = settings[Self.groupsSeparator].map { $0 == "space" ? " " : $0 }
     }
 
     private static func secured(_ settings: MechanismSettings) throws(SettingError) -> TokenRules {

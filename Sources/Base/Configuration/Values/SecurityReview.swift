@@ -206,8 +206,11 @@ package struct SecurityReview {
         if Self.authorization.contains(key), configuration.authorization == nil {
             return .harmless("authorizer.class.name is not set, so every client may do everything")
         }
-        let isOfLogins: Bool = [SaslConfiguration.fileKey, BearerConfiguration.groupsClaim]
-            .contains(key)
+        let isOfLogins: Bool = [
+            SaslConfiguration.fileKey, BearerConfiguration.groupsClaim,
+            BearerConfiguration.groupsSeparator,
+        ]
+        .contains(key)
         guard let need = isOfLogins ? .login : Need(key) else { return nil }
         if key == Self.clientAuthentication, value.lowercased() != "none",
             !listeners.contains(where: { $0.value == .ssl && $0.key != "HTTPS" })

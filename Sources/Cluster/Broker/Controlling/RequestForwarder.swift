@@ -113,7 +113,7 @@ extension EnvelopeRequest {
         var principal = DefaultPrincipalData()
         principal.type = request.principal.type
         principal.name = request.principal.name
-        principal.groups = request.principal.groups.map(\.wrappedValue)
+        principal.groups = request.principal.groups.encoded
         principal.tokenAuthenticated = request.usesToken
         var writer = ByteWriter(capacity: 64)
         writer.write(0 as Int16)

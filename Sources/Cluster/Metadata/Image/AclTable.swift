@@ -4,31 +4,22 @@ package import Security
 package import Syscalls
 import Telemetry
 
-/// Who asks for access: a principal at an address.
+/// Who asks for access: a principal at an address, as one edition of an ``AclTable`` sees it.
 package struct AclSubject: Hashable, Sendable {
     /// Such as `User:alice`.
     @ExactName package var principal: String
-    /// Such as `Group:staff`.
+    /// The principal's groups that an ACL names, such as `Group:staff`.
     let groups: [ExactName]
+    /// Further groups, of which the principal may be a member: they can deny, but not allow.
+    let possibleGroups: [ExactName]
     /// Only the ACLs for all of it apply; with nil, only those for every host.
     let network: IPNetwork?
-
-    package init(_ principal: Principal, at address: IPAddress) {
-        self.init(principal, in: IPNetwork(address))
-    }
-
-    /// A principal anywhere in a network, or anywhere at all.
-    package init(_ principal: Principal, in network: IPNetwork?) {
-        _principal = ExactName(principal.description)
-        groups = principal.groups.map { ExactName("\(Principal.groupType):\($0.wrappedValue)") }
-        self.network = network
-    }
 }
 
 /// The ACLs of the cluster, in an order that makes decisions cheap.
 ///
 /// A decision looks at the ACLs of the client's principal, of its groups and of `User:*`, whose patterns apply to the
-/// resource. Its cost does not grow with the number of other users and resources.
+/// resource. Its cost does not grow with the number of other users and resources, nor with groups that no ACL names.
 package struct AclTable: Sendable {
     private var acls = ShardedTable<Uuid, Acl>()
     private var places = ShardedTable<Place, [Entry]>()
@@ -36,6 +27,9 @@ package struct AclTable: Sendable {
     private var counts = ShardedTable<ResourcePattern, Int>()
     /// How many ACLs have a prefix of so many bytes.
     private var prefixes: [Int: Int] = [:]
+    /// How many ACLs name each group, and how many of them deny.
+    private var groups = ShardedTable<ExactName, Int>()
+    private var deniedGroups = ShardedTable<ExactName, Int>()
     /// The merged table of each input, whose ACLs hold for that too.
     private var tables: [String: String] = [:]
     /// Another object after every change: what was decided before may be wrong then.
@@ -113,23 +107,29 @@ package struct AclTable: Sendable {
         guard let acl else { return }
         places[Place(pattern: acl.pattern, principal: acl.principal), default: []]
             .append(Entry(id, acl))
-        counts[acl.pattern, default: 0] += 1
-        if acl.pattern.kind == .prefixed { prefixes[acl.pattern.name.utf8.count, default: 0] += 1 }
-        byteCount += acl.byteCount
+        tally(acl, 1)
     }
 
     private mutating func remove(_ id: Uuid, _ acl: Acl) {
         let place = Place(pattern: acl.pattern, principal: acl.principal)
         let rest = places[place]?.filter { $0.id != id } ?? []
         places[place] = rest.isEmpty ? nil : rest
-        let count = counts[acl.pattern, default: 1] - 1
-        counts[acl.pattern] = count == 0 ? nil : count
-        if acl.pattern.kind == .prefixed {
-            let length = acl.pattern.name.utf8.count
-            let others = prefixes[length, default: 1] - 1
-            prefixes[length] = others == 0 ? nil : others
+        tally(acl, -1)
+    }
+
+    /// Counts an ACL that is added, or with -1 one that is removed.
+    private mutating func tally(_ acl: Acl, _ change: Int) {
+        func add(to count: inout Int?) {
+            let sum: Int = (count ?? 0) + change
+            count = sum == 0 ? nil : sum
         }
-        byteCount -= acl.byteCount
+        add(to: &counts[acl.pattern])
+        if acl.pattern.kind == .prefixed { add(to: &prefixes[acl.pattern.name.utf8.count]) }
+        if let group = Principal(acl.principal), group.type == Principal.groupType {
+            add(to: &groups[ExactName(group.name)])
+            if acl.permission != .allow { add(to: &deniedGroups[ExactName(group.name)]) }
+        }
+        byteCount += change * acl.byteCount
     }
 }
 
@@ -143,6 +143,18 @@ extension AclTable {
         case denied
         /// No ACL applies to the resource.
         case open
+    }
+
+    /// Returns a principal anywhere in a network, or anywhere at all; it holds until the ``edition`` changes.
+    package func subject(_ principal: Principal, in network: IPNetwork?) -> AclSubject {
+        func principals(_ names: [ExactName]) -> [ExactName] {
+            names.map { ExactName("\(Principal.groupType):\($0.wrappedValue)") }
+        }
+        return AclSubject(
+            principal: principal.description,
+            groups: principals(principal.groups.names.filter { groups[$0] != nil }),
+            possibleGroups: principals(principal.groups.parts(among: deniedGroups.keys)),
+            network: network)
     }
 
     /// Lets the ACLs of a merged table decide about its input, or with nil no longer.
@@ -230,12 +242,16 @@ extension AclTable {
     private func decisive(
         at pattern: ResourcePattern, about operation: AclOperation, for subject: AclSubject
     ) -> [Acl] {
-        ([subject.principal, Acl.everybody] + subject.groups.map(\.wrappedValue)).flatMap {
-            principal in
+        func acls(of principal: String) -> [Acl] {
             (places[Place(pattern: pattern, principal: principal)] ?? [])
                 .filter { $0.matches(subject.network) && $0.acl.decides(about: operation) }
                 .map(\.acl)
         }
+        let principals: [String] =
+            [subject.principal, Acl.everybody] + subject.groups.map(\.wrappedValue)
+        return principals.flatMap(acls)
+            + subject.possibleGroups.map(\.wrappedValue).flatMap(acls)
+            .filter { $0.permission != .allow }
     }
 }
 

@@ -90,7 +90,7 @@ struct CallerDialer: BrokerDialer {
         var request = ActForClientRequest()
         request.principalType = caller.principal.type
         request.principalName = caller.principal.name
-        request.groups = caller.principal.groups.map(\.wrappedValue)
+        request.groups = caller.principal.groups.encoded
         request.clientHostAddress = caller.address.bytes
         let code = ErrorCode(rawValue: try connection.ask(request).errorCode)
         guard code != .none else { return }

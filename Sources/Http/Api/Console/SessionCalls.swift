@@ -21,7 +21,7 @@ enum SessionCalls {
         let cluster = call.broker.image.clusterID
         return .object([
             ("user", principal == .anonymous ? .null : .string("\(principal)")),
-            ("groups", JSON(names: principal.groups.map(\.wrappedValue))),
+            ("groups", JSON(names: principal.groups.names.map(\.wrappedValue))),
             ("cluster", .string(cluster)), ("node", JSON(call.broker.nodeID)),
             ("version", .string(version)), ("readOnly", .bool(call.settings.isReadOnly)),
             ("canLogOut", .bool(cookie(of: call).token != nil)),

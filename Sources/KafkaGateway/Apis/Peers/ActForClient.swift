@@ -25,7 +25,8 @@ package enum ActForClient: Api {
         else { return .reply(context.reply(ActForClientResponse(.invalidRequest))) }
         connection.act(
             for: Principal(
-                type: request.principalType, name: request.principalName, groups: request.groups),
+                type: request.principalType, name: request.principalName,
+                groups: UserGroups(encoded: request.groups)),
             at: address)
         return .reply(context.reply(ActForClientResponse()))
     }

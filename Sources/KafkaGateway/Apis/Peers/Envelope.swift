@@ -52,7 +52,8 @@ package enum Envelope: Api {
         guard DefaultPrincipalData.versions.contains(version),
             let data = try? DefaultPrincipalData(from: &reader, version: version)
         else { return nil }
-        info.principal = Principal(type: data.type, name: data.name, groups: data.groups)
+        info.principal = Principal(
+            type: data.type, name: data.name, groups: UserGroups(encoded: data.groups))
         info.usesToken = data.tokenAuthenticated
         return info
     }

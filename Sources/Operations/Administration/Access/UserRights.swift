@@ -36,7 +36,7 @@ package struct UserRights {
         let isSuperUser = settings.superUsers.contains(ExactName(principal.description))
         let names: [String] =
             [principal.description, Acl.everybody]
-            + principal.groups.map { "\(Principal.groupType):\($0.wrappedValue)" }
+            + principal.groups.names.map { "\(Principal.groupType):\($0.wrappedValue)" }
         let own = acls.filter { names.contains($0.principal) }
         let hosts: [Host] = Self.hosts(of: own)
         // Where all is open without an ACL, the ACL of another user closes a resource.
@@ -89,7 +89,7 @@ package struct UserRights {
         // No name has a NUL, so this one stands for all that have the prefix.
         let name = pattern.name + (pattern.kind == .prefixed ? "\0" : "")
         return pattern.type.operations.filter {
-            table.ruling(on: $0, pattern.type, name, for: AclSubject(principal, in: network))
+            table.ruling(on: $0, pattern.type, name, for: table.subject(principal, in: network))
                 == .allowed
         }
     }

@@ -10,6 +10,8 @@ package struct TokenRules: Equatable, Sendable {
     package var userClaim = "sub"
     /// The claim with the user's groups; nil if tokens put nobody into a group.
     package var groupsClaim: String?
+    /// The characters that separate the groups if that claim is one string; nil if an ALLOW takes the string for one group.
+    package var groupsSeparator: String?
     package var scopeClaim = "scope"
     package var requiredScope: [String] = []
     /// How much the provider's clock may differ.
@@ -24,13 +26,13 @@ package struct TokenRules: Equatable, Sendable {
         package let user: String
         /// In milliseconds since 1970.
         package let endMs: Int64
-        package var groups: [String] = []
+        package var groups: UserGroups = UserGroups()
 
         /// The user with these groups.
         package var principal: Principal { Principal(name: user, groups: groups) }
     }
 
-    /// Bounds the work of a decision, which looks at the ACLs of each group.
+    /// Bounds the memory of a login, and the requests that pass its groups on to another node.
     private static let maxGroups: Int = 1000
 
     /// Checks claims at a time in milliseconds since 1970.
@@ -46,28 +48,32 @@ package struct TokenRules: Equatable, Sendable {
         return Login(user: user, endMs: endMs, groups: try groups(in: claims))
     }
 
-    /// Reads a list of groups or a single one; a name with dots can be a path, as Keycloak's `realm_access.roles` is.
+    /// Reads a list of groups or a string; a name with dots can be a path, as Keycloak's `realm_access.roles` is.
     ///
     /// Groups that cannot be read refuse the token, because a DENY for one of them would otherwise not apply.
-    private func groups(in claims: JSON) throws(TokenError) -> [String] {
-        guard let name = groupsClaim else { return [] }
-        let nested: JSON? = name.split(separator: ".").reduce(claims) { parent, member in
-            // A parent that is no object becomes a claim that is malformed.
-            parent == .null || parent?.members != nil
-                ? parent?[String(member)] : parent.map { _ in .bool(false) }
-        }
-        guard let claim = claims[name] ?? nested, claim != .null else {
+    private func groups(in claims: JSON) throws(TokenError) -> UserGroups {
+        guard let name = groupsClaim else { return UserGroups() }
+        guard let claim = claims[name] ?? claims.value(atPath: name), claim != .null else {
             // Entra ID refers to a server in the place of a long list (OpenID Connect Core, section 5.6.2).
             guard claims["_claim_names"]?[name] != nil || claims["has\(name)"]?.boolean == true
-            else { return [] }
+            else { return UserGroups() }
             throw TokenError("the provider has left the claim \(name) out of the token")
         }
-        let items: [JSON] = claim.items ?? [claim]
+        let items: [JSON] = claim.items ?? separated(claim) ?? [claim]
         let groups: [String] = items.compactMap { $0.string ?? $0.integer.map { String($0) } }
         guard groups.count == items.count, groups.count <= Self.maxGroups else {
             throw TokenError("the claim \(name) is no list of up to \(Self.maxGroups) groups")
         }
-        return groups
+        return UserGroups(groups, in: claim.string)
+    }
+
+    /// The names in a claim that is a string; nil if it is none, or if no separator is set.
+    private func separated(_ claim: JSON) -> [JSON]? {
+        guard let text = claim.string, let groupsSeparator else { return nil }
+        return text.split(whereSeparator: { groupsSeparator.contains($0) }).map {
+            String($0).trimmed
+        }
+        .filter { !$0.isEmpty }.map(JSON.string)
     }
 
     /// Refuses a user's name that the provider has not verified, since its users may enter anybody's address or number.
@@ -146,6 +152,19 @@ extension JSON {
         case .double(let seconds) where seconds >= 0: return Int64(min(seconds, latest) * 1000)
         default: return nil
         }
+    }
+
+    /// The value at a path of names with dots between them; the names may have dots too, as `kubernetes.io` has.
+    ///
+    /// If several members fit, shorter names come first. A path through something that is no object gives `false`,
+    /// which is a malformed claim.
+    fileprivate func value(atPath path: String) -> JSON? {
+        guard let members else { return self == .null ? nil : .bool(false) }
+        let found: [JSON] =
+            Set(members.map(\.0)).filter { path.hasPrefix($0 + ".") }.sorted()
+            .compactMap { self[$0]?.value(atPath: String(path.dropFirst($0.count + 1))) }
+            + [self[path]].compactMap(\.self)
+        return found.first { $0 != .bool(false) && $0 != .null } ?? found.first
     }
 }
 

@@ -38,7 +38,7 @@ struct TableKeys: Sendable {
         let end: Int64 = (now.rawValue / Self.stepMs + 1) * Self.stepMs + Self.lifetimeMs
         let hash = HashFunction.sha256.code(
             for: Array(
-                "\(request.principal)\0\(request.principal.groups.map(\.wrappedValue).sorted())"
+                "\(request.principal)\0\(request.principal.groups.encoded.sorted())"
                     .utf8), key: Array("\(request.address)".utf8))
         let name = Base64.address(Array(hash.prefix(18)))
         let reader = readers.withLock { readers in

@@ -17,7 +17,7 @@ import Testing
     }
 
     private func subject(_ name: String = "a", at address: String = "10.0.0.1") -> AclSubject {
-        AclSubject(Principal(name: name), at: IPAddress(address) ?? .any4)
+        AclTable().subject(Principal(name: name), in: IPNetwork(IPAddress(address) ?? .any4))
     }
 
     @Test func `an ACL that denies wins over every ACL that allows (S-11)`() throws {
@@ -87,14 +87,38 @@ import Testing
         var allow = Acl(topic, principal: "Group:staff", .read)
         let deny = Acl(topic, principal: "Group:guests", .read, .deny)
         func ruling(_ user: String, _ groups: String...) -> AclTable.Ruling {
-            let subject = AclSubject(Principal(name: user, groups: groups), at: .any4)
-            return table([allow, deny]).ruling(on: .read, .topic, "t", for: subject)
+            let table = table([allow, deny])
+            let subject = table.subject(Principal(name: user, groups: UserGroups(groups)), in: nil)
+            return table.ruling(on: .read, .topic, "t", for: subject)
         }
         #expect(ruling("a", "other", "staff") == .allowed)
         #expect(ruling("staff") == .denied)
         #expect(ruling("a", "staff", "guests") == .denied)
         allow = allow.inCluster(enforcingIt: false)
         #expect(ruling("a", "staff") == .denied)
+    }
+
+    @Test func `a part of a string of groups can deny, but cannot allow`() {
+        let topic = ResourcePattern(.topic, "t")
+        let table = table([
+            Acl(topic, principal: "Group:staff", .read), Acl(topic, principal: "User:ann", .read),
+            Acl(topic, principal: "Group:guests", .read, .deny),
+        ])
+        func ruling(_ user: String, _ claim: String) -> AclTable.Ruling {
+            let principal = Principal(name: user, groups: UserGroups([claim], in: claim))
+            return table.ruling(on: .read, .topic, "t", for: table.subject(principal, in: nil))
+        }
+        #expect(ruling("ann", "staff,others") == .allowed)
+        #expect(ruling("ann", "staff,guests") == .denied)
+        #expect(ruling("bob", "staff,others") == .denied)
+    }
+
+    @Test func `a subject has only the groups that an ACL still names`() {
+        var table = table([Acl(ResourcePattern(.topic, "t"), principal: "Group:b", .read)])
+        let user = Principal(name: "ann", groups: UserGroups(["a", "b", "c"]))
+        #expect(table.subject(user, in: nil).groups == ["Group:b"])
+        table.set(Uuid(high: 1, low: 0), to: nil)
+        #expect(table.subject(user, in: nil).groups == [])
     }
 
     @Test func `a resource without any ACL is open, whoever other resources are for`() throws {

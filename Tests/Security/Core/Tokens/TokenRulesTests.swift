@@ -38,7 +38,7 @@ struct TokenRulesTests {
 
     @Test func `groups come from the named claim, and ones that cannot be read refuse the token`() {
         func groups(_ claims: [String: JSON], in name: String? = "groups") -> [String]? {
-            try? check(claims) { $0.groupsClaim = name }.groups
+            try? check(claims) { $0.groupsClaim = name }.groups.names.map(\.wrappedValue)
         }
         #expect(groups(["groups": .array(["a b", .int(7)])]) == ["a b", "7"])
         #expect(groups(["groups": "cn=a,ou=b"]) == ["cn=a,ou=b"])
@@ -48,9 +48,22 @@ struct TokenRulesTests {
         #expect(groups(["realm": "x"], in: "realm.roles") == nil)
         #expect(groups(["realm": .object([("roles", .array(["r"]))])], in: "realm.roles") == ["r"])
         #expect(groups(["https://a.example/g": .array(["u"])], in: "https://a.example/g") == ["u"])
+        let dotted: JSON = .object([("kafka.example.com", .object([("roles", .array(["r"]))]))])
+        #expect(groups(["access": dotted], in: "access.kafka.example.com.roles") == ["r"])
+        #expect(groups(["k": "x", "k.io": .object([("ns", "n")])], in: "k.io.ns") == ["n"])
+        #expect(groups(["k.io": "x"], in: "k.io.ns") == nil)
         #expect(groups(["groups": .array([.object([])])]) == nil)
         #expect(groups(["groups": .array(Array(repeating: "a", count: 1001))]) == nil)
         #expect(groups(["_claim_names": .object([("groups", "src1")])]) == nil)
+    }
+
+    @Test func `a separator splits a claim that is a string, and no item of a list`() throws {
+        func groups(_ claim: JSON) throws -> [ExactName] {
+            try check(["groups": claim]) { ($0.groupsClaim, $0.groupsSeparator) = ("groups", ",") }
+                .groups.names
+        }
+        #expect(try groups("the shop, guests,") == ["the shop", "guests"])
+        #expect(try groups(.array(["a,b"])) == ["a,b"])
     }
 
     @Test(arguments: ["email", "phone_number"])
