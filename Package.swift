@@ -44,7 +44,7 @@ let table: [Row] = [
     .library("Telemetry", in: "Base/Telemetry", imports: "Syscalls Encoding Logging"),
     .library("Security", in: "Security/Core", [optimized], imports: "Encoding CRE2"),
     .library("Kerberos", in: "Security/Kerberos", [small], imports: "Security CKerberos"),
-    .library("Configuration", in: "Base/Configuration", [small], imports: "Encoding Security"),
+    .library("Configuration", in: "Base/Configuration", [small], imports: "Encoding Syscalls Security"),
     .library("TLS", in: "Security/TLS", imports: "Encoding Syscalls Configuration Security COpenSSL"),
     .library("HttpClient", in: "Http/Client", [small], imports: "Syscalls TLS COpenSSL CCurl"),
     .library("OAuth", in: "Security/OAuth", [small], imports: "Syscalls Telemetry Configuration Security TLS HttpClient Encoding Scheduling"),

@@ -19,7 +19,8 @@ enum ReadablePasswords {
         // The permissions are checked first: a pipe is private, and must not be opened a second time.
         guard isPublic(path), let bytes = try? FileSystem.contents(of: path) else { return false }
         return PropertiesFile.parse(FileText.decode(bytes)).contains {
-            !$0.value.isEmpty && BrokerSettings.row($0.key)?.isSensitive == true
+            !$0.value.isEmpty && !ConfigProviders.mayRefer($0.value)
+                && BrokerSettings.row($0.key)?.isSensitive == true
         }
     }
 }

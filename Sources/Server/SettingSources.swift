@@ -1,5 +1,6 @@
 package import Configuration
 package import KafkaClient
+package import Syscalls
 
 /// The places from which a start takes its settings.
 package struct SettingSources {
@@ -20,5 +21,26 @@ package struct SettingSources {
 
     package init(environment: [String: String] = [:]) {
         self.environment = environment
+    }
+
+    /// Reads the file and what the providers of `config.providers` stand for, and merges all sources.
+    package func given() throws(Failure) -> GivenSettings {
+        var file: (name: String, text: String)?
+        if let configFile { file = (configFile, try Self.contents(of: configFile)) }
+        var given = GivenSettings(
+            flags: flags, environment: environment.map { ($0.key, $0.value) }, file: file,
+            defaults: defaults.map { ($0.key, $0.value) })
+        if let error = given.unresolvedReference { throw Failure(given.explained(error)) }
+        given.listen(host: host, port: port)
+        if let http { given.serveHttp(on: http) }
+        return given
+    }
+
+    static func contents(of path: String) throws(Failure) -> String {
+        do {
+            return FileText.decode(try FileSystem.contents(of: path))
+        } catch {
+            throw Failure("cannot read the configuration file \(path): \(error)")
+        }
     }
 }

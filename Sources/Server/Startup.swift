@@ -43,7 +43,7 @@ package struct Startup {
 
     package init(_ sources: SettingSources, on host: any NodeHost = PosixHost()) throws(Failure) {
         self.host = host
-        var given = try Self.given(sources)
+        var given = try sources.given()
         try Self.adoptLogins(&given)
         if let path = GivenSettings.javaProperty(
             "java.security.krb5.conf", in: sources.environment["KAFKA_OPTS"] ?? "")
@@ -134,7 +134,7 @@ package struct Startup {
 
     /// The level of the logs that flags, environment and file say now.
     package static func logLevel(_ sources: SettingSources) throws(Failure) -> String {
-        let given = try given(sources)
+        let given = try sources.given()
         let level = value("strom.log.level", given)
         do {
             try BrokerSettings.row("strom.log.level")?.check(level)
@@ -146,12 +146,12 @@ package struct Startup {
 
     /// The data directory that the settings name.
     package static func dataDirectory(_ sources: SettingSources) throws(Failure) -> String {
-        dataDirectory(of: try given(sources))
+        dataDirectory(of: try sources.given())
     }
 
     /// All data directories that the settings name; that with the metadata log may be there twice.
     package static func dataDirectories(_ sources: SettingSources) throws(Failure) -> [String] {
-        let given = try given(sources)
+        let given = try sources.given()
         return [dataDirectory(of: given)] + logDirectories(of: given)
     }
 
@@ -176,17 +176,6 @@ package struct Startup {
         given.values[key] ?? BrokerSettings.row(key)?.fallback ?? ""
     }
 
-    private static func given(_ sources: SettingSources) throws(Failure) -> GivenSettings {
-        var file: (name: String, text: String)?
-        if let path = sources.configFile { file = (path, try contents(of: path)) }
-        var given = GivenSettings(
-            flags: sources.flags, environment: sources.environment.map { ($0.key, $0.value) },
-            file: file, defaults: sources.defaults.map { ($0.key, $0.value) })
-        given.listen(host: sources.host, port: sources.port)
-        if let http = sources.http { given.serveHttp(on: http) }
-        return given
-    }
-
     private static func joinAddresses(in given: GivenSettings) throws(Failure) -> [BootstrapAddress]
     {
         let name = "strom.join"
@@ -204,7 +193,7 @@ package struct Startup {
         guard let file = given.jaasFile else { return }
         let text: String
         do {
-            text = try contents(of: file)
+            text = try SettingSources.contents(of: file)
         } catch {
             throw Failure(given.explained(.conflict(["strom.sasl.jaas.file"], error.sentence)))
         }
@@ -212,14 +201,6 @@ package struct Startup {
             try given.adopt(jaasFile: text, named: file)
         } catch {
             throw Failure(given.explained(error))
-        }
-    }
-
-    private static func contents(of path: String) throws(Failure) -> String {
-        do {
-            return FileText.decode(try FileSystem.contents(of: path))
-        } catch {
-            throw Failure("cannot read the configuration file \(path): \(error)")
         }
     }
 }

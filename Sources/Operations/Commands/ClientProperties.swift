@@ -8,6 +8,8 @@ package import Syscalls
 /// client and librdkafka. Each property remembers its file and line, so that a failure can point at it.
 package struct ClientProperties {
     private(set) var values: [String: String] = [:]
+    /// The values before the providers of `config.providers` have replaced their references; a profile keeps these.
+    let written: [String: String]
     /// The properties in effect from each file, in order of precedence.
     private var files: [PropertyLines]
     /// Whether all properties come from files.
@@ -30,6 +32,20 @@ package struct ClientProperties {
             values[entry.key] = isKeyword ? trimmed(entry.value) : entry.value
         }
         for property in given { values[property.key] = property.value }
+        written = values
+        resolveReferences()
+    }
+
+    /// A reference that cannot be replaced only gets a notice, because a file may have properties for other programs.
+    private mutating func resolveReferences() {
+        let providers: ConfigProviders = ConfigProviders(written, environment: Environment.all())
+        for (name, value) in written.sorted(by: <) {
+            do {
+                values[name] = try providers.resolved(value, of: name)
+            } catch {
+                Notice.print(located(Failure(error.message)).sentence)
+            }
+        }
     }
 
     /// These properties, and those of `weaker` that they do not replace.

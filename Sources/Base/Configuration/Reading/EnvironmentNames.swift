@@ -15,7 +15,9 @@ package enum EnvironmentNames {
         }
         guard let rest = variable.dropping("STROM_") else { return nil }
         let key = decoded(rest)
-        guard !ListenerSettingName.isCandidate(key) else { return key }
+        guard !ListenerSettingName.isCandidate(key), !ConfigProviders.isOfProvider(key) else {
+            return key
+        }
         let own = "strom.\(key)"
         return BrokerSettings.row(own) != nil || BrokerSettings.row(key) == nil ? own : key
     }

@@ -13,6 +13,8 @@ package struct GivenSettings: Sendable {
     package internal(set) var sparePorts: [UInt16] = []
     /// Whether a variable of OpenTelemetry names the collector or a certificate, whose mistakes must not stop the start.
     package private(set) var hasOtlpVariables: Bool = false
+    /// The first reference to a provider that cannot be replaced; the settings must not be used then.
+    package private(set) var unresolvedReference: SettingError?
     var origins: [String: SettingOrigin] = [:]
     /// Every data directory that was given.
     private var directories: [(key: String, value: String, origin: SettingOrigin)] = []
@@ -51,6 +53,7 @@ package struct GivenSettings: Sendable {
         let ranked = environment.map { (rank: rank($0.name), variable: $0) }
         for (_, variable) in ranked.sorted(by: { $0.rank < $1.rank }) { give(variable) }
         for flag in flags { give(flag.key, flag.value, .flag(flag.name)) }
+        resolveReferences(Dictionary(environment.map { ($0.name, $0.value) }) { first, _ in first })
         adopt(OtlpVariables(environment, beside: values))
         deriveListeners()
         keepSettingsOfListeners()
@@ -66,6 +69,30 @@ package struct GivenSettings: Sendable {
         }
         return places.isEmpty
             ? error.message : "\(places.joined(separator: ", ")): \(error.message)"
+    }
+
+    /// Replaces the references to the providers of `config.providers`, in the values that hold.
+    private mutating func resolveReferences(_ environment: [String: String]) {
+        let providers: ConfigProviders = ConfigProviders(values, environment: environment)
+        func resolved(_ value: String, of key: String, _ origin: SettingOrigin?) -> String {
+            do {
+                return trimmed(try providers.resolved(value, of: key))
+            } catch {
+                origins[key] = origin
+                unresolvedReference = unresolvedReference ?? error
+                return value
+            }
+        }
+        for (key, value) in values.filter({ ConfigProviders.mayRefer($1) }).sorted(by: <) {
+            values[key] = resolved(value, of: key, origins[key])
+            for index in directories.indices where directories[index].value == value {
+                directories[index].value = values[key] ?? value
+            }
+        }
+        for (index, given) in forListeners.enumerated()
+        where !forListeners[(index + 1)...].contains(where: { $0.key == given.key }) {
+            forListeners[index].value = resolved(given.value, of: given.key, given.origin)
+        }
     }
 
     private mutating func adopt(_ variables: OtlpVariables) {
@@ -141,7 +168,7 @@ package struct GivenSettings: Sendable {
         if isQuoted(value) {
             warnings.append("\(origin): the quotes are part of the value of \(key)")
         }
-        guard BrokerSettings.row(key) == nil else { return }
+        guard BrokerSettings.row(key) == nil, !ConfigProviders.isOfProvider(key) else { return }
         if let reason = BrokerSettings.leftover(key) {
             warnings.append("\(origin): \(key) has no effect: \(reason)")
         } else {

@@ -30,8 +30,8 @@ extension BrokerSettings {
             "No effect yet. Maximum timeout in milliseconds of attempts to connect to another broker."
         ),
         Setting(
-            "config.providers", .list, "", in: .distinct, update: .clusterWide,
-            "Not supported. The broker refuses to start if this is set and a value contains ${provider:path:key}."
+            ConfigProviders.setting, .list, "", in: .distinct, update: .clusterWide,
+            "Names of the providers that replace ${provider:path:key} in the settings with which a node starts; config.providers.NAME.class has the class of each. It has no effect on values that are stored in the cluster."
         ),
         Setting(
             "authorizer.class.name", .string, "",

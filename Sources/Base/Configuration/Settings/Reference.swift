@@ -51,6 +51,9 @@ package enum Reference {
           that is free.
         - `STROM_PUBLISHED_PORT` is for containers: see [containers](../how-to/containers.md#clients).
 
+        A value can refer to a file or to an environment variable, so that the file has no
+        [secrets](../how-to/security.md#keep-passwords-out-of-settings-files) in it.
+
         The broker warns about unknown names and ignores them. It does not start with a value that is not
         allowed; the error names the file and line, the variable or the flag. If a meaning begins with "No
         effect", Strom accepts the setting so that Kafka's files work, and ignores the value. "No effect yet"

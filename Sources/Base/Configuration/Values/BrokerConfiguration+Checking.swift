@@ -134,7 +134,6 @@ extension BrokerConfiguration {
         }
         errors.note { () throws(SettingError) in try checkPeers() }
         errors.note { () throws(SettingError) in try checkDirectories() }
-        errors.note { () throws(SettingError) in try checkProviders(values.layers.given) }
     }
 
     private func checkNodeID(_ values: SettingValues) throws(SettingError) {
@@ -168,16 +167,6 @@ extension BrokerConfiguration {
             throw .badValue(
                 layers.given["log.dirs"] == nil ? "log.dir" : "log.dirs", value: directory,
                 allowed: "a path without quotes")
-        }
-    }
-
-    /// Kafka would replace `${provider:path:key}`.
-    private func checkProviders(_ given: [String: String]) throws(SettingError) {
-        let key = "config.providers"
-        guard let providers = given[key], !providers.isEmpty else { return }
-        for (name, value) in given.sorted(by: { $0.key < $1.key }) where value.contains("${") {
-            throw .conflict(
-                [name, key], "\(name) refers to a provider, but Strom does not support \(key)")
         }
     }
 

@@ -40,6 +40,14 @@ struct NodeSettingsReview {
                     found.add(
                         .warning, "settings", "Strom cannot use \(name)=\(value)", of: node,
                         advice: advice)
+                } else if name == ConfigProviders.setting, !value.isEmpty {
+                    // Kafka hides the classes of the providers.
+                    found.add(
+                        .note, "settings", "Strom cannot load every class of \(name)=\(value)",
+                        of: node,
+                        advice:
+                            "It has Kafka's providers for files, directories and environment variables."
+                    )
                 } else {
                     found.noteIfIgnored(row, value)
                 }
@@ -136,8 +144,6 @@ struct NodeSettingsReview {
             let known = items(of: row.fallback ?? "")
             return items(of: value).allSatisfy(known.contains)
                 ? nil : "Use the short names: \(known.joined(separator: ", "))."
-        case "config.providers":
-            return "Replace each ${provider:...} by its value, or by a variable of the environment."
         case "ssl.keystore.type", "ssl.truststore.type":
             return ["PEM", "PKCS12", "JKS"].contains(value.uppercased())
                 ? nil : "Convert the store to PEM, PKCS12 or JKS."

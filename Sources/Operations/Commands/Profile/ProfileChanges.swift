@@ -48,7 +48,8 @@ struct ProfileChanges: ParsableArguments {
     /// The prefixes of the properties that commands read.
     private static let known = [
         "acks", "basic.auth.", "batch.size", "bearer.auth.", "bootstrap.servers", "client.id",
-        "compression.type", "enable.", "group.id", "https.", "isolation.level", "sasl.",
+        "compression.type", ConfigProviders.setting, "enable.", "group.id", "https.",
+        "isolation.level", "sasl.",
         "schema.registry.", "security.protocol", "ssl.",
     ]
 
@@ -67,7 +68,7 @@ struct ProfileChanges: ParsableArguments {
 
     /// Returns a profile's properties after applying `--command-config`, then the `given` pairs, then the options.
     func applied(to old: [String: String], with given: [KeyValue]) throws -> [String: String] {
-        var new = try ClientProperties(file: commandConfig, given: given).values
+        var new = try ClientProperties(file: commandConfig, given: given).written
         if let bootstrap { new["bootstrap.servers"] = bootstrap }
         if let registry { new[ClientProperties.registryURL] = registry }
         if let mechanism { new["sasl.mechanism"] = mechanism.uppercased() }
@@ -80,9 +81,10 @@ struct ProfileChanges: ParsableArguments {
             values["sasl.password"] = nil
         }
         for (name, value) in new {
-            values[name] = Self.namesFile(name) ? Self.absolute(value) : value
+            let isPath: Bool = Self.namesFile(name) && !value.hasPrefix("${")
+            values[name] = isPath ? Self.absolute(value) : value
         }
-        try Self.checkAddresses(in: values)
+        try Self.checkAddresses(in: values.filter { !ConfigProviders.mayRefer($1) })
         let logsIn = user != nil || password.passwordFile != nil
         if logsIn { try addPassword(to: &values, isGiven: new["sasl.password"] != nil) }
         try protect(&values, withLogin: logsIn || mechanism != nil, withTLS: tls || ca != nil)

@@ -39,7 +39,7 @@ struct ProfileSet: ParsableCommand {
     func run() throws {
         let store = ProfileStore()
         let name = try store.name(given: names.first)
-        var values = try store.profile(named: name).properties.values
+        var values = try store.profile(named: name).properties.written
         for key in Set(unset) where values.removeValue(forKey: key) == nil {
             Notice.print("profile \(name) has no property \(key)")
         }

@@ -16,7 +16,7 @@ struct ProfileShow: ParsableCommand {
         let store = ProfileStore()
         let profile = try store.profile(named: try store.name(given: name))
         if name == nil { store.printOverrides() }
-        let values = profile.properties.values
+        let values = profile.properties.written
         let shown: [(String, String)] = values.keys.sorted().map { key in
             (
                 ClientProperties.shown(name: key),

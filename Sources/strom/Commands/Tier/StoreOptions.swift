@@ -2,6 +2,7 @@ internal import ArgumentParser
 import Commands
 import Configuration
 import ObjectStorage
+import Server
 import Syscalls
 
 /// The options of commands that use an object store themselves.
@@ -22,18 +23,12 @@ struct StoreOptions: ParsableArguments {
     /// Opens the store at `url`, or that of the setting `strom.tier`.
     func open(_ url: String?, named flag: String, mayCreate: Bool = false) throws -> any ObjectStore
     {
-        var file: (name: String, text: String)?
-        if let config {
-            do throws(Errno) {
-                file = (config, FileText.decode(try FileSystem.contents(of: config)))
-            } catch {
-                throw Failure("cannot read the configuration file \(config): \(error)")
-            }
-        }
-        let named = url.map { [GivenSettings.Flag(flag, "strom.tier", $0)] } ?? []
-        let given = GivenSettings(
-            flags: overrides.map { .init("--override \($0.key)", $0.key, $0.value) } + named,
-            environment: Environment.all().map { ($0.key, $0.value) }, file: file)
+        var sources: SettingSources = SettingSources(environment: Environment.all())
+        sources.configFile = config
+        sources.flags =
+            overrides.map { .init("--override \($0.key)", $0.key, $0.value) }
+            + (url.map { [GivenSettings.Flag(flag, "strom.tier", $0)] } ?? [])
+        let given: GivenSettings = try sources.given()
         var isNamed = false
         do throws(SettingError) {
             let layers = BrokerLayers(given: given.values)

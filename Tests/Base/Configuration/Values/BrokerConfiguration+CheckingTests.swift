@@ -31,7 +31,6 @@ struct BrokerConfigurationCheckingTests {
         ["max.connections.per.ip.overrides": "x"],
         ["max.connections.per.ip.overrides": ":5"],
         ["log.dirs": "\"/data\""],
-        ["config.providers": "env", "log.dirs": "${env:DATA}"],
         ["authorizer.class.name": "org.example.Authorizer"],
         [
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

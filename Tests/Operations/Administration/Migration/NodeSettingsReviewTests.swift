@@ -28,7 +28,7 @@ struct NodeSettingsReviewTests {
     }
 
     @Test(arguments: [
-        ("ssl.keystore.type", "JCEKS"), ("config.providers", "file"), ("metadata.log.dir", "/m"),
+        ("ssl.keystore.type", "JCEKS"), ("metadata.log.dir", "/m"),
         ("num.partitions", "0"),
         ("group.consumer.assignors", "org.apache.kafka.coordinator.group.assignor.RangeAssignor"),
     ])

@@ -1,0 +1,128 @@
+import Encoding
+import Security
+import Syscalls
+
+/// Replaces references such as `${file:/run/secrets/kafka.properties:password}` in settings (KIP-297, KIP-421).
+///
+/// It reads any file and variable of this process, so it is only for the settings that the process is started with.
+/// A value that came over the network must never reach it.
+package struct ConfigProviders {
+    /// Why a reference cannot be replaced; the sentence never has what the reference stands for.
+    private struct Problem: Error {
+        let sentence: String
+
+        init(_ sentence: String) { self.sentence = sentence }
+    }
+
+    /// The setting with the names of the providers. The settings of each provider begin with it too.
+    package static let setting: String = "config.providers"
+    private static let classPrefix: String = "org.apache.kafka.common.config.provider."
+
+    private let settings: [String: String]
+    private let environment: [String: String]
+    private let names: [String]
+
+    /// Takes the providers that the settings declare. A provider is checked only when a value refers to it.
+    package init(_ settings: [String: String], environment: [String: String]) {
+        self.settings = settings
+        self.environment = environment
+        names = listItems(settings[Self.setting] ?? "")
+    }
+
+    /// Whether a name is that of a setting of one provider.
+    package static func isOfProvider(_ name: String) -> Bool { name.hasPrefix(setting + ".") }
+
+    /// Whether a value may have a reference in it.
+    package static func mayRefer(_ value: String) -> Bool { value.contains("${") }
+
+    /// Returns the value of a setting with its references replaced.
+    ///
+    /// As in Kafka, a reference to a provider that is not declared is plain text, and so is what a provider returns.
+    package func resolved(_ value: String, of name: String) throws(SettingError) -> String {
+        var result: String = ""
+        var rest: Substring = value[...]
+        while !names.isEmpty, let start = rest.firstRange(of: "${") {
+            result += rest[..<start.lowerBound]
+            rest = rest[start.upperBound...]
+            let inside: Substring = rest.prefix { $0 != "}" }
+            let parts: [String] =
+                inside.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
+                .map(String.init)
+            guard inside.endIndex < rest.endIndex, parts.count > 1, names.contains(parts[0]) else {
+                result += "${"
+                continue
+            }
+            do {
+                let path: String = parts.count == 3 ? parts[1] : ""
+                result += try text(of: parts[parts.count - 1], at: path, from: parts[0])
+            } catch {
+                throw .conflict([name], "\(name) refers to ${\(inside)}, but \(error.sentence)")
+            }
+            rest = rest[inside.endIndex...].dropFirst()
+        }
+        return result + rest
+    }
+
+    private func text(of key: String, at path: String, from provider: String) throws(Problem)
+        -> String
+    {
+        let prefix: String = "\(Self.setting).\(provider)."
+        switch trimmed(settings[prefix + "class"] ?? "") {
+        case Self.classPrefix + "FileConfigProvider":
+            try check(path, against: prefix + "param.allowed.paths")
+            let entries: [PropertiesFile.Entry] = PropertiesFile.parse(try contents(of: path))
+            guard let entry = entries.last(where: { $0.key == key }) else {
+                throw Problem("that file has no property \(key)")
+            }
+            return entry.value
+        case Self.classPrefix + "DirectoryConfigProvider":
+            try check(path, against: prefix + "param.allowed.paths")
+            guard !key.contains("/") else { throw Problem("\(key) is not the name of a file") }
+            // Editors and `echo` end a file with a line break, which is no part of a password.
+            var text: String = try contents(of: "\(path)/\(key)")
+            if text.last?.isNewline == true { text.removeLast() }
+            return text
+        case Self.classPrefix + "EnvVarConfigProvider":
+            guard path.isEmpty else { throw Problem("a variable has no path") }
+            return try variable(key, matching: prefix + "param.allowlist.pattern")
+        default:
+            throw Problem(
+                "\(prefix)class is none of Kafka's own providers, which are FileConfigProvider, "
+                    + "DirectoryConfigProvider and EnvVarConfigProvider after \(Self.classPrefix)")
+        }
+    }
+
+    private func variable(_ name: String, matching limit: String) throws(Problem) -> String {
+        if let text = settings[limit] {
+            guard let pattern = CompiledPattern(trimmed(text)) else {
+                throw Problem("\(limit) is no regular expression in the syntax of RE2")
+            }
+            guard pattern.matches(name) else { throw Problem("\(limit) does not allow \(name)") }
+        }
+        guard let value = environment[name] else { throw Problem("that variable is not set") }
+        return value
+    }
+
+    /// Refuses a path that is not below one of those in a setting, if that is set.
+    private func check(_ path: String, against limit: String) throws(Problem) {
+        guard !path.isEmpty else { throw Problem("it must have the form ${PROVIDER:PATH:KEY}") }
+        let allowed: [String] = listItems(settings[limit] ?? "")
+        func steps(_ path: String) -> [Substring] {
+            FileSystem.absolutePath(path).split(separator: "/").filter { $0 != "." }
+        }
+        let wanted: [Substring] = steps(path)
+        guard
+            allowed.isEmpty
+                || !wanted.contains("..")
+                    && allowed.contains(where: { wanted.starts(with: steps($0)) })
+        else { throw Problem("\(limit) does not allow that path") }
+    }
+
+    private func contents(of path: String) throws(Problem) -> String {
+        do {
+            return FileText.decode(try FileSystem.contents(of: path))
+        } catch {
+            throw Problem("\(path) cannot be read: \(error)")
+        }
+    }
+}

@@ -1,0 +1,77 @@
+import Foundation
+import Testing
+
+@testable import Configuration
+
+@Suite final class ConfigProvidersTests {
+    private let folder = NSTemporaryDirectory() + "/providers-\(UUID())"
+    private var settings = [
+        "config.providers": "file, dir,env,vault",
+        "config.providers.file.class": "org.apache.kafka.common.config.provider.FileConfigProvider",
+        "config.providers.dir.class":
+            "org.apache.kafka.common.config.provider.DirectoryConfigProvider",
+        "config.providers.env.class":
+            "org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+        "config.providers.vault.class": "org.example.Vault",
+    ]
+
+    init() throws {
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try "user=ann\r\npassword = a:b\r\n".write(
+            toFile: folder + "/all", atomically: false, encoding: .utf8)
+        try "tea\r\n".write(toFile: folder + "/word", atomically: false, encoding: .utf8)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: folder) }
+
+    private func resolved(_ value: String) throws -> String {
+        try ConfigProviders(settings, environment: ["A": "1", "B": "${env:A}"])
+            .resolved(value.replacing("FOLDER", with: folder), of: "x")
+    }
+
+    @Test(arguments: [
+        ("<${file:FOLDER/all:password}>", "<a:b>"), ("${dir:FOLDER:word}${env:A}", "tea1"),
+        ("${env:B}", "${env:A}"),
+        ("${other:A}${env}${${env:A}${env:A", "${other:A}${env}${1${env:A"),
+    ])
+    func `references to declared providers are replaced once`(value: String, wanted: String) throws
+    {
+        #expect(try resolved(value) == wanted)
+    }
+
+    @Test(arguments: [
+        "${file:FOLDER/all:other}", "${file:FOLDER/none:user}", "${file:user}", "${env:C}",
+        "${env:path:A}", "${dir:FOLDER:./word}", "${vault:path:key}",
+    ])
+    func `a reference that cannot be replaced is an error`(value: String) {
+        #expect(throws: SettingError.self) { try resolved(value) }
+    }
+
+    @Test func `a provider reads only what its parameters allow`() throws {
+        settings["config.providers.env.param.allowlist.pattern"] = "A.*"
+        settings["config.providers.file.param.allowed.paths"] = "/etc/none, \(folder)/"
+        settings["config.providers.dir.param.allowed.paths"] = String(folder.dropLast())
+        #expect(try resolved("${env:A}${file:FOLDER/all:user}") == "1ann")
+        let around = "FOLDER/../\(folder.split(separator: "/").last ?? "")/all"
+        for value in ["${env:B}", "${dir:FOLDER:word}", "${file:\(around):user}"] {
+            #expect(throws: SettingError.self) { try resolved(value) }
+        }
+    }
+
+    @Test func `a broker's settings are resolved from all sources, except those that are replaced`()
+    {
+        let text =
+            settings.map { "\($0)=\($1)\n" }.joined()
+            + "node.id=${env:NONE}\nlog.dirs=${env:DATA}\n"
+        let given = GivenSettings(
+            flags: [.init("--node-id", "node.id", "7")],
+            environment: [
+                ("DATA", "/data"), ("KAFKA_LISTENER_NAME_SSL_SSL_KEY_PASSWORD", "${env:DATA}"),
+            ],
+            file: ("file", text))
+        #expect(given.unresolvedReference == nil)
+        #expect(given.values["log.dirs"] == "/data")
+        #expect(given.values["listener.name.ssl.ssl.key.password"] == "/data")
+        #expect(given.warnings + given.notes == [])
+    }
+}
