@@ -58,6 +58,15 @@ def test_a_replacement_with_a_wrong_setting_leaves_even_an_empty_table(engine):
     assert [each["id"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("vacant")] == [before]
 
 
+def test_a_protected_table_is_neither_dropped_nor_replaced(engine):
+    engine.batch(f"CREATE TABLE guarded {options(engine)} ('partitions' = '1') AS SELECT 0 AS n")
+    engine.batch(f"REPLACE TABLE guarded {options(engine)} ('strom.deletion.protection' = 'true') AS SELECT 1 AS n")
+    for statement in "DROP TABLE guarded", "REPLACE TABLE guarded AS SELECT 2 AS n":
+        assert "strom.deletion.protection" in failure(engine.batch, statement)
+    assert engine.batch("SELECT n FROM guarded") == [[1]]
+    assert [each["topic"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("guarded")] == ["guarded"]
+
+
 def test_a_new_table_can_have_plain_json_and_required_columns(engine):
     engine.batch(f"CREATE TABLE bare (id INT NOT NULL, word STRING) {options(engine)} ('format' = 'plain-json', 'partitions' = '1')", "INSERT INTO bare VALUES (1, 'a')")
     assert [json.loads(each[3]) for each in stored(engine.api, "bare")] == [{"id": 1, "word": "a"}]

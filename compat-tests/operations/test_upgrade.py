@@ -19,7 +19,8 @@ from .trial import trial
 
 AFTERWARDS = (procedures.dead_machine, procedures.backup_after_power_cut, procedures.new_disks, procedures.growth)
 # The level of strom.cluster.version that each of these settings of a topic needs.
-NEEDED_LEVELS = {"strom.lake=iceberg": 1, "confluent.value.schema.validation=true": 1, "strom.pinned=true": 2}
+NEEDED_LEVELS = {"strom.lake=iceberg": 1, "confluent.value.schema.validation=true": 1, "strom.pinned=true": 2,
+                 "strom.deletion.protection=true": 4}
 
 
 @pytest.mark.upgrade

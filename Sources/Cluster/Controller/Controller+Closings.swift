@@ -33,12 +33,13 @@ extension Draft {
         return image.closings[topic.name]
     }
 
-    /// Removes the topic of a closing, or opens it again.
+    /// Removes the topic of a closing, or opens it again; a topic that has been protected meanwhile stays.
     mutating func end(_ closing: Int64, deletes: Bool) {
         guard let name = image.closings.first(where: { $0.value == closing })?.key,
             let topic = image.topics[name]
         else { return }
-        if deletes { remove(topic) } else { setClosing(of: topic, to: nil) }
+        guard deletes, protection(of: topic) == nil else { return setClosing(of: topic, to: nil) }
+        remove(topic)
     }
 
     private mutating func remove(_ topic: TopicImage) {

@@ -164,6 +164,7 @@ extension Draft {
             try checkValidation(values)
             try checkIndex(values)
             try checkPin(values)
+            try checkProtection(values)
             try checkTiering(values, of: resource.name)
             if resource.name == TopicName.shareGroupState {
                 try checkShareState(values, replacing: present)
@@ -227,6 +228,7 @@ extension Draft {
             try checkValidation(values)
             try checkIndex(values)
             try checkPin(values)
+            try checkProtection(values)
             try checkTiering(values, of: topic)
             try checkLake(values, of: topic)
             try checkMemory(for: values, "max.message.bytes", present: maxMessageBytes())

@@ -303,7 +303,7 @@ extension Draft {
             let topic = topics[position]
             let error =
                 complaint(about: topic, found: found[position], mentions)
-                ?? refusal(toDelete: found[position])
+                ?? found[position].flatMap(protection(of:)) ?? refusal(toDelete: found[position])
             guard error == nil, let image = found[position] else {
                 return .init(name: topic.name, id: topic.id, error: error)
             }

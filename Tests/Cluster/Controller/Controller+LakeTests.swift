@@ -1,5 +1,6 @@
 import Bytes
 import Configuration
+import KafkaMessages
 import KafkaProtocol
 import Testing
 
@@ -73,6 +74,17 @@ import Testing
         #expect(try !isAccepted(commit(first, version: 1)))
         #expect(try isAccepted(commit(second, version: 1)))
         #expect(world.image.lakeTables.all.map(\.name) == ["t__000000ab", "t"])
+    }
+
+    @Test func `a topic that is protected while its deletion waits for the table stays`() throws {
+        _ = try (setLake("iceberg"), isAccepted(commit(first, version: 1)))
+        _ = try world.controller.deleteTopics([.init(name: "t")], now: world.now)
+        let closing = try #require(world.image.closings["t"])
+        let record = ConfigRecord(.topic("t"), name: TopicSettings.protectionName, value: "true")
+        _ = try world.controller.decide(now: world.now) { $0.add(.config(record)) }
+        #expect(try isAccepted(.endClosing(closing, deletes: true)))
+        #expect(world.image.topics["t"] != nil)
+        #expect(world.image.closings["t"] == nil)
     }
 
     @Test func `a table is dropped only when nothing fills it, and forgotten only then`() throws {

@@ -36,7 +36,9 @@ extension BrokerSettings {
             let ofTopics =
                 [
                     IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
-                ] + (TopicSettings.engines + TopicSettings.diskless).map(\.name)
+                ]
+                + (TopicSettings.engines + TopicSettings.diskless + TopicSettings.protection).map(
+                    \.name)
             guard name.hasPrefix(TopicSettings.lakeName) || ofTopics.contains(name) else { return }
             let advice = TopicSettings.row(name) == nil ? "" : "; set it on each topic"
             throw .conflict([name], "brokers have no setting \(name)\(advice)")

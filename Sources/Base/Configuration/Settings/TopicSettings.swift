@@ -6,9 +6,24 @@ package enum TopicSettings {
     package static let all: [Setting] =
         [
             segments, retention, messages, validation, replication, tiering, lake, queues, lookups,
-            engines, diskless,
+            engines, diskless, protection,
         ]
         .flatMap { $0 }
+
+    /// The setting that protects a topic against deletion.
+    package static let protectionName: String = "strom.deletion.protection"
+
+    /// Whether a topic with these overrides cannot be deleted.
+    package static func isProtected(_ overrides: [String: String]) -> Bool {
+        overrides[protectionName].flatMap { boolean(trimmed($0)) } ?? false
+    }
+
+    static let protection: [Setting] = [
+        Setting(
+            protectionName, .boolean, "false", update: .clusterWide,
+            "If true, nobody can delete the topic, nor drop or replace its SQL table. Its records can still expire or be deleted."
+        )
+    ]
 
     static let lookups: [Setting] = [
         Setting(

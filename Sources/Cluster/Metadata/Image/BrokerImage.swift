@@ -131,7 +131,7 @@ package struct SupportedFeature: Sendable, Hashable {
     /// version 0.4.0 has added.
     package static let clusterVersion = "strom.cluster.version"
     /// The highest level of ``clusterVersion`` that this build knows.
-    package static let newestClusterVersion: Int16 = 3
+    package static let newestClusterVersion: Int16 = 4
 
     /// At level 1 every leader validates the schemas of records; an older one would ignore the settings.
     ///

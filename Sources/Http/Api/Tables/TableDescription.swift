@@ -94,6 +94,7 @@ struct TableDescription {
             ),
             ("changes", .bool(TopicSettings.keepsChanges(table.overrides))),
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
+            ("protected", .bool(TopicSettings.isProtected(table.overrides))),
             ("keyMode", .string(table.modes.key.rawValue)),
             ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),
             ("envelopeMode", JSON(table.columns.unwraps ? table.modes.value.rawValue : nil)),

@@ -62,7 +62,8 @@ package enum DeleteTopics: Api {
             guard image.closings[name] != topic.closing else { return nil }
             response.responses[index].errorCode = ErrorCode.policyViolation.rawValue
             response.responses[index].errorMessage =
-                "The topic is kept, because its table has not got the last records: the table "
+                image.protection(ofTopic: name)?.message
+                ?? "The topic is kept, because its table has not got the last records: the table "
                 + "fails or lags (`strom lake status \(name)`), or a transaction is open. Try again, "
                 + "or give them up with `strom config delete --topic \(name) strom.lake` first."
         }

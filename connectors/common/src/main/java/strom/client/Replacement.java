@@ -27,13 +27,17 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
      * then replaces the table at once.
      */
     public static Optional<Replacement> begin(TopicTable old, NewTable table) {
+        old.checkReplaceable();
         String name =
                 old.topic().substring(0, Math.min(old.topic().length(), 200))
                         + "__new_"
                         + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Map<String, String> options = new HashMap<>(table.options());
-        options.remove(LAKE);
-        options.remove("topic." + LAKE);
+        // The stage is deleted in the end, so it must not be protected.
+        for (String setting : List.of(LAKE, TopicTable.PROTECTION)) {
+            options.remove(setting);
+            options.remove("topic." + setting);
+        }
         // The copy would miss a row that only the leader has yet.
         Map<String, String> access = new HashMap<>(old.connection().options());
         access.remove(Connection.KAFKA_PREFIX + "acks");

@@ -76,6 +76,7 @@ public final class Tables {
      * have a broker create it in between, without any columns, so that is deleted again.
      */
     public TopicTable replace(String topic, NewTable table) {
+        TopicTable.find(connection, topic).ifPresent(TopicTable::checkReplaceable);
         Runnable deletion =
                 () -> {
                     dropSubjects(topic);

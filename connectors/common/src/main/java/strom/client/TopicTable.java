@@ -25,6 +25,9 @@ public final class TopicTable implements Serializable {
     /** Estimates of how many values of a column are null and differ, and of their sizes. */
     public record Statistics(long nulls, long distinct, long averageBytes, long maxBytes) {}
 
+    /** The setting that protects a topic against deletion. */
+    static final String PROTECTION = "strom.deletion.protection";
+
     private final Connection connection;
 
     /** The parsed JSON, which consists of serializable collections. */
@@ -234,6 +237,15 @@ public final class TopicTable implements Serializable {
 
     public boolean hasDeletes() {
         return get("deletes").isTrue();
+    }
+
+    /** Throws if the broker would refuse to delete the topic, so that nothing else is changed. */
+    void checkReplaceable() {
+        if (get("protected").isTrue()) {
+            throw new StromException(
+                    "%s cannot be replaced, because its topic has %s=true."
+                            .formatted(this, PROTECTION));
+        }
     }
 
     /** The value of strom.table.definition; empty if there is none. */
