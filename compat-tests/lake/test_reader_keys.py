@@ -1,7 +1,11 @@
 """The keys that the catalog hands to readers: for a bucket of a real MinIO, for a mock of Google's, and for the data directory."""
 
+import base64
 import json
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import boto3
 import pytest
@@ -85,6 +89,57 @@ def test_without_a_role_there_are_no_keys_and_a_token_service_that_fails_is_name
     fill(failing, "t", "a")
     assert "no keys for the role" in answer(failing, f"{NAMESPACES}/live/tables/t", status=503)["error"]["message"]
     assert "no keys for the readers" in commands.run(failing, "cluster", "status", "--check", code=1).stdout
+
+
+class TokenService(ThreadingHTTPServer):
+    """Throttles the first call, and keeps those for bob waiting until `release` is set."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self):
+            form = self.rfile.read(int(self.headers["Content-Length"]))
+            self.server.calls.append(is_bobs := b"strom-bob" in form)
+            is_first = len(self.server.calls) == 1
+            if is_bobs:
+                self.server.release.wait(60)
+            self.send_response(400 if is_first else 200)
+            self.end_headers()
+            self.wfile.write(b"<R><Code>Throttling</Code></R>" if is_first else b"<R><AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey></R>")
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.calls, self.release = [], threading.Event()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+def test_a_passing_error_of_the_token_service_is_retried_and_one_user_holds_up_no_other(minio, broker_with, enter):
+    service = enter(TokenService())
+    broker = broker_with([*HTTP, *SCRAM, *minio.settings(), ROLE, f"strom.lake.reader.sts.endpoint=http://127.0.0.1:{service.server_port}"])
+    strom(broker, "user", "add", "bob", "--mechanism", "SCRAM-SHA-512", lines="secret\n")
+    strom(broker, "acl", "add", "--allow", "ann", "--allow", "bob", "--operation", "read", "--topic", "*")
+    for topic in "abcde":
+        fill(broker, topic, "a")
+        strom(broker, "lake", "flush", topic)
+
+    def load(login, topic):
+        headers = {"Authorization": "Basic " + base64.b64encode(login.encode()).decode()}
+        return answer(broker, f"{NAMESPACES}/strom/tables/{topic}", headers)["config"]["s3.access-key-id"]
+
+    assert load("ann:a+b:c", "a") == "a" and len(service.calls) == 2
+    with ThreadPoolExecutor(10) as pool:
+        waiting = [pool.submit(load, "bob:secret", topic) for topic in "abcde" * 2]
+        until(lambda: sum(service.calls) >= 2, "bob's calls")
+        assert load("ann:a+b:c", "b") == "a" and sum(service.calls) == 2
+        service.release.set()
+        assert [each.result() for each in waiting] == ["a"] * 10 and sum(service.calls) == 5
+
+
+def test_java_libraries_that_cannot_renew_keys_are_not_told_to(minio, broker_with):
+    for settings in [], [*minio.settings(), ROLE]:
+        broker = broker_with([*HTTP, *settings])
+        fill(broker, "t", "a")
+        for version, renews in ("1.7.1", False), ("1.8.1", False), ("1.9.2", True), ("1.10.0", True):
+            config = answer(broker, f"{NAMESPACES}/live/tables/t", ASKS | {"X-Client-Version": f"Apache Iceberg {version} (commit 0)"})["config"]
+            assert "s3.access-key-id" in config and ("client.refresh-credentials-endpoint" in config) == renews
 
 
 @pytest.mark.parametrize("settings, complaint", [

@@ -17,6 +17,8 @@ package final class CatalogService: Service {
     private let queue: WorkQueue
     /// The queue for work that needs no store, so that readers can attach while the store hangs.
     private let quickQueue: WorkQueue
+    /// The queue for calls to the token service.
+    private let keysQueue: WorkQueue
     private let log: Log
 
     /// Only a broker that has `catalog` in `strom.admin.services` has the service.
@@ -53,12 +55,18 @@ package final class CatalogService: Service {
             name: "strom-catalog", .background(threads: 4), execution: context.execution)
         quickQueue = WorkQueue(
             name: "strom-catalog", .background(threads: 1), execution: context.execution)
+        keysQueue = WorkQueue(
+            name: "strom-catalog", .background(threads: VendedKeys.maxCalls),
+            execution: context.execution)
     }
 
     package func routes(of broker: BrokerCore) -> [HttpRoute] {
         guard let lake = broker.service(LakeService.self) else { return [] }
         let settings = broker.configuration
-        let files = FileAccess(broker, log: log)
+        let vended: VendedKeys? = settings.lake.readerRole.map {
+            VendedKeys($0, broker, queue: keysQueue, log: log)
+        }
+        let files = FileAccess(broker, vended: vended)
         let catalog = RestCatalog(
             broker: broker, lake: lake, files: files,
             masks: Self.refusesMasked(settings) ? settings.admin.masks : [], queue: queue,
@@ -83,6 +91,6 @@ package final class CatalogService: Service {
     }
 
     package func stop() {
-        for queue in [quickQueue, queue] { queue.stop(waitingMs: 1000) }
+        for queue in [quickQueue, keysQueue, queue] { queue.stop(waitingMs: 1000) }
     }
 }

@@ -51,7 +51,7 @@ struct RestCatalog: Sendable {
             {
                 return flush(topic, andLoad: name, request, reply)
             }
-            reply.send(try load(name, request))
+            try load(name, request, reply)
         }
     }
 
@@ -208,12 +208,14 @@ struct RestCatalog: Sendable {
                 return reply.send(CatalogError(503, reason).answer)
             }
             enqueue(on: queue, for: reply) { () throws(CatalogError) in
-                reply.send(try load(name, request))
+                try load(name, request, reply)
             }
         }
     }
 
-    private func load(_ name: String, _ request: RouteRequest) throws(CatalogError) -> HttpAnswer {
+    private func load(_ name: String, _ request: RouteRequest, _ reply: HttpReply)
+        throws(CatalogError)
+    {
         guard let table = try table(named: name, for: request) else {
             throw CatalogError(404, type: "NoSuchTable", "there is no table \(name)")
         }
@@ -224,11 +226,22 @@ struct RestCatalog: Sendable {
             )
         }
         precondition(!isMasked(table), "a table with masked fields is handed out")
-        if request.isHead { return HttpAnswer(204, []) }
+        if request.isHead { return reply.send(HttpAnswer(204, [])) }
         let store: LakeStore = try reading(name) { () throws(LakeError) in
             try lake.store(on: broker)
         }
-        let grant: FileAccess.Grant? = try files.grant(to: table, in: store, for: request)
+        files.grant(to: table, in: store, for: request) { grant in
+            enqueue(on: queue, for: reply) { () throws(CatalogError) in
+                reply.send(try answer(to: request, with: table, in: store, try grant.get()))
+            }
+        }
+    }
+
+    /// Returns the table with the keys to its files, or only the keys if the request is for those.
+    private func answer(
+        to request: RouteRequest, with table: LakeTable, in store: LakeStore,
+        _ grant: FileAccess.Grant?
+    ) throws(CatalogError) -> HttpAnswer {
         guard request.segments.count == 4 else {
             var answer = HttpAnswer(json: [
                 grant?.credentials ?? ("storage-credentials", .array([]))
@@ -236,7 +249,8 @@ struct RestCatalog: Sendable {
             answer.headers = [("Cache-Control", "no-store")]
             return answer
         }
-        let metadata = try reading(name) { () throws(LakeError) in try store.metadataFile(of: table)
+        let metadata = try reading(request.segments[3]) { () throws(LakeError) in
+            try store.metadataFile(of: table)
         }
         var members: [(String, JSON)] = [
             ("metadata-location", .string(metadata.url)), ("config", .object(grant?.config ?? [])),

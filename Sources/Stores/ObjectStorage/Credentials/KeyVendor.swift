@@ -22,6 +22,9 @@ package struct KeyVendor: Sendable {
     /// The lifetimes that are asked for; Amazon allows no shorter one.
     private static let seconds: ClosedRange<Int64> = 900...3600
 
+    /// After this time a call is not repeated, because the reader no longer waits.
+    private static let retryMs: Int64 = 15_000
+
     /// Finds the broker's own keys for the bucket; it contacts no server.
     package init(_ role: ReaderRole) throws(SettingError) {
         guard let bucket = try ObjectStores.open(role.store) as? S3Store else {
@@ -32,7 +35,26 @@ package struct KeyVendor: Sendable {
     }
 
     /// Asks for keys to a folder, whose URL ends with a slash; `user` names the session in the store's logs.
-    package func keys(to url: String, for user: String, until end: Timestamp?, at now: Timestamp)
+    ///
+    /// After a passing error it pauses and asks again, as other calls to the store do.
+    package func keys(to url: String, for user: String, until end: Timestamp?)
+        throws(ObjectStoreError) -> Keys
+    {
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.retryMs)
+        var attempts: Attempts = Attempts()
+        while true {
+            do {
+                let found: Keys = try keys(to: url, for: user, until: end, at: .now())
+                client.noteSuccess()
+                return found
+            } catch {
+                guard case .unavailable(let problem) = error, .now() < deadline else { throw error }
+                try client.backOff(&attempts, problem, nil)
+            }
+        }
+    }
+
+    private func keys(to url: String, for user: String, until end: Timestamp?, at now: Timestamp)
         throws(ObjectStoreError) -> Keys
     {
         let prefix = String(url.dropFirst("s3://\(client.bucket.name)/".count))

@@ -121,6 +121,9 @@ final class S3Client: Sendable {
         }
     }
 
+    /// Notes that a call to the token service has succeeded, whose retries come from the same budget.
+    func noteSuccess() { state.withLock { $0.budget.earn() } }
+
     /// Notes that the server has listed keys out of order.
     func noteUnsortedList() { state.withLock { $0.traffic.hasUnsortedLists = true } }
 
@@ -207,7 +210,7 @@ final class S3Client: Sendable {
     }
 
     /// Waits before the next attempt, or gives up.
-    private func backOff(
+    func backOff(
         _ attempts: inout Attempts, _ problem: String, _ requested: Int64?
     ) throws(ObjectStoreError) {
         var random = SystemRandomNumberGenerator()
