@@ -43,7 +43,7 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 26}]
+        exp_samples: [{labels: "{}", value: 28}]
   - name: sound
     interval: 1m
     input_series:
