@@ -15,8 +15,8 @@ PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
-# The commits whose clusters this build must upgrade: versions 0.1.0, 0.2.0 and 0.3.0.
-RELEASED = 20ceb15 af1d1d95 a78bd698
+# The commits whose clusters this build must upgrade: versions 0.1.0, 0.2.0, 0.3.0 and 0.4.0.
+RELEASED = 20ceb15 af1d1d95 a78bd698 850bf901
 
 .DEFAULT_GOAL := help
 .PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean

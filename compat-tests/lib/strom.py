@@ -36,7 +36,7 @@ def newest_build():
 def level_before():
     """The level of strom.cluster.version at which $STROM_BEFORE founds a cluster."""
     version = subprocess.check_output([os.environ["STROM_BEFORE"], "--version"], text=True).split()[-1]
-    return {"0.1.0": 0, "0.2.0": 1, "0.3.0": 2}[version]
+    return {"0.1.0": 0, "0.2.0": 1, "0.3.0": 2, "0.4.0": 3}[version]
 
 
 def upgrades_first_release():
