@@ -1,4 +1,5 @@
 # Alerts for Prometheus. The job that scrapes the brokers has strom in its name.
+# A cluster is a job in a namespace. Outside Kubernetes there is no such label, and each cluster needs a job of its own.
 groups:
   - name: strom
     rules:
@@ -8,6 +9,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
+      - alert: StromClusterGone
+        # A pod that is pending or deleted is no target, so it has no `up`.
+        expr: count by (namespace, job) (last_over_time(strom_info[1d])) unless on (namespace, job) up
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no node of {{ $labels.job }} any more"
+          description: Its pods are pending or deleted, or they are no longer discovered. The alert ends after a day.
       - alert: StromNoController
         expr: strom_quorum_leader == -1
         for: 1m
@@ -16,7 +25,7 @@ groups:
           summary: "{{ $labels.instance }} knows no controller"
           description: Topics and settings cannot be changed. A majority of the voters must run and reach each other.
       - alert: StromBrokerFenced
-        expr: max by (job) (strom_brokers_fenced) > 0
+        expr: max by (namespace, job) (strom_brokers_fenced) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -44,7 +53,7 @@ groups:
           summary: "The vote of {{ $labels.instance }} belongs to an old data directory"
           description: "`strom cluster status` has the commands that replace it."
       - alert: StromTwoVoters
-        expr: max by (job) (strom_quorum_voters) == 2
+        expr: max by (namespace, job) (strom_quorum_voters) == 2
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -58,21 +67,21 @@ groups:
           summary: "{{ $labels.instance }} lacks {{ $value }} records of the metadata"
           description: Check its log, disk and network.
       - alert: StromPartitionsOffline
-        expr: max by (job) (strom_partitions_offline) > 0
+        expr: max by (namespace, job) (strom_partitions_offline) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader"
           description: They can be neither read nor written. `strom cluster status` says why.
       - alert: StromPartitionsRefuseWrites
-        expr: sum by (job) (strom_partitions_under_min_isr) > 0
+        expr: sum by (namespace, job) (strom_partitions_under_min_isr) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions are below min.insync.replicas"
           description: Writes with acks=all fail. `strom cluster status` names them.
       - alert: StromPartitionsUnderReplicated
-        expr: sum by (job) (strom_partitions_under_replicated) > 0
+        expr: sum by (namespace, job) (strom_partitions_under_replicated) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -100,14 +109,14 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day"
       - alert: StromSlowDisk
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(strom_fdatasync_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (namespace, job, instance, le) (rate(strom_fdatasync_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: Producers with acks=all wait for them.
       - alert: StromGroupLags
-        expr: max by (job, group, topic) (strom_group_unread_seconds or strom_group_lag_seconds) > 600
+        expr: max by (namespace, job, group, topic) (strom_group_unread_seconds or strom_group_lag_seconds) > 600
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -115,19 +124,32 @@ groups:
       - alert: StromGroupSkipsRecords
         # One deleted offset can be the marker of the last transaction, so it counts only if it was an unread record before.
         expr: >-
-          sum by (job, group, topic) (strom_group_deleted_unread_records > 1 or strom_group_beyond_end_records
+          sum by (namespace, job, group, topic) (strom_group_deleted_unread_records > 1 or strom_group_beyond_end_records
           or strom_group_deleted_unread_records and last_over_time((strom_group_unread_records
           unless strom_group_deleted_unread_records)[1h:1m]) > 0) > 0
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} has an offset outside the log of {{ $labels.topic }}"
           description: Records were deleted unread, or the offset lies beyond the end. `strom group describe` says which.
+      - alert: StromGroupLosesMembers
+        expr: sum by (namespace, job, group) (increase(strom_group_rebalances_total{cause=~"session-expired|.*-timeout"}[30m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} keeps rebalancing, because its members time out"
+          description: The command `strom group describe` names the members and their clients.
       - alert: StromTransactionStaysPrepared
         expr: strom_transaction_oldest_prepared_seconds > 900
         labels: {severity: warning}
         annotations:
           summary: "A transaction on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its commit"
           description: It holds up readers, tables and tiering. `strom txn list --prepared` names it. Restore its job; an abort loses its records.
+      - alert: StromMirrorLags
+        expr: strom_mirror_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of {{ $labels.topic }} is {{ $value | humanizeDuration }} behind its original"
+          description: A failover would lose these records. `strom cluster status` says whether the mirror has stopped.
       - alert: StromLakeFails
         expr: strom_lake_failing_tables > 0
         for: 10m
@@ -151,7 +173,7 @@ groups:
           description: "`strom cluster status` says what is wrong, and what to do."
       - alert: StromErrors
         expr: >-
-          sum by (job, instance, api, error) (rate(strom_request_errors_total{error=~
+          sum by (namespace, job, instance, api, error) (rate(strom_request_errors_total{error=~
           "UNKNOWN_SERVER_ERROR|KAFKA_STORAGE_ERROR|CORRUPT_MESSAGE|NOT_ENOUGH_REPLICAS.*|REQUEST_TIMED_OUT"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
@@ -165,7 +187,7 @@ groups:
           summary: "Requests use {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}"
           description: The broker stops reading from sockets at the limit. See strom.memory.bytes.
       - alert: StromStateMemoryFull
-        expr: strom_memory_bytes / on (job, instance, account) strom_memory_state_ceiling_bytes > 0.7
+        expr: strom_memory_bytes / on (namespace, job, instance, account) strom_memory_state_ceiling_bytes > 0.7
         for: 5m
         labels: {severity: warning}
         annotations:
