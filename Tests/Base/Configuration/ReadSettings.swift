@@ -37,7 +37,9 @@ struct ReadSettings {
         for match in isTable ? text.matches(of: /let (\w+): String = "([a-z.]+)"/) : [] {
             constants[String(match.output.2)] = match.output.1
         }
-        guard !isTable, !path.hasPrefix("Configuration/Reading/") else { return }
+        // The other files that read settings only pass their values on.
+        let isReading = path.hasPrefix("Configuration/Reading/")
+        guard !isTable, !isReading || path.hasSuffix("/ConfigProviders.swift") else { return }
         // A rule that compares two settings does not use them.
         let text = text.replacing(/checkOrder\([^)]*\)/, with: "")
         texts.formUnion(text.split(separator: "\"", omittingEmptySubsequences: false))
