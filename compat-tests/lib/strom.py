@@ -9,6 +9,8 @@ import contextlib, functools, json, os, re, select, shutil, signal, socket, subp
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 READY = re.compile(r"^strom ready kafka=(\S+):(\d+) node=(\d+) cluster=(\S+?)(?: admin=(\S+))?$")
+# How long a broker may take to start. Under an emulator it needs much longer.
+START_SECONDS = int(os.environ.get("START_SECONDS", "20"))
 # No test may reach the cluster of the developer's current profile.
 os.environ["STROM_PROFILE"] = ""
 
@@ -62,7 +64,7 @@ class Broker:
     has_own_session = True
     holder = None
 
-    def __init__(self, settings=(), seconds=20, keep=None):
+    def __init__(self, settings=(), seconds=START_SECONDS, keep=None):
         self.settings, self.seconds = list(settings), seconds
         self.home = keep or tempfile.mkdtemp(prefix="strom-test-")
         self.port, self.pid, self.kept, self.program = 0, None, keep is not None, None

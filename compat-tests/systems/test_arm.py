@@ -28,7 +28,7 @@ def test_kcat_has_its_features():
 
 
 def test_the_conformance_cases_pass():
-    passes(sys.executable, "compat-tests/conformance/on-strom", STROM=ARM)
+    passes(sys.executable, "compat-tests/conformance/on-strom", STROM=ARM, START_SECONDS="300")
 
 
 def test_tls_lookups_and_the_other_features_that_load_a_library_work():
