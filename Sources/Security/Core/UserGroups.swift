@@ -10,7 +10,7 @@ package struct UserGroups: Equatable, Sendable {
 
     /// What providers put between and around the names in such a string.
     private static let separators: Set<UInt8> = Set(" \t\r\n,;|[]\"".utf8)
-    /// Begins the item of ``encoded`` that has the string. An older node takes that item for a group that no ACL names.
+    /// Begins the item of ``encoded`` that has the string; an older node takes that item for a group that no ACL names.
     private static let textMark: Unicode.Scalar = "\0"
 
     /// Creates the groups from their names, and from the claim if that was one string.

@@ -14,7 +14,7 @@ package struct ConfigProviders {
         init(_ sentence: String) { self.sentence = sentence }
     }
 
-    /// The setting with the names of the providers. The settings of each provider begin with it too.
+    /// The setting with the names of the providers, with which the settings of each provider begin too.
     package static let setting: String = "config.providers"
     private static let classPrefix: String = "org.apache.kafka.common.config.provider."
 
@@ -22,7 +22,7 @@ package struct ConfigProviders {
     private let environment: [String: String]
     private let names: [String]
 
-    /// Takes the providers that the settings declare. A provider is checked only when a value refers to it.
+    /// Takes the providers that the settings declare; a provider is checked only when a value refers to it.
     package init(_ settings: [String: String], environment: [String: String]) {
         self.settings = settings
         self.environment = environment

@@ -35,7 +35,7 @@ final class FileAccess: Sendable {
         self.vended = vended
     }
 
-    /// Passes nil to `completion` if readers need their own keys. It does not wait for the token service.
+    /// Passes nil to `completion` if readers need their own keys; it does not wait for the token service.
     func grant(
         to table: LakeTable, in store: LakeStore, for request: RouteRequest,
         then completion: @escaping @Sendable (Result<Grant?, CatalogError>) -> Void

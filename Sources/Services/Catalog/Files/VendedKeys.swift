@@ -130,7 +130,9 @@ final class VendedKeys: Sendable {
         return .success(keys)
     }
 
-    /// Raises an alert, which the next keys end. The reader gets its older keys if they last, and otherwise an error.
+    /// Raises an alert, which the next keys end.
+    ///
+    /// The reader gets its older keys if they last, and otherwise an error.
     private func failure(_ reason: String, for wanted: Wanted)
         -> Result<KeyVendor.Keys, CatalogError>
     {
