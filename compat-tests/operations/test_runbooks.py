@@ -30,7 +30,7 @@ VARYING = [
     (r"(broker +(?:up|down|fenced|behind)) +\d+", r"\1 LAG"),
     (r"[23] partitions moved", "SHARE moved"),
     (r"votes already", "votes now"),
-    (r"^(strom\.cluster\.version) +[0-2] ", r"\1 OLD "),
+    (r"^(strom\.cluster\.version) +[0-3] ", r"\1 OLD "),
     (r"\s+", " "),
 ]
 
