@@ -3,7 +3,7 @@
 from conformance.lib import wire
 from conformance.lib.broker import connect
 from conformance.lib.groups import coordinator
-from conformance.lib.shares import Queue, Worker, counted
+from conformance.lib.shares import ACCEPT, REJECT, RELEASE, Queue, Worker, counted
 from lib.cluster import until
 from lib.commands import strom
 
@@ -31,14 +31,18 @@ def member(queue, node):
     return Worker(queue, c=connect(to=node.bootstrap))
 
 
-def gets_its_backlog(queue):
+def assigned_member(queue):
     def assigned():
         found = coordinator(queue.c, queue.group)
         worker = Worker(queue, c=connect(to=f"{found['Host']}:{found['Port']}"))
         worker.join()
         return worker.assignment and worker
 
-    until(assigned, "a member with the partition", pause=0.1).reconnect(queue.to).gets(counted(range(3)))
+    return until(assigned, "a member with the partition", pause=0.1).reconnect(queue.to)
+
+
+def gets_its_backlog(queue):
+    assigned_member(queue).gets(counted(range(3)))
 
 
 def offsets_in(node, topic):
@@ -80,3 +84,26 @@ def test_a_late_broker_skips_and_deletes_nothing():
         assert (offsets_in(late, "kept"), offsets_in(late, "whole")[0]) == ([0], 0)
         gets_its_backlog(coordinated)
         gets_its_backlog(led)
+
+
+def test_a_late_broker_gives_no_record_up():
+    """One record would have had its last delivery, and another would have been rejected without a dead letter."""
+    with three_nodes("data/__cluster_metadata", SETTINGS) as (first, _, late), connect(to=first.bootstrap) as to_first:
+        copied(to_first, [first.node], "dlq.late", {"errors.deadletterqueue.group.enable": "true"})
+        queue = queue_of(late, first)
+        queue.configure(EARLIEST | {"share.delivery.count.limit": 2})
+        worker = assigned_member(queue).gets(counted(range(3))).acknowledge((0, 0, RELEASE), (2, 2, ACCEPT)).gets({0: 2})
+        queue.c = to_first
+
+        late.begin("hanging")
+        assert create(to_first, next(NAMES), on=[first.node]) == 0
+        assert queue.try_to_configure({"share.delivery.count.limit": 5, "errors.deadletterqueue.topic.name": "dlq.late"}) == 0
+        worker.ask((0, 0, RELEASE), (1, 1, REJECT))
+        until(lambda: refuses_clients(late), "the broker notices that it is late")
+        late.overcome("hanging")
+        worker.c.close()
+
+        # If the broker has lost its leadership meanwhile, the rejection has failed, and that record comes again too.
+        taken = assigned_member(queue).take()
+        assert 0 in taken
+        until(lambda: 1 in taken or to_first.list_offset("dlq.late", -1)["Offset"] == 1, "the dead letter is written")

@@ -98,12 +98,12 @@ package final class SharePartition: Sendable {
             }
             defer { shared.state.inFlight = inFlight }
             let before = mayGrow ? nil : inFlight
-            try inFlight.acknowledge(verdicts, by: owner, now: now)
+            let revision: Int = try inFlight.acknowledge(verdicts, by: owner, now: now)
             if let before, inFlight.records.runs.count > max(before.records.runs.count, 16) {
                 inFlight = before
                 throw .noMemory
             }
-            return inFlight.revision
+            return revision
         }
         context.meter.count(verdicts)
         return revision
@@ -114,7 +114,7 @@ package final class SharePartition: Sendable {
         -> Bool
     {
         try shared.withLock { shared throws(ShareFailure) in
-            guard shared.state.storedRevision < revision else { return true }
+            guard !shared.state.hasStored(revision) else { return true }
             if let failure = shared.state.failure { throw failure }
             shared.callers.include(mailbox)
             return false
@@ -131,20 +131,31 @@ package final class SharePartition: Sendable {
 
     /// Ends locks whose time is up, begins the next call to the coordinator, and wakes fetches that can get records.
     package func proceed(now: Instant) {
-        let (call, fetchers, callers) = withLock { shared in
+        let (confirms, call, fetchers, callers) = withLock { shared in
             shared.state.inFlight?.expire(now: now)
-            let call = shared.state.beginCall(now: now)
+            let confirms: Bool = shared.state.beginConfirmation()
+            let call = confirms ? nil : shared.state.beginCall(now: now)
             account(for: &shared)
             let hasFailed = shared.state.failure != nil
             let hasMore = shared.state.inFlight?.next ?? .max < shared.fetchers.before
             return (
-                call, hasFailed || hasMore ? exchange(&shared.fetchers, with: ([], 0)).loops : [],
+                confirms, call,
+                hasFailed || hasMore ? exchange(&shared.fetchers, with: ([], 0)).loops : [],
                 hasFailed ? exchange(&shared.callers, with: []) : []
             )
         }
         Mailbox.post(.advanced(ObjectIdentifier(self)), to: fetchers)
         Mailbox.post(.advanced(callWatch), to: callers)
         if let call { begin(call) }
+        guard confirms else { return }
+        broker?.core.catchUpMetadata { [self] isCurrent in
+            let latest: DeliveryRules? = isCurrent ? settings.map(DeliveryRules.init) : nil
+            let now: Instant = context.clock()
+            withLock { $0.state.endConfirmation(with: latest, now: now) }
+            proceed(now: now)
+        }
+        // Other changes need not wait for the controller.
+        proceed(now: now)
     }
 
     private func account(for shared: inout Shared) {

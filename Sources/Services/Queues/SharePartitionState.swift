@@ -47,6 +47,10 @@ struct SharePartitionState: Sendable {
     private var nextCall: Instant?
     private var wasRead: Bool = false
     private var lastAnswer: Instant?
+    /// How many give-ups wait for the confirmation of the settings that is under way.
+    private var confirmedCount: Int = 0
+    /// For each acknowledgement whose give-ups are decided but not stored, the revision that has the decision.
+    private var decisions: [Int: Int] = [:]
 
     /// The pause after a failed call, so that a coordinator's failover causes no flood of requests.
     private static let retryMs: Int64 = 200
@@ -62,8 +66,32 @@ struct SharePartitionState: Sendable {
 
     /// Whether the state can be dropped from memory without a loss.
     var isIdle: Bool {
-        revision == storedRevision && deadLetters.isEmpty
+        revision == storedRevision && deadLetters.isEmpty && inFlight?.giveUps.isEmpty != false
             && inFlight?.records.nextDeadline ?? .distantFuture == .distantFuture
+    }
+
+    /// Whether the coordinator has everything that a request with this revision has changed.
+    func hasStored(_ revision: Int) -> Bool {
+        storedRevision >= decisions[revision] ?? revision
+            && inFlight?.giveUps.contains { $0.request == revision } != true
+    }
+
+    /// Returns whether the caller must now confirm the group's settings, because records are about to be given up.
+    mutating func beginConfirmation() -> Bool {
+        guard failure == nil, confirmedCount == 0 else { return false }
+        confirmedCount = inFlight?.giveUps.count ?? 0
+        return confirmedCount > 0
+    }
+
+    /// Decides about the records that were given up before the confirmation began; with nil, they wait for another one.
+    mutating func endConfirmation(with latest: DeliveryRules?, now: Instant) {
+        let count: Int = exchange(&confirmedCount, with: 0)
+        guard let latest else { return }
+        rules = latest
+        let decided: [InFlightRecords.GiveUp] = inFlight?.decide(giveUps: count, now: now) ?? []
+        // A write follows even if retention has removed the records, because its end wakes the requests.
+        inFlight?.touch()
+        for case let request? in decided.map(\.request) { decisions[request] = revision }
     }
 
     /// Asks for a read that shows whether the group was reset or deleted, and returns its number.
@@ -115,6 +143,7 @@ struct SharePartitionState: Sendable {
         guard case .write(let changes, let revision) = call else { return }
         precondition(revision > storedRevision, "writes are stored out of order")
         storedRevision = revision
+        if !decisions.isEmpty { decisions = decisions.filter { $1 > revision } }
         storedStart = changes.startOffset
         unstoredEpochs = EpochHistory()
         unstoredLossCount = -1

@@ -28,16 +28,51 @@ extension EpochHistory {
         state.take(stored, check: state.checks.wanted, logEnd: 100, epochs: epochs)
     }
 
-    /// One that has delivered the offsets 10 to 19, of which 12 is rejected.
-    private func withRejection() throws -> SharePartitionState {
-        var state = SharePartitionState(DeliveryRules(hasDeadLetters: true))
+    /// One without dead letters that has delivered the offsets 10 to 19.
+    private func withDelivery() throws -> SharePartitionState {
+        var state = SharePartitionState(DeliveryRules())
         try read(ShareState(stateEpoch: 3, startOffset: 10), into: &state)
         let demand = Demand(
             owner: LockOwner(number: 1), maxRecords: 10, batchSize: 10, isExact: false)
         _ = state.inFlight?.acquire([10..<20], readFor: 10..<20, demand, now: now)
-        try state.inFlight?.acknowledge(
-            [RecordVerdict(.reject, 12..<13)], by: demand.owner, now: now)
         return state
+    }
+
+    /// Returns the revision that the response waits for.
+    private func say(
+        _ kind: RecordVerdict.Kind, _ offset: Int64, to state: inout SharePartitionState
+    ) throws -> Int {
+        let revision = try state.inFlight?.acknowledge(
+            [RecordVerdict(kind, offset..<offset + 1)], by: LockOwner(number: 1), now: now)
+        return try #require(revision)
+    }
+
+    private func write(_ state: inout SharePartitionState) throws {
+        let call = state.beginCall(now: now)
+        state.end(try #require(call), with: .none, now: now)
+    }
+
+    /// The same after offset 12 was rejected, and the group has turned out to have dead letters.
+    private func withRejection() throws -> SharePartitionState {
+        var state = try withDelivery()
+        _ = try say(.reject, 12, to: &state)
+        _ = state.beginConfirmation()
+        state.endConfirmation(with: DeliveryRules(hasDeadLetters: true), now: now)
+        return state
+    }
+
+    @Test func `only a rejection waits for the confirmation of the settings`() throws {
+        var state = try withDelivery()
+        let rejection = try say(.reject, 12, to: &state)
+        _ = state.beginConfirmation()
+        let acceptance = try say(.accept, 13, to: &state)
+        let later = try say(.reject, 14, to: &state)
+        try write(&state)
+        #expect([rejection, acceptance, later].map(state.hasStored) == [false, true, false])
+        state.endConfirmation(with: DeliveryRules(), now: now)
+        #expect(!state.hasStored(rejection))
+        try write(&state)
+        #expect([rejection, later].map(state.hasStored) == [true, false])
     }
 
     @Test func `the start of a new group is stored at once`() throws {

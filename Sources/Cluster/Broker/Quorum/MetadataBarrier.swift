@@ -67,7 +67,7 @@ final class MetadataBarrier: Sendable {
     private func report(isCurrent: Bool, to log: Log) {
         guard !isCurrent else { return log.info("this node knows the latest settings again") }
         log.warning(
-            "this node may lack the latest settings; retention, compaction, uploads and the start of share groups wait"
+            "this node may lack the latest settings; retention, compaction, uploads and decisions of share groups wait"
         )
     }
 }

@@ -8,9 +8,21 @@ import Syscalls
 ///         ↑          ↓  ↘
 ///         └─── delayed    archiving → archived
 ///
+/// A record that is rejected, or has used up its deliveries, cannot be brought back. So it waits among the ``giveUps`` until
+/// this broker has confirmed that it knows the group's latest delivery limit and dead-letter topic.
+///
 /// Locks and delays are not stored, so a new leader begins each delay anew. All other changes gather until ``takeChanges(stateEpoch:)``.
 struct InFlightRecords: Sendable {
+    /// Records that are about to be given up; meanwhile they are not delivered, and the store does not hear of them.
+    struct GiveUp: Sendable {
+        let offsets: Range<Int64>
+        let isRejected: Bool
+        /// The revision that was returned for the acknowledgement which has caused it; nil if no response waits.
+        var request: Int?
+    }
+
     var rules: DeliveryRules
+    private(set) var giveUps: [GiveUp] = []
     private(set) var records: RecordRuns
     /// A number that rises with each change that must be stored.
     private(set) var revision: Int = 0
@@ -41,6 +53,7 @@ struct InFlightRecords: Sendable {
     var byteCount: Int {
         records.runs.capacity * MemoryLayout<RecordRuns.Run>.stride
             + changes.capacity * MemoryLayout<StateBatch>.stride
+            + giveUps.capacity * MemoryLayout<GiveUp>.stride
     }
 
     // MARK: Acquiring
@@ -119,8 +132,11 @@ struct InFlightRecords: Sendable {
     // MARK: Ending deliveries
 
     /// Applies all verdicts, or none; those before the start are ignored.
+    ///
+    /// - Returns: the revision that must be stored before the member gets its response.
+    @discardableResult
     mutating func acknowledge(_ verdicts: [RecordVerdict], by owner: LockOwner, now: Instant)
-        throws(ShareFailure)
+        throws(ShareFailure) -> Int
     {
         guard rules.allowsRenewal || !verdicts.contains(where: { $0.kind == .renew }) else {
             throw ShareFailure(
@@ -128,17 +144,44 @@ struct InFlightRecords: Sendable {
         }
         for verdict in verdicts { try check(verdict.offsets, areHeldBy: owner) }
         let rules = rules
+        let firstNew: Int = giveUps.count
         for verdict in verdicts {
             switch verdict.kind {
             case .gap: change(verdict.offsets) { _ in .archived }
             case .accept: change(verdict.offsets) { _ in .acknowledged }
-            case .reject: change(verdict.offsets) { _ in rules.undeliverable }
+            case .reject: giveUp(verdict.offsets, isRejected: true) { _ in true }
             case .release: release(verdict.offsets, now: now) { _ in true }
             case .renew:
                 records.update(verdict.offsets) { $1.phase = rules.lock(for: owner, now: now) }
             }
         }
         records.tidy()
+        guard giveUps.count > firstNew else { return revision }
+        // No other request gets this revision, so only this one waits for the decision.
+        let own: Int = revision + 1
+        revision += 2
+        for index in firstNew..<giveUps.count { giveUps[index].request = own }
+        return own
+    }
+
+    /// Decides about the first ``giveUps`` by the present rules, and returns them.
+    mutating func decide(giveUps count: Int, now: Instant) -> [GiveUp] {
+        let rules: DeliveryRules = rules
+        let decided: [GiveUp] = Array(giveUps.prefix(count))
+        giveUps = Array(giveUps.dropFirst(count))
+        for giveUp in decided {
+            let before: Int = changes.count
+            change(giveUp.offsets) { delivery in
+                guard delivery.phase == .archiving else { return nil }
+                return giveUp.isRejected || delivery.count >= rules.deliveryLimit
+                    ? rules.undeliverable : rules.rest(after: delivery.count, now: now)
+            }
+            for batch in changes[before...] where !giveUp.isRejected && batch.state != .available {
+                exhaustedCount += batch.offsets.count
+            }
+        }
+        records.tidy()
+        return decided
     }
 
     private func check(_ offsets: Range<Int64>, areHeldBy owner: LockOwner) throws(ShareFailure) {
@@ -210,15 +253,23 @@ struct InFlightRecords: Sendable {
         _ offsets: Range<Int64>, now: Instant, where isMeant: (Delivery) -> Bool
     ) {
         let rules = rules
-        let before = changes.count
         change(offsets) { delivery in
-            guard isMeant(delivery) else { return nil }
-            return delivery.count < rules.deliveryLimit
-                ? rules.rest(after: delivery.count, now: now) : rules.undeliverable
+            isMeant(delivery) && delivery.count < rules.deliveryLimit
+                ? rules.rest(after: delivery.count, now: now) : nil
         }
-        for batch in changes[before...] where batch.state != .available {
-            exhaustedCount += batch.offsets.count
+        giveUp(offsets, isRejected: false) { $0.owner != nil && isMeant($0) }
+    }
+
+    private mutating func giveUp(
+        _ offsets: Range<Int64>, isRejected: Bool, where isMeant: (Delivery) -> Bool
+    ) {
+        var all: [GiveUp] = exchange(&giveUps, with: [])
+        records.update(offsets) { offsets, delivery in
+            guard isMeant(delivery) else { return }
+            delivery.phase = .archiving
+            all.append(GiveUp(offsets: offsets, isRejected: isRejected))
         }
+        giveUps = all
     }
 
     // MARK: Storing

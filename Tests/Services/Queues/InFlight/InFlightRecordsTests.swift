@@ -34,6 +34,7 @@ import Testing
         ) throws(ShareFailure) {
             try inFlight.acknowledge(
                 offsets.map { RecordVerdict(kind, $0) }, by: LockOwner(number: member), now: now)
+            _ = inFlight.decide(giveUps: .max, now: now)
         }
 
         mutating func pass(_ milliseconds: Int64) {
@@ -77,6 +78,18 @@ import Testing
             }
         }
         #expect(queue.inFlight.exhaustedCount == 1)
+    }
+
+    @Test func `a record is given up only by the rules that were confirmed afterwards`() {
+        var queue = Queue(DeliveryRules(deliveryLimit: 1))
+        queue.fetch(10)
+        queue.pass(30_000)
+        #expect(queue.inFlight.next == 10)
+        #expect(queue.inFlight.takeChanges(stateEpoch: 0).batches.isEmpty)
+        queue.inFlight.rules.deliveryLimit = 2
+        _ = queue.inFlight.decide(giveUps: 1, now: queue.now)
+        #expect(queue.inFlight.next == 0)
+        #expect(queue.inFlight.exhaustedCount == 0)
     }
 
     @Test func `the delay doubles up to its maximum`() throws {
