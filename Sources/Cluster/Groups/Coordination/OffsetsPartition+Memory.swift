@@ -28,9 +28,10 @@ extension OffsetsPartition {
     func hasRoom(
         for draft: GroupChange, taking byteCount: Int, _ state: borrowing State
     ) -> Bool {
-        memory.mayKeep(
-            byteCount - state.groups.byteCount(of: draft.id), in: .groups,
-            isNew: draft.before == nil)
+        let isNew: Bool = draft.before == nil
+        let history: Int = isNew ? RebalanceHistory.byteCount(afterFirst: draft.causes) : 0
+        return memory.mayKeep(
+            byteCount + history - state.groups.byteCount(of: draft.id), in: .groups, isNew: isNew)
     }
 
     /// Sets `refusals` for the offsets that do not fit into memory.

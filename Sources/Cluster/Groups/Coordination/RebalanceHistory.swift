@@ -20,6 +20,13 @@ package struct RebalanceHistory: Sendable {
 
     /// Its estimated size in memory, in bytes.
     var byteCount: Int { latest.reduce(128 + 16 * counts.count) { $0 + $1.cause.byteCount } }
+
+    /// The size of a new group's history; it has none without a cause.
+    static func byteCount(afterFirst causes: [RebalanceCause]) -> Int {
+        var history: RebalanceHistory = RebalanceHistory()
+        for cause in causes { history.add(cause, at: Timestamp(rawValue: 0), mayGrow: true) }
+        return causes.isEmpty ? 0 : history.byteCount
+    }
 }
 
 extension OffsetsPartition {

@@ -94,9 +94,7 @@ import Testing
             }
         }
         #expect(3...9 ~= joined)
-        // The first rebalance of a group is noted when the group is admitted.
-        let last = try #require(world.partition.rebalances["group-\(joined - 1)"])
-        #expect(entered(world) - last.byteCount <= (16 << 10) / 5 * 4)
+        #expect(entered(world) <= (16 << 10) / 5 * 4)
         #expect(try world.partition.list().count == joined + 1)
         try join(world, "m", to: "g", as: "m-1", bytes: 1500)
         #expect(throws: GroupError.memoryFull) {
