@@ -123,10 +123,16 @@ struct TxnAbort: ParsableCommand {
         } else if !aborted.isEmpty {
             try Output.print(aborted.map { "\($0): transaction aborted, producer fenced" })
         }
-        try client.requireCoordinators(or: "transactions of \(prefix) may stay open")
-        try client.requireDescribe(
+        let seesCoordinators: Bool = try client.requireCoordinators(
+            or: "transactions of \(prefix) may stay open")
+        let seesAcls: Bool = try client.requireDescribe(
             ofTransactions: "transactional IDs with the prefix \(prefix)", prefix: prefix + "-"
         ) { $0.dropFirst(prefix.count + 1).allSatisfy { $0.isNumber || $0 == "-" } }
+        guard seesCoordinators, seesAcls else {
+            return Notice.print(
+                "warning: other transactions of \(prefix) may stay open. To rule that out, your user needs DESCRIBE on "
+                    + (seesAcls ? "the topic __transaction_state." : "the cluster."))
+        }
         guard aborted.isEmpty, !options.json else { return }
         try Output.print(["\(prefix): nothing to do, no transaction with this prefix is open"])
     }
