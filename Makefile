@@ -114,7 +114,7 @@ generate: ## Generates Sources/Protocol/KafkaMessages/Messages from the schema.
 	$(SWIFT) run MessageCompiler Sources/Protocol/KafkaMessages/Schema Sources/Protocol/KafkaMessages/Messages Tests/Protocol/KafkaMessages
 
 docs: test-build ## Generates the pages that come from tables.
-	RENDER_DOCS=1 scripts/swift-tests 'ArchitectureTests|ReferenceTests|AnsweredApisTests|HttpListenerTests.MetricsTests'
+	RENDER_DOCS=1 scripts/swift-tests 'ArchitectureTests|ReferenceTests|TopicRulesTests|AnsweredApisTests|HttpListenerTests.MetricsTests'
 	scripts/reference-pages
 
 site: .build-site/venv ## Builds the manual as a site with a search in .build-site/html, and fails at a broken link (SERVE=yes shows it on port 8000).
