@@ -23,12 +23,12 @@ extension Controller {
 extension Draft {
     /// Removes a topic and returns nil, or closes it for its table and returns the number of the closing.
     mutating func removeOrClose(_ topic: TopicImage) -> Int64? {
-        guard image.clusterVersion >= 2, isTable(topic) else {
+        guard image.clusterVersion >= 2, topic.definition.lake != nil else {
             remove(topic)
             return nil
         }
         if image.closings[topic.name] == nil {
-            setClosing(of: topic, to: String(offsetOfNextRecord.rawValue))
+            set(.closing(offsetOfNextRecord.rawValue), of: topic)
         }
         return image.closings[topic.name]
     }
@@ -38,7 +38,7 @@ extension Draft {
         guard let name = image.closings.first(where: { $0.value == closing })?.key,
             let topic = image.topics[name]
         else { return }
-        guard deletes, protection(of: topic) == nil else { return setClosing(of: topic, to: nil) }
+        guard deletes, protection(of: topic) == nil else { return set(.closing(nil), of: topic) }
         remove(topic)
     }
 
@@ -49,8 +49,4 @@ extension Draft {
         if let input = image.input(of: topic.name) { remove(input) }
     }
 
-    private mutating func setClosing(of topic: TopicImage, to value: String?) {
-        let name = TopicConfiguration.closingName
-        add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
-    }
 }

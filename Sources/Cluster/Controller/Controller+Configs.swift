@@ -38,13 +38,8 @@ extension Controller {
             draft, resource throws(ClusterError) in
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
             let left = draft.image.overrides(of: resource.resource).keys
-                .filter {
-                    ![
-                        TopicConfiguration.closingName, DivergedKeys.overrideName,
-                        TopicSettings.disklessName, LakeTable.erasedName,
-                    ].contains($0) && !TopicSettings.isDerivedState($0)
-                }
-                .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
+                .filter { $0 != TopicSettings.disklessName && !TopicState.owns($0) }
+.filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
             let changes =
                 left.map { ConfigChange($0, .delete, nil) }
                 + given.values.map { .init($0.name, .set, $0.value) }
@@ -87,6 +82,12 @@ extension Controller {
 }
 
 extension Draft {
+    /// Changes what the controller has noted about a topic.
+    package mutating func set(_ change: TopicState.Change, of topic: TopicImage) {
+        let (name, value): (String, String?) = change.override
+        add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
+    }
+
     /// Adds a record for each value that is not what it was.
     fileprivate mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
         let present = image.overrides(of: resource)

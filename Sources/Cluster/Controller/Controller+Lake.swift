@@ -120,7 +120,7 @@ extension Draft {
             table.pointer = pointer
             add(.lakeTable(LakeTableRecord(table)))
         case .commit(let id, let topicID, let pointer, let epoch):
-            guard let topic = image.topics[topicID], isTable(topic) else {
+            guard let topic = image.topics[topicID], topic.definition.lake != nil else {
                 throw .invalidRequest("The topic is gone, or has no \(TopicSettings.lakeName).")
             }
             guard let first = topic.partition(0), first.leader == broker, first.leaderEpoch == epoch
@@ -129,17 +129,14 @@ extension Draft {
         case .drop(let id):
             guard var table = image.lakeTables[id], table.state != .dropped else { return }
             guard table.state == .active else { return forget(id) }
-            if let topic = image.topics[table.topicID], isTable(topic) {
+            if let topic = image.topics[table.topicID], topic.definition.lake != nil {
                 throw .invalidRequest(
                     "The topic \(topic.name) still fills the table. Remove its setting "
                         + "\(TopicSettings.lakeName) first.")
             }
             if let topic = image.topics[table.topicID], table.pointer.erasureCount > 0 {
-                add(
-                    .config(
-                        ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: "true"))
-                )
-            }
+                set(.hadErasures(true), of: topic)
+}
             table.state = .dropped
             add(.lakeTable(LakeTableRecord(table)))
         case .forget(let id):
@@ -164,10 +161,8 @@ extension Draft {
         var table = present ?? LakeTable(id: id, of: topic.id, called: topic.name, pointer)
         table.pointer = pointer
         if present == nil { try checkRoom(for: table.byteCount, isNew: false) }
-        if image.overrides(of: .topic(topic.name))[LakeTable.erasedName] != nil {
-            add(.config(ConfigRecord(.topic(topic.name), name: LakeTable.erasedName, value: nil)))
-        }
-        if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
+        if topic.definition.state.hadErasures { set(.hadErasures(false), of: topic) }
+if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
             // The committer has given the suffix to the table that had this name in the outside catalog.
             for var earlier in image.lakeTables.all
             where earlier.outsideName == name && earlier.topicID != topic.id {
@@ -184,9 +179,6 @@ extension Draft {
         add(.removeLakeTable(record))
     }
 
-    func isTable(_ topic: TopicImage) -> Bool {
-        TableConfiguration(overrides: image.overrides(of: .topic(topic.name))) != nil
-    }
 }
 
 extension TableConfiguration {

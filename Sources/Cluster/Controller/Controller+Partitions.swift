@@ -69,7 +69,7 @@ extension Draft {
             overrides: overrides, broker: brokerLayers)
         let hasFixedKeys: Bool =
             settings.cleanupPolicy == .compact
-            && ![.auto, .custom].contains(settings.keyPartitioning)
+            && ![.auto, .custom].contains(settings.definition.partitioning)
         guard !TopicSettings.keepsChanges(overrides), !hasFixedKeys,
             topic.scaling?.shownCount == nil
         else {

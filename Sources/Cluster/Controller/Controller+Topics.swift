@@ -109,11 +109,12 @@ extension Draft {
     fileprivate mutating func create(_ topic: NewTopic) throws(ClusterError) -> CreatedTopic {
         try checkName(topic.name)
         let overrides = try checkedTopicConfigs(topic.configs, of: topic.name)
-        let backing: PartitionBacking = PartitionBacking(overrides)
+        let definition: TopicDefinition = TopicDefinition(overrides)
+        let backing: PartitionBacking = PartitionBacking(definition)
         let replicas =
             topic.assignments.isEmpty
             ? try place(topic, with: backing) : try assigned(topic)
-        let isMerged: Bool = TopicSettings.isMerged(overrides)
+        let isMerged: Bool = definition.isMerged
         let input: String = topic.name + MergeInput.suffix
         if isMerged { try checkName(ofInput: input) }
         let topicCount: Int = isMerged ? 2 : 1

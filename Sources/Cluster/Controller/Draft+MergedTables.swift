@@ -13,7 +13,7 @@ extension Draft {
 
     /// A mirror is finished, and a move is throttled, topic by topic.
     private static let separateSettings: [String] =
-        ThrottledReplicas.settingNames + ["strom.mirror"]
+        ThrottledReplicas.settingNames + [TopicSettings.mirrorName]
 
     /// Returns the value that the input gets for one of its table's settings.
     private static func shared(_ name: String, _ value: String?) -> (String, String?)? {
@@ -26,9 +26,9 @@ extension Draft {
     static func overrides(ofInputOf table: String, _ overrides: [String: String]) -> [String:
         String]
     {
-        var input: [String: String] = [MergeInput.tableName: table, "cleanup.policy": "delete"]
+        var input: [String: String] = [TopicState.mergedTableName: table, "cleanup.policy": "delete"]
         for case let (name, value)? in overrides.map(shared) { input[name] = value }
-        input["strom.mirror"] = overrides["strom.mirror"]
+        input[TopicSettings.mirrorName] = overrides[TopicSettings.mirrorName]
         return input
     }
 
@@ -60,11 +60,4 @@ extension Draft {
         )
     }
 
-    /// Lets a partition of an input take records again, and its table merge them.
-    package mutating func resume(
-        _ partition: Int32, of input: TopicImage, by resumption: MergeInput.Resumption
-    ) {
-        let name: String = "\(MergeInput.resumptionPrefix)\(partition)"
-        add(.config(ConfigRecord(.topic(input.name), name: name, value: resumption.text)))
-    }
 }

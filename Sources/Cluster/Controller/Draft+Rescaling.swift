@@ -22,11 +22,11 @@ extension Draft {
         }
         let replicas: [[Int32]] = try replicas(
             for: Controller.Growth(name: name, count: count), of: topic)
-        set(TopicScaling.epochName, of: topic, to: "\(topic.scaling?.firstEpoch ?? 0)")
+        set(.firstEpoch(topic.scaling?.firstEpoch ?? 0), of: topic)
         let attempt = TopicScaling.Attempt(
             children: Int32(topic.partitions.count)..<count, phase: .copying,
             round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount)
-        set(TopicScaling.attemptName, of: topic, to: attempt.text)
+        set(.attempt(attempt), of: topic)
         addPartitions(on: replicas, areChosen: false, to: topic.id)
     }
 
@@ -40,14 +40,14 @@ extension Draft {
             "The topic is being rescaled to \(attempt.children.upperBound) partitions. Wait for that, or cancel it."
         } else if topic.isInternal || topic.name == SchemasTopic.name {
             "The brokers' own topics cannot be rescaled."
-        } else if settings.isMirror {
+        } else if settings.definition.isMirror {
             "A mirror has the partitions of its source. Finish it first."
         } else if settings.cleanupPolicy != .compact {
             "Rescaling needs cleanup.policy=compact without delete, because it copies each key's row from the log."
-        } else if [.auto, .custom].contains(settings.keyPartitioning) {
+        } else if [.auto, .custom].contains(settings.definition.partitioning) {
             "Rescaling must know where each key belongs. Set \(TopicSettings.partitionerName) to the producers' hash: murmur2, crc32 or fnv1a."
-        } else if !settings.divergedKeys.isEmpty {
-            "The \(settings.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys \(topic.name)` first."
+        } else if !settings.definition.state.divergedKeys.isEmpty {
+            "The \(settings.definition.state.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys \(topic.name)` first."
         } else if count <= present || !count.isMultiple(of: present) {
             "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
         } else if present > Self.maxParents {
@@ -63,8 +63,8 @@ extension Draft {
         // A broker that is away keeps the files of a child, which must not pass for those of a later one.
         let last: Int32? = attempt.children.compactMap { topic.partition($0)?.leaderEpoch.rawValue }
             .max()
-        set(TopicScaling.attemptName, of: topic, to: nil)
-        set(TopicScaling.epochName, of: topic, to: "\((last ?? 0) + 1)")
+        set(.attempt(nil), of: topic)
+        set(.firstEpoch((last ?? 0) + 1), of: topic)
     }
 
     /// Begins another phase of a rescaling.
@@ -72,7 +72,7 @@ extension Draft {
         guard var attempt = topic.scaling?.attempt else { return }
         attempt.phase = phase
         attempt.round = offsetOfNextRecord.rawValue
-        set(TopicScaling.attemptName, of: topic, to: attempt.text)
+        set(.attempt(attempt), of: topic)
     }
 
     /// Shows the children, which have all that their closed parents have below `ends`.
@@ -81,13 +81,10 @@ extension Draft {
         let step = TopicScaling.Step(
             children: attempt.children, firstEpoch: scaling.firstEpoch, timeMs: now.rawValue,
             ends: ends)
-        set(step.name, of: topic, to: step.text)
-        set(TopicScaling.attemptName, of: topic, to: nil)
+        set(.step(step), of: topic)
+        set(.attempt(nil), of: topic)
     }
 
-    private mutating func set(_ name: String, of topic: TopicImage, to value: String?) {
-        add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
-    }
 }
 
 extension TopicImage {

@@ -12,10 +12,8 @@ enum PartitionBacking {
     /// The write-ahead logs of its leaders, and the tier.
     case wal
 
-    /// The backing of a topic with these settings.
-    init(_ overrides: [String: String]) {
-        self = TopicSettings.isDiskless(overrides) ? .wal : .replicas
-    }
+    /// The backing of a topic of this kind.
+    init(_ topic: TopicDefinition) { self = topic.isDiskless ? .wal : .replicas }
 
     /// Whether leaders are elected among replicas; otherwise only `Draft+Wals.swift` may end an epoch.
     var hasElections: Bool { self == .replicas }
@@ -59,7 +57,7 @@ extension Draft {
     /// Adds partitions behind the topic's last one; `areChosen` is whether the client has named their replicas.
     mutating func addPartitions(on replicas: [[Int32]], areChosen: Bool, to id: Uuid) {
         guard let topic = image.topics[id] else { return }
-        switch PartitionBacking(image.overrides(of: .topic(topic.name))) {
+        switch PartitionBacking(topic.definition) {
         case .replicas:
             for (number, brokers) in replicas.enumerated() {
                 addPartition(Int32(topic.partitions.count + number), of: id, on: brokers)

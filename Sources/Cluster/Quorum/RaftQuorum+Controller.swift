@@ -26,7 +26,7 @@ extension RaftQuorum: MetadataQuorum {
             switch record {
             case .removeTopic: true
             case .config(let config):
-                config.name == TopicConfiguration.closingName
+                config.name == TopicState.closingName
                     || config.name == TopicSettings.lakeName && config.value == nil
             default: false
             }

@@ -14,7 +14,7 @@ enum Backing {
     case wal(ReplicaWal)
 
     init(_ configuration: TopicConfiguration) {
-        self = configuration.isDiskless ? .wal(ReplicaWal()) : .disks
+        self = configuration.definition.isDiskless ? .wal(ReplicaWal()) : .disks
     }
 
     /// Whether the next start opens the local log, which therefore needs checkpoints and an orderly close.

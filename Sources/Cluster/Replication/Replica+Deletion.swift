@@ -20,7 +20,7 @@ extension Replica {
             try state.checkWritable(by: .coordinator)
             try state.raiseStart(
                 to: offset ?? state.highWatermark,
-                isForced: followsSource && state.configuration.isMirror)
+                isForced: followsSource && state.configuration.definition.isMirror)
             return (state.startOffset, state.takeWatchers())
         }
         requestSync()
@@ -68,7 +68,7 @@ extension Replica {
 
     /// The number of the topic's closing, once all records of the log are stable; no further one can follow.
     package var settledClosing: Int64? {
-        state.withLock { $0.lastStableOffset == $0.log?.endOffset ? $0.configuration.closing : nil }
+        state.withLock { $0.lastStableOffset == $0.log?.endOffset ? $0.configuration.definition.state.closing : nil }
     }
 
     /// Takes the replica out of service for ever: its topic was deleted.
@@ -102,7 +102,7 @@ extension Replica.State {
     ///
     /// Producers retry, since the topic may open again. A transaction must fail instead, because the table waits for its end.
     func checkOpen(isTransactional: Bool) throws(ReplicaError) {
-        guard configuration.closing != nil else { return }
+        guard configuration.definition.state.closing != nil else { return }
         throw isTransactional ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
     }
 
@@ -127,7 +127,7 @@ extension Replica.State {
         }
         guard let log, goal > startOffset else { return }
         // An input keeps the changes that its table lacks.
-        guard isForced || configuration.mergeInput == nil || goal <= mergedEnd else {
+        guard isForced || configuration.definition.mergeInput == nil || goal <= mergedEnd else {
             throw .policyViolation
         }
         recordedStart = max(recordedStart, goal)

@@ -19,17 +19,17 @@ enum Intake: Equatable {
     case placed(among: Int, from: Offset)
 
     init(_ configuration: TopicConfiguration, of index: Int32, _ partition: PartitionImage) {
-        let attempt: TopicScaling.Attempt? = configuration.scaling?.attempt
-        if configuration.isMerged || attempt?.children.contains(index) == true {
+        let attempt: TopicScaling.Attempt? = configuration.definition.state.scaling?.attempt
+        if configuration.definition.isMerged || attempt?.children.contains(index) == true {
             self = .derived
         } else if attempt?.phase == .closed {
             self = .paused
-        } else if let resumed = configuration.mergeInput?.resumption(of: index) {
+        } else if let resumed = configuration.definition.mergeInput?.resumption(of: index) {
             self =
                 resumed.lossCount == partition.lossCount
                 ? .from(Offset(rawValue: resumed.offset)) : .paused
-        } else if let step = configuration.scaling?.steps.last {
-            let copiedEnd: Int64 = configuration.scaling?.origin(of: index)?.copiedEnd ?? 0
+        } else if let step = configuration.definition.state.scaling?.steps.last {
+            let copiedEnd: Int64 = configuration.definition.state.scaling?.origin(of: index)?.copiedEnd ?? 0
             self = .placed(among: Int(step.children.upperBound), from: Offset(rawValue: copiedEnd))
         } else {
             self = .open
@@ -61,7 +61,7 @@ extension Replica {
     package var leaderEnds: LeaderEnds? {
         state.withLock { state in
             guard state.isOnline, case .leading(let epoch, let start) = state.role,
-                state.highWatermark >= start, !state.configuration.isMirror, let log = state.log
+                state.highWatermark >= start, !state.configuration.definition.isMirror, let log = state.log
             else { return nil }
             let end: Offset = log.endOffset
             let stable: Offset = state.lastStableOffset
@@ -71,7 +71,7 @@ extension Replica {
                 isQuiet: log.producers.open.isEmpty,
                 isSettled: stable == end && state.inSync.haveFetched(end),
                 isPaused: state.intake == .paused, firstEpoch: log.epochs.entries.first?.epoch,
-                scaling: state.configuration.scaling)
+                scaling: state.configuration.definition.state.scaling)
         }
     }
 
@@ -86,7 +86,7 @@ extension Replica {
             try state.check(epoch)
             let first: RecordBatchHeader? = RecordBatchHeader(frame.bytes, at: 0)
             let isDue: Bool =
-                state.log?.endOffset == end && !state.configuration.isMirror
+                state.log?.endOffset == end && !state.configuration.definition.isMirror
                 && (state.intake == .derived || state.intake == .from(first?.nextOffset ?? .none))
             if isDue, let first {
                 try state.append(
@@ -127,7 +127,7 @@ extension Replica.State {
             case .placed(let present, _): count ?? present == present
             }
         guard !isTaken else { return }
-        throw configuration.isMerged ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
+        throw configuration.definition.isMerged ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
     }
 
     /// A child that has lost copies must not give their offsets to new records, which readers would pass over.

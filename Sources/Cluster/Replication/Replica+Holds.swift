@@ -55,17 +55,17 @@ extension Replica {
 }
 
 extension Replica.State {
-    fileprivate var holdsRecords: Bool { configuration.table != nil }
+    fileprivate var holdsRecords: Bool { configuration.definition.lake != nil }
 
     /// Retention and compaction leave the records from this offset on alone.
     ///
     /// An upsert table keeps a row whose delete is in another partition. Only the log has that delete, so retention must
     /// also wait for the repair of such keys.
     var heldStart: Offset {
-        if configuration.mergeInput != nil { return max(mergedEnd, startOffset) }
+        if configuration.definition.mergeInput != nil { return max(mergedEnd, startOffset) }
         if isShortOfRoom, !configuration.copiesToTier { return Offset(rawValue: .max) }
         let awaitsRepair: Bool =
-            holdsRecords && configuration.divergedKeys.splitCount > 0
+            holdsRecords && configuration.definition.state.divergedKeys.splitCount > 0
             && configuration.cleanupPolicy.contains(.delete)
         return awaitsRepair ? .zero : unreadStart
     }

@@ -122,7 +122,7 @@ extension Replica.State {
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
         try checkWritable(by: origin)
-        if configuration.isMirror { return try leadMirror(origin) }
+        if configuration.definition.isMirror { return try leadMirror(origin) }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
             try checkIntake(placedAmong: placedAmong, now: now)

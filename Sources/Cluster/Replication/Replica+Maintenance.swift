@@ -20,7 +20,7 @@ extension Replica {
         let beginning = state.withLock { state in
             state.configure(configuration)
             // A diskless leader stays a mirror until it has handed over.
-            if image.leaderEpoch < image.openedEpoch { state.configuration.isMirror = true }
+            if image.leaderEpoch < image.openedEpoch { state.configuration.definition.isMirror = true }
             state.openedEpoch = image.openedEpoch
             state.intake = Intake(configuration, of: partition.partition.rawValue, image)
             state.isShared = image.replicas.count > 1
@@ -281,7 +281,7 @@ extension Replica.State {
         if isFull { return .full }
         if let unreadable { return .unreadable(unreadable) }
         if lacksStore { return .noStore }
-        guard configuration.cleanupPolicy.contains(.compact) else { return nil }
+        guard configuration.isCompacted else { return nil }
         return compactionFailure.map { Replica.Fault.uncompacted($0) }
     }
 }

@@ -20,7 +20,7 @@ extension Replica {
         resumeRecovery()
         return state.withLock { state in
             guard state.isLeading, state.isOnline else { return nil }
-            return state.configuration.isMirror || state.recovery.isPending
+            return state.configuration.definition.isMirror || state.recovery.isPending
                 || state.highWatermark < state.epochStart
         }
     }
@@ -36,7 +36,7 @@ extension Replica {
         let (loops, sync) = try appending { state throws(ReplicaError) in
             try state.checkLeading()
             try state.check(epoch)
-            guard state.configuration.isMirror else { throw .policyViolation }
+            guard state.configuration.definition.isMirror else { throw .policyViolation }
             try state.append(copies: &frame, at: range, from: start, now: now)
             return (state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
         }
@@ -76,7 +76,7 @@ extension Replica.State {
 
     /// The open transactions that were copied, which no coordinator of this cluster knows.
     var copiedTransactions: [OpenTransaction] {
-        guard openedEpoch.rawValue >= 0, !configuration.isMirror, let log else { return [] }
+        guard openedEpoch.rawValue >= 0, !configuration.definition.isMirror, let log else { return [] }
         guard !endsWithCopy else { return log.producers.open }
         // An earlier leader has aborted only some of them.
         return log.producers.open.filter {

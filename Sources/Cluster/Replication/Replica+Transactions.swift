@@ -28,7 +28,7 @@ extension Replica {
     ) throws(ReplicaError) -> TransactionCheck {
         try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
-            guard !state.configuration.isMirror else { throw .policyViolation }
+            guard !state.configuration.definition.isMirror else { throw .policyViolation }
             guard let log = state.log else { throw .log(.outOfService) }
             if state.endsWithCopy { log.forgetIdleProducers() }
             do throws(LogError) {

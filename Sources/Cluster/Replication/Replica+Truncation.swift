@@ -171,7 +171,7 @@ extension Replica.State {
     /// an end offset for the preceding epoch.
     fileprivate func mayHaveCompacted(_ divergence: Replica.Divergence) -> Bool {
         guard case .epoch(let leader) = divergence else { return false }
-        return configuration.cleanupPolicy.contains(.compact) && leader.endOffset >= highWatermark
+        return configuration.isCompacted && leader.endOffset >= highWatermark
     }
 
     /// Where the log ends after a truncation.

@@ -30,7 +30,7 @@ package struct BatchRetention {
     ) {
         // Without its tombstone, a key's older record in another place, or its copy in a child, would be current again.
         let hasCopies: Bool =
-            !configuration.divergedKeys.isEmpty || configuration.scaling?.attempt != nil
+            !configuration.definition.state.divergedKeys.isEmpty || configuration.definition.state.scaling?.attempt != nil
         self.purgeLimit = hasCopies ? .zero : purgeLimit
         placement = configuration.removalOfLeftovers(in: partition, now: now)
         self.firstDirty = firstDirty

@@ -10,7 +10,7 @@ extension PartitionLog {
     /// `cleanedTo` is how far it came last; what lies beyond `stableEnd` is not decided yet.
     package func compactableSegments(cleanedTo: Offset?, stableEnd: Offset) -> CompactableSegments?
     {
-        guard isInService, configuration.cleanupPolicy.contains(.compact) else { return nil }
+        guard isInService, configuration.isCompacted else { return nil }
         let limit = min(stableEnd, recoveryPoint, endOfSyncedSegments)
         return CompactableSegments(
             segments: closed.drop { $0.endOffset <= startOffset }.prefix { $0.endOffset <= limit },

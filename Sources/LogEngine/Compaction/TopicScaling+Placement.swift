@@ -23,7 +23,7 @@ extension TopicConfiguration {
     /// A consumer that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
     /// delay an erasure.
     package func removalOfLeftovers(in partition: Int32, now: Timestamp) -> KeyPlacement? {
-        guard let scaling else { return nil }
+        guard let scaling = definition.state.scaling else { return nil }
         let latestMs: Int64 = now.rawValue.subtractingSaturated(
             min(deleteRetentionMs, maxCompactionLagMs))
         return scaling.placement(

@@ -40,7 +40,7 @@ extension PartitionLog {
         let isWholeLog = excess == closed.count && isActiveExcess(expired, highWatermark)
         // Compaction skips the active segment, which no append closes in a quiet partition.
         let isOverdue: Bool =
-            configuration.cleanupPolicy.contains(.compact) && active?.isEmpty == false
+            configuration.isCompacted && active?.isEmpty == false
             && active?.age(at: now.rawValue, now: now) ?? 0 > configuration.maxCompactionLagMs
         guard excess > 0 || isWholeLog || isOverdue else { return .done }
         // Only a segment whose name is on the disk may become the first one: otherwise a crash could

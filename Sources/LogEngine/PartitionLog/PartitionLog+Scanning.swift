@@ -101,7 +101,7 @@ extension PartitionLog {
     }
 
     /// Whether each batch begins where the one before it ends.
-    var isDense: Bool { !configuration.cleanupPolicy.contains(.compact) && !hasGaps }
+    var isDense: Bool { !configuration.isCompacted && !hasGaps }
 
     /// The largest timestamp of the first batch; nil if it has none, or its header is damaged below the recovery point.
     func firstTimestamp(of segment: ActiveSegment) throws(Errno) -> Int64? {

@@ -122,7 +122,7 @@ package struct TierRound: Sendable {
         var manifest = before ?? TierManifest()
         try leaveOutDiverged(of: &manifest, now: now, throttle)
         try TierFailure.ofStore { () throws(ObjectStoreError) in
-            if let compacted, configuration.cleanupPolicy.contains(.compact) {
+            if let compacted, configuration.isCompacted {
                 try manifest.replace(with: compacted, log.contents(of:))
             }
             let byteCount = manifest.byteCount + localByteCount(manifest.endOffset ?? .zero)
@@ -131,7 +131,7 @@ package struct TierRound: Sendable {
                 now: now)
             try manifest.expire(by: retention, log.contents(of:))
             // No disk remembers the producers of a diskless partition, and they may repeat an expired batch.
-            if configuration.isDiskless, manifest.segments.isEmpty, let last = before?.segments.last
+            if configuration.definition.isDiskless, manifest.segments.isEmpty, let last = before?.segments.last
             {
                 do throws(ObjectStoreError) {
                     manifest.producers = try log.objects.details(of: last).producers

@@ -1,3 +1,4 @@
+import Configuration
 import ClusterMetadata
 import KafkaMessages
 import Telemetry
@@ -65,7 +66,7 @@ struct BalanceStatus: Sendable {
         }
         response.hasPlan = true
         for move in plan {
-            guard let partition = image.topics[partition: move.key], !image.isPinned(move.topic),
+            guard let partition = image.topics[partition: move.key], !image.definition(of: move.topic).isPinned,
                 partition.staying == (partition.removing.isEmpty ? move.from : move.to)
             else { continue }
             var step = DescribeBalanceResponse.Steps()

@@ -146,7 +146,7 @@ struct Balancer: Sendable {
                 on: state.staying, bytes: Int64(load.peakBytes))
             partition.traffic = load.traffic
             partition.isFixed =
-                size < 0 || image.isPinned(topic) || !state.isWhole(without: queue.dead)
+                size < 0 || image.definition(of: topic).isPinned || !state.isWhole(without: queue.dead)
                 || state.isMoving && !own.isRunning(key, state)
             history.restrict(&partition, of: key)
             keys.append(key)

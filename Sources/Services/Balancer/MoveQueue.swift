@@ -42,7 +42,7 @@ struct MoveQueue: Sendable {
         for (key, target) in own.targets.sorted(by: { $0.key < $1.key }) {
             let partition = draft.image.topics[partition: key]
             if let partition, own.isRunning(key, partition) {
-                let isPinned = draft.image.topics[key.topic].map { draft.image.isPinned($0.name) }
+                let isPinned = draft.image.topics[key.topic]?.definition.isPinned
                 guard isPinned == true || mustEnd(partition), partition.hasLeader,
                     !partition.adding.contains(where: partition.isr.contains),
                     draft.move(key, to: nil)
@@ -79,7 +79,7 @@ struct MoveQueue: Sendable {
             }
             guard let partition = image.topics[partition: move.key], partition.staying == move.from,
                 !partition.isMoving || own.isRunning(move.key, partition),
-                partition.isWhole(without: dead), !image.isPinned(move.topic),
+                partition.isWhole(without: dead), !image.definition(of: move.topic).isPinned,
                 move.added.allSatisfy(hasRoom), draft.move(move.key, to: move.to)
             else { continue }
             if move.added.isEmpty {

@@ -141,9 +141,7 @@ struct RestCatalog: Sendable {
 
     /// Whether a topic has the table's name but does not write to it, so that `live` would hide that topic's records.
     private func isBehindTopic(_ table: LakeTable) -> Bool {
-        let image = broker.image
-        return image.topics[table.baseName] != nil
-            && TableConfiguration(overrides: image.overrides(of: .topic(table.baseName))) == nil
+        broker.image.topics[table.baseName].map { $0.definition.lake == nil } ?? false
     }
 
     /// Finds a table by name, ignoring case if that is unambiguous, because Trino converts names to lower case.

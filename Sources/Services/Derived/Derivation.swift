@@ -23,7 +23,6 @@ struct Derivation {
     let source: TopicImage
     /// Nil for a merged table.
     let attempt: TopicScaling.Attempt?
-    let overrides: [String: String]
     /// Nil for a rescaling.
     let input: MergeInput?
 
@@ -32,13 +31,11 @@ struct Derivation {
         guard let topic = image.topics[id] else { return nil }
         self.topic = topic
         attempt = topic.scaling?.attempt
-        overrides = image.overrides(of: .topic(topic.name))
-        guard let source = attempt == nil ? image.input(of: topic.name) : topic else { return nil }
-        let own: [String: String] = image.overrides(of: .topic(source.name))
-        guard ![overrides, own].contains(where: { $0["strom.mirror"]?.lowercased() == "true" })
+        guard let source = attempt == nil ? image.input(of: topic.name) : topic,
+            !topic.definition.isMirror, !source.definition.isMirror
         else { return nil }
         self.source = source
-        input = MergeInput(overrides: own)
+        input = source.definition.mergeInput
     }
 
     var partitions: [Partition] {

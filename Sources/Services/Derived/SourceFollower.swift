@@ -266,7 +266,7 @@ final class SourceFollower {
         let settings: TopicConfiguration = turn.log.replica.configuration
         let goal: Offset = turn.log.tieredEnd ?? turn.partition.source.tier?.endOffset ?? .zero
         turn.log.tieredEnd = goal
-        guard settings.copiesToTier, !settings.isDiskless,
+        guard settings.copiesToTier, !settings.definition.isDiskless,
             turn.partition.own.tier?.endOffset ?? .zero < goal
         else { return true }
         turn.log.replica.closeSegment(reaching: goal)

@@ -52,7 +52,7 @@ struct SourceReader {
 
     /// Renews the hold of an input, and brings one that was resumed to the offset at which its table goes on.
     private func prepare(_ replica: Replica, for asked: Asked) {
-        guard request.firstEpoch < 0, let input = replica.configuration.mergeInput,
+        guard request.firstEpoch < 0, let input = replica.configuration.definition.mergeInput,
             let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch
         else { return }
         replica.hold(.changes(from: Offset(rawValue: asked.committedEnd)))
@@ -82,7 +82,7 @@ struct SourceReader {
         answer.isSettled = ends.isPaused && ends.isSettled
         let start: Offset = Offset(rawValue: asked.offset)
         guard start <= ends.end else {
-            let resumed: Int64? = replica.configuration.mergeInput?.resumption(of: asked.index)
+            let resumed: Int64? = replica.configuration.definition.mergeInput?.resumption(of: asked.index)
                 .offset
             let code: ErrorCode =
                 asked.offset <= resumed ?? 0 ? .notLeaderOrFollower : .offsetOutOfRange

@@ -60,7 +60,7 @@ final class IndexContext: Sendable {
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
         let image: MetadataImage = broker.image
         let unfinished: [TopicImage] = image.topics.all.filter { topic in
-            !image.indexSetting(of: topic.name).isEmpty
+            topic.definition.index != nil
                 && (0..<Int32(topic.shownCount)).contains {
                     isUnfinished($0, of: topic, on: broker)
                 }

@@ -90,7 +90,7 @@ package final class IndexService: Service {
     /// Whether look-ups need not wait long for this broker's replicas of these partitions; true without an index.
     package func isReady(_ partitions: [Int32], of topic: TopicImage, on broker: BrokerCore) -> Bool
     {
-        broker.image.indexSetting(of: topic.name).isEmpty
+        topic.definition.index == nil
             || !partitions.contains { activate().isUnfinished($0, of: topic, on: broker) }
     }
 
@@ -100,7 +100,7 @@ package final class IndexService: Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        if !image.indexSetting(of: replica.partition.topic).isEmpty { activate() }
+        if configuration.definition.index != nil { activate() }
     }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {

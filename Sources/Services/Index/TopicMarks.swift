@@ -56,10 +56,7 @@ struct PartitionMark: Equatable {
 
 /// The progress of a topic's index; every batch of entries ends with it, so both agree after any crash.
 struct TopicMarks: Equatable {
-    /// The value of `strom.index`, and ``changesSuffix`` if the topic has `strom.changes`.
-    var setting: String
-    let keepsChanges: Bool
-    let fields: [IndexedField]
+    let index: IndexDefinition
     var partitions: [Int32: PartitionMark] = [:]
     private var runs: Int32 = 0
     /// A number that rises whenever entries may have become garbage; `sweptGeneration` is its value when the last sweep began.
@@ -82,21 +79,14 @@ struct TopicMarks: Equatable {
     /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get a review,
     /// because they do not tell of records that cannot be decoded.
     private static let revision: UInt8 = 1
-    static let changesSuffix: String = ", with old rows"
+        /// The stored marks begin with the value of `strom.index`, and this text if the topic has `strom.changes`.
+    private static let changesSuffix: String = ", with old rows"
 
-    /// Creates the marks of an empty index; nil if the setting asks for no index.
-    init?(setting: String) {
-        keepsChanges = setting.hasSuffix(Self.changesSuffix)
-        let list: String = String(setting.dropLast(keepsChanges ? Self.changesSuffix.count : 0))
-        guard let fields = IndexedField.list(list) else { return nil }
-        self.setting = setting
-        self.fields = fields
-    }
+    /// Creates the marks of an empty index.
+    init(_ index: IndexDefinition) { self.index = index }
 
-    /// Whether both ask for the same entries.
-    func hasLayout(of other: TopicMarks) -> Bool {
-        fields == other.fields && keepsChanges == other.keepsChanges
-    }
+    var keepsChanges: Bool { index.keepsChanges }
+    var fields: [IndexedField] { index.fields }
 
     /// Returns the mark of a new run from the log's start.
     mutating func begin(_ partition: Int32, in log: StableRecords) -> PartitionMark {
@@ -143,7 +133,10 @@ struct TopicMarks: Equatable {
         guard format == 1 || format == Self.format else { return nil }
         let count = Int(reader.read(UInt16.self))
         let setting = String(decoding: reader.readBytes(count).array, as: UTF8.self)
-        self.init(setting: setting)
+        let keepsChanges: Bool = setting.hasSuffix(Self.changesSuffix)
+        let list: String = String(setting.dropLast(keepsChanges ? Self.changesSuffix.count : 0))
+        guard let fields = IndexedField.list(list) else { return nil }
+        self.init(IndexDefinition(fields, keepsChanges: keepsChanges))
         if format > 1 {
             reviewsKeys = reader.readBool()
             schemas = UsedSchemas(&reader)
@@ -189,6 +182,7 @@ struct TopicMarks: Equatable {
     }
 
     var bytes: [UInt8] {
+        let setting: String = index.setting + (keepsChanges ? Self.changesSuffix : "")
         var numbers = [Int64(runs), garbageGeneration, sweptGeneration]
         for mark in partitions.values {
             let first: Int64 = Int64(mark.anchor.lossCount) << 32 | Int64(mark.partition)

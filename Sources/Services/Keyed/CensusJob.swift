@@ -49,7 +49,7 @@ struct CensusJob {
             newSpool: { [workspace] in workspace.newSpool(for: "census") })
         // A table can lose a replaced row while the log stays as it is.
         if let last, last.ranges == census.ranges, last.diverged.isEmpty || !census.readsTable,
-            last.partitioning == configuration.keyPartitioning
+            last.partitioning == configuration.definition.partitioning
         {
             report(last.diverged)
             return last
@@ -58,7 +58,7 @@ struct CensusJob {
         report(census.diverged)
         return WatchedTopic.Census(
             ranges: census.ranges, forms: census.forms, diverged: census.diverged,
-            partitioning: configuration.keyPartitioning, isSmall: census.isSmall)
+            partitioning: configuration.definition.partitioning, isSmall: census.isSmall)
     }
 
     private func registry() throws -> RecordSchemas {
@@ -72,7 +72,7 @@ struct CensusJob {
     }
 
     private func report(_ keys: DivergedKeys) {
-        var isRecorded: Bool { broker.configuration(of: topic).divergedKeys == keys }
+        var isRecorded: Bool { broker.configuration(of: topic).definition.state.divergedKeys == keys }
         guard broker.image.clusterVersion >= 3, !isRecorded else { return }
         broker.report(keys, of: topic.name)
         for _ in 0..<Self.reportWaitMs / 5 where !isRecorded && !broker.isStopping {

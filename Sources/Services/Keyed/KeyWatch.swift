@@ -145,7 +145,7 @@ package final class KeyWatch: Sendable {
             let topic: TopicImage? = broker.image.topics[id]
             if let topic,
                 !known.forms.isUniform() || known.census?.diverged.isEmpty == false
-                    || broker.image.hasDivergedKeys(topic)
+                    || !topic.definition.state.divergedKeys.isEmpty
             {
                 alert = proceed(topic, known, on: broker)
             }
@@ -173,9 +173,9 @@ package final class KeyWatch: Sendable {
         let diverged: DivergedKeys = known.diverged(configuration)
         // Without a record in the metadata, only this broker knows of its census.
         let isOwn: Bool =
-            topic.partition(0)?.leader == broker.nodeID || configuration.divergedKeys.isEmpty
-        guard broker.isKeyed(topic) else {
-            if !configuration.divergedKeys.isEmpty, isOwn {
+            topic.partition(0)?.leader == broker.nodeID || configuration.definition.state.divergedKeys.isEmpty
+        guard configuration.isKeyed else {
+            if !configuration.definition.state.divergedKeys.isEmpty, isOwn {
                 broker.report(DivergedKeys(), of: topic.name)
             }
             return nil
@@ -223,8 +223,3 @@ package final class KeyWatch: Sendable {
     }
 }
 
-extension MetadataImage {
-    fileprivate func hasDivergedKeys(_ topic: TopicImage) -> Bool {
-        overrides(of: .topic(topic.name))[DivergedKeys.overrideName] != nil
-    }
-}

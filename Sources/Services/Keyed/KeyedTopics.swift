@@ -36,13 +36,10 @@ package final class KeyedTopics: Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        if !configuration.divergedKeys.isEmpty { watch.add(replica.topicID) }
-        guard configuration.cleanupPolicy.contains(.compact),
-            replica.partition.partition.rawValue == 0,
-            partition.leader == nodeID,
-            !TopicSettings.isKeyed(
-                image.overrides(of: .topic(replica.partition.topic)), isCompacted: true)
-        else { return }
+        if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
+        guard configuration.isCompacted, !configuration.isKeyed,
+            replica.partition.partition.rawValue == 0, partition.leader == nodeID
+else { return }
         log.warning(
             "each record of a compacted topic is a row, because of strom.lake.mode=append",
             ["topic": replica.partition.topic])
@@ -61,11 +58,3 @@ package final class KeyedTopics: Service {
     package func stop() { watch.stop() }
 }
 
-extension BrokerCore {
-    /// Whether a record of the topic replaces the row of its key.
-    package func isKeyed(_ topic: TopicImage) -> Bool {
-        TopicSettings.isKeyed(
-            image.overrides(of: .topic(topic.name)),
-            isCompacted: configuration(of: topic).cleanupPolicy.contains(.compact))
-    }
-}

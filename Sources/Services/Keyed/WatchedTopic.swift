@@ -10,7 +10,7 @@ struct WatchedTopic: Sendable {
         let ranges: [Range<Offset>]
         let forms: KeyForms
         let diverged: DivergedKeys
-        let partitioning: TopicConfiguration.KeyPartitioning
+        let partitioning: TopicDefinition.Partitioning
         /// Whether it has read so little that it can be repeated for any reader.
         let isSmall: Bool
     }
@@ -55,13 +55,13 @@ struct WatchedTopic: Sendable {
     /// Whether a key may have several places without a census having found it.
     func isInDoubt(_ topic: TopicConfiguration) -> Bool {
         let isUnread: Bool =
-            !news.isEmpty || !examined.isEmpty || census?.partitioning != topic.keyPartitioning
-        return isUnread && !forms.isUniform(ignoringPartitions: topic.keyPartitioning == .custom)
+            !news.isEmpty || !examined.isEmpty || census?.partitioning != topic.definition.partitioning
+        return isUnread && !forms.isUniform(ignoringPartitions: topic.definition.partitioning == .custom)
     }
 
     /// What the metadata says, unless only this broker's census has found something.
     func diverged(_ topic: TopicConfiguration) -> DivergedKeys {
-        topic.divergedKeys.isEmpty ? census?.diverged ?? DivergedKeys() : topic.divergedKeys
+        topic.definition.state.divergedKeys.isEmpty ? census?.diverged ?? DivergedKeys() : topic.definition.state.divergedKeys
     }
 
     /// Returns whether a census may begin, and notes that it has.

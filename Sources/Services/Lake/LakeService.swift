@@ -165,7 +165,7 @@ package final class LakeService: Service {
         guard image.hasLake, replica.partition.partition.rawValue == 0,
             partition.leader == context.configuration.nodeID
         else { return }
-        committers.note(configuration.table, of: replica.topicID, in: image)
+        committers.note(configuration.definition.lake, of: replica.topicID, in: image)
     }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {

@@ -159,7 +159,7 @@ final class MirrorCopier {
     /// Deletes the records that the other cluster has deleted.
     private func trim(_ replica: Replica, _ status: Replica.Status, to start: Offset) {
         let goal = min(start, status.highWatermark)
-        guard goal > status.startOffset, replica.configuration.isMirror else { return }
+        guard goal > status.startOffset, replica.configuration.definition.isMirror else { return }
         _ = try? broker.checkpoints.deleteRecords(of: replica, before: goal, followsSource: true)
     }
 }

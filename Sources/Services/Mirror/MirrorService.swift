@@ -93,7 +93,7 @@ package final class MirrorService: Service {
         for topic in broker.image.topics.all {
             for (index, partition) in topic.partitions.enumerated()
             where partition.leader == broker.nodeID
-                && broker.replica(of: topic.id, Int32(index))?.configuration.isMirror == true
+                && broker.replica(of: topic.id, Int32(index))?.configuration.definition.isMirror == true
             {
                 copies[PartitionKey(topic: topic.id, partition: Int32(index))] = topic.name
             }
@@ -114,7 +114,7 @@ package final class MirrorService: Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        if configuration.isMirror { lags.withLock { $0 = $0 ?? CopyLags() } }
+        if configuration.definition.isMirror { lags.withLock { $0 = $0 ?? CopyLags() } }
     }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {

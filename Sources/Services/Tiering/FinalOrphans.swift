@@ -74,7 +74,7 @@ final class FinalOrphans {
             cluster: image.tierName ?? "", topicID: topic.id, partition: name.partition
         )
         .key(ofManifest: pointer.manifest)
-        return !broker.configuration(of: topic).cleanupPolicy.contains(.compact)
+        return !broker.configuration(of: topic).isCompacted
             && object.modified < time(of: manifest)
     }
 

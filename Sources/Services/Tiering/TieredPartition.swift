@@ -236,6 +236,6 @@ private final class Work: TierObserver {
 extension TierView {
     fileprivate var compacts: Bool {
         isOnline && isLeading && configuration.copiesToTier
-            && configuration.cleanupPolicy.contains(.compact)
+            && configuration.isCompacted
     }
 }

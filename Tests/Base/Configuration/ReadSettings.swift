@@ -43,7 +43,8 @@ struct ReadSettings {
         // A rule that compares two settings does not use them.
         let text = text.replacing(/checkOrder\([^)]*\)/, with: "")
         texts.formUnion(text.split(separator: "\"", omittingEmptySubsequences: false))
-        let isUse = path.firstMatch(of: /\+(Compaction|Tiering)\.swift$/) != nil
+        let isUse =
+            path.firstMatch(of: /\+(Compaction|Tiering)\.swift$|^Configuration\/Topics\//) != nil
         if !path.hasPrefix("Configuration/") || isUse {
             words.formUnion(text.split { !$0.isLetter && !$0.isNumber })
         } else if path.hasPrefix("Configuration/Values/") {

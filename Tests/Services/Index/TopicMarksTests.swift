@@ -1,3 +1,4 @@
+import Configuration
 import ClusterMetadata
 import ClusterReplication
 import KafkaProtocol
@@ -11,7 +12,7 @@ import Testing
 
 @Suite struct TopicMarksTests {
     @Test func `marks keep the count of losses, and their size`() throws {
-        var marks = try #require(TopicMarks(setting: "key"))
+        var marks = TopicMarks(IndexDefinition([], keepsChanges: false))
         let sizes: [Int] = [Int32(0), 3].map { count in
             marks.partitions[7] = PartitionMark(
                 partition: 7, run: 1, start: .zero, next: Offset(rawValue: 4),
@@ -43,7 +44,7 @@ import Testing
     {
         let key: [UInt8] = [0, 0, 0, 0, 3, 2]
         let frame: KeyLayout.Spelling = .framed(Array(key.prefix(5)))
-        var marks = try #require(TopicMarks(setting: "key"))
+        var marks = TopicMarks(IndexDefinition([], keepsChanges: false))
         marks.schemas.note(5, of: .init(part: .key, identifier: .id(3), mustBelong: false))
         unsafe marks.note(
             key.span.bytes, frame, in: KeyPartitioner.crc32.partition(of: key, count: 1000),

@@ -39,11 +39,12 @@ extension ClientMetricsSettings {
 private func describe(
     _ settings: [Setting], overrides: [String: String], source: ConfigSource, broker: BrokerLayers
 ) -> [ResolvedSetting] {
-    settings.map { setting in
+    let definition: TopicDefinition = TopicDefinition(overrides)
+    return settings.map { setting in
         let own = overrides[setting.name].map { text in
             Candidate(name: setting.name, text: text, isConverted: false, source: source)
         }
-        let implied = TopicSettings.implied(setting.name, by: overrides).map { text in
+        let implied = definition.impliedDefault(of: setting.name).map { text in
             Candidate(name: setting.name, text: text, isConverted: false, source: .fallback)
         }
         let all = [own, implied].compactMap { $0 } + candidates(setting.synonyms, in: broker)

@@ -13,10 +13,6 @@ extension TopicSettings {
         ),
     ]
 
-    /// Whether a topic with these overrides is diskless; the controller stores the brokers' default as an override.
-    package static func isDiskless(_ overrides: [String: String]) -> Bool {
-        overrides[disklessName].flatMap(boolean) ?? false
-    }
 
     /// Refuses to change the kind of an existing topic, and settings that would keep a diskless topic out of the tier.
     static func checkDiskless(

@@ -13,7 +13,7 @@ extension TopicSettings {
             "If true, readers of rows can also get the old row of each update. It needs cleanup.policy=compact, keeps an index of keys, and makes one day the default of min.compaction.lag.ms."
         ),
         Setting(
-            deletesName, .string, "allow", in: .oneOf(["allow", "refuse", "ignore"]),
+            deletesName, .string, "allow", in: .oneOf(TopicDefinition.Deletes.allCases.map(\.rawValue)),
             update: .clusterWide,
             "Whether producers may write records without a value, which delete their keys. With ignore, a table with strom.merge accepts deletes and keeps its rows."
         ),
@@ -23,7 +23,7 @@ extension TopicSettings {
         ),
         Setting(
             partitionerName, .string, "auto",
-            in: .oneOf(TopicConfiguration.KeyPartitioning.allCases.map(\.rawValue)),
+            in: .oneOf(TopicDefinition.Partitioning.allCases.map(\.rawValue)),
             update: .clusterWide,
             "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone. With custom, a key may be in several partitions without an alert."
         ),
@@ -33,31 +33,9 @@ extension TopicSettings {
         ),
     ]
 
-    /// Whether a topic with these overrides keeps the old rows of its updates.
-    package static func keepsChanges(_ overrides: [String: String]) -> Bool {
-        overrides[changesName].flatMap(boolean) == true
-    }
 
-    /// The default that a topic's other settings give to a setting; it wins over the broker's.
-    static func implied(_ name: String, by overrides: [String: String]) -> String? {
-        switch name {
-        case "min.compaction.lag.ms" where keepsChanges(overrides): "86400000"
-        case "remote.storage.enable" where isDiskless(overrides): "true"
-        default: nil
-        }
-    }
 
-    /// Whether an override is one in which the controller keeps the state of a merged table or a rescaling.
-    package static func isDerivedState(_ name: String) -> Bool {
-        [TopicScaling.attemptName, TopicScaling.stepPrefix, "\(mergeName)."].contains {
-            name.hasPrefix($0)
-        }
-    }
 
-    /// Whether a topic with these overrides is a merged table.
-    package static func isMerged(_ overrides: [String: String]) -> Bool {
-        overrides[mergeName]?.isEmpty == false
-    }
 
     /// What a new merged table gets unless it is given something else.
     package static let defaultsOfMerged: [String: String] = [

@@ -13,10 +13,8 @@ package enum TopicSettings {
     /// The setting that protects a topic against deletion.
     package static let protectionName: String = "strom.deletion.protection"
 
-    /// Whether a topic with these overrides cannot be deleted.
-    package static func isProtected(_ overrides: [String: String]) -> Bool {
-        overrides[protectionName].flatMap { boolean(trimmed($0)) } ?? false
-    }
+    /// The setting that makes a topic a copy of one in another cluster.
+    package static let mirrorName: String = "strom.mirror"
 
     static let protection: [Setting] = [
         Setting(
@@ -182,7 +180,7 @@ package enum TopicSettings {
             "If true, only a reassignment that names the topic moves its replicas. The balancer and strom cluster rebalance leave it alone, also when a broker is dead."
         ),
         Setting(
-            "strom.mirror", .boolean, "false", update: .clusterWide,
+            mirrorName, .boolean, "false", update: .clusterWide,
             "If true, the topic is a copy of one in another cluster. Only strom mirror writes to it. Only a new topic can become a copy. Setting it to false opens the topic as after a failover."
         ),
         Setting(

@@ -5,8 +5,6 @@ package struct DivergedKeys: Equatable, Sendable {
     /// Keys with such a record in the same partition, but in another spelling.
     package var respelledCount: Int64 = 0
 
-    /// The override in which the controller keeps them; it is no setting, so clients neither see nor change it.
-    package static let overrideName: String = "strom.keys.diverged"
 
     /// Reads what ``text`` gives.
     package init(_ text: String? = nil) {

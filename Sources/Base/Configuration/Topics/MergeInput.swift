@@ -1,6 +1,4 @@
 /// The topic to which producers write the changes of a merged table.
-///
-/// The controller makes it with its table, and marks it by overrides that are no settings.
 package final class MergeInput: Sendable, Equatable {
     /// A loss of a partition's records that an operator has accepted.
     package struct Resumption: Sendable, Equatable {
@@ -18,23 +16,22 @@ package final class MergeInput: Sendable, Equatable {
         package var text: String { "\(lossCount) \(offset)" }
     }
 
+    /// The name of the merged table.
+    package let table: String
     private let resumptions: [Int32: Resumption]
 
-    /// The override that has the name of the table.
-    package static let tableName: String = "strom.merge.into"
-    /// The overrides for resumptions end with the number of their partition.
-    package static let resumptionPrefix: String = "strom.merge.resumed."
     /// What follows the table's name in that of its input.
     package static let suffix: String = "__in"
 
     /// Reads a topic's overrides; nil unless it is an input.
     package init?(overrides: [String: String]) {
-        guard overrides[Self.tableName] != nil else { return nil }
+        guard let table = overrides[TopicState.mergedTableName] else { return nil }
+        self.table = table
         var found: [Int32: Resumption] = [:]
-        for (name, text) in overrides where name.hasPrefix(Self.resumptionPrefix) {
+        for (name, text) in overrides where name.hasPrefix(TopicState.resumptionPrefix) {
             let numbers: [Int64] = text.split(separator: " ").compactMap { Int64($0) }
             guard numbers.count == 2,
-                let partition = Int32(name.dropFirst(Self.resumptionPrefix.count))
+                let partition = Int32(name.dropFirst(TopicState.resumptionPrefix.count))
             else { continue }
             found[partition] = Resumption(
                 lossCount: Int32(clamping: numbers[0]), offset: numbers[1])
@@ -48,6 +45,6 @@ package final class MergeInput: Sendable, Equatable {
     }
 
     package static func == (left: MergeInput, right: MergeInput) -> Bool {
-        left.resumptions == right.resumptions
+        left.table == right.table && left.resumptions == right.resumptions
     }
 }

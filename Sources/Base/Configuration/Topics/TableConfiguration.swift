@@ -31,14 +31,8 @@ package final class TableConfiguration: Sendable, Equatable {
     package let mergesFiles: Bool
     package let expiresSnapshots: Bool
 
-    /// Reads a topic's overrides; nil without `strom.lake`.
-    ///
-    /// A value that cannot be read is passed over.
-    package convenience init?(overrides: [String: String]) {
-        guard overrides[TopicSettings.lakeName] != nil else { return nil }
-        self.init(assuming: overrides)
-        guard !formats.isEmpty else { return nil }
-    }
+    /// The settings of a topic that has none of them.
+    static let defaults: TableConfiguration = TableConfiguration(assuming: [:])
 
     /// The settings that a topic's table has, or would have; without `strom.lake` there are no ``formats``.
     package init(assuming overrides: [String: String]) {
@@ -93,9 +87,3 @@ package final class TableConfiguration: Sendable, Equatable {
     }
 }
 
-extension TopicConfiguration {
-    /// The shape of a table that is made now; nil without `strom.lake`.
-    package var tableShape: TableShape? {
-        table?.shape(isCompacted: cleanupPolicy.contains(.compact))
-    }
-}

@@ -1,7 +1,6 @@
 /// How a keyed topic has gained partitions by rescaling, and the rescaling that is under way.
 ///
-/// A rescaling multiplies the number of partitions. Each new partition, a *child*, gets its keys from one *parent*. The
-/// controller keeps all this in overrides that are no settings, so clients neither see nor change them.
+/// A rescaling multiplies the number of partitions. Each new partition, a *child*, gets its keys from one *parent*.
 package final class TopicScaling: Sendable, Equatable {
     /// What a rescaling does before its switch.
     package enum Phase: String, Sendable {
@@ -51,8 +50,6 @@ package final class TopicScaling: Sendable, Equatable {
             self.ends = ends
         }
 
-        /// The name of its override.
-        package var name: String { "\(TopicScaling.stepPrefix)\(children.upperBound)" }
 
         /// The value of its override.
         package var text: String {
@@ -68,20 +65,15 @@ package final class TopicScaling: Sendable, Equatable {
     /// The word of `strom.keys.partitioner`.
     package let partitioner: String
 
-    /// The names of the overrides.
-    package static let attemptName: String = "strom.rescaling"
-    package static let epochName: String = "strom.rescaling.epoch"
-    package static let stepPrefix: String = "strom.rescaled."
-
     /// Reads a topic's overrides; nil unless a rescaling was ever begun.
     package init?(overrides: [String: String]) {
-        guard let epoch = overrides[Self.epochName].flatMap({ Int32($0) }) else { return nil }
+        guard let epoch = overrides[TopicState.epochName].flatMap({ Int32($0) }) else { return nil }
         firstEpoch = epoch
         partitioner = overrides[TopicSettings.partitionerName] ?? ""
         steps = overrides.compactMap(Self.step).sorted {
             $0.children.lowerBound < $1.children.lowerBound
         }
-        let words: [Substring] = overrides[Self.attemptName]?.split(separator: " ") ?? []
+        let words: [Substring] = overrides[TopicState.attemptName]?.split(separator: " ") ?? []
         guard words.count == 5, let from = Int32(words[0]), let to = Int32(words[1]),
             let phase = Phase(rawValue: String(words[2])), let round = Int64(words[3]),
             let lossCount = Int64(words[4]), 0 < from, from < to,
@@ -94,7 +86,7 @@ package final class TopicScaling: Sendable, Equatable {
     }
 
     private static func step(named name: String, _ text: String) -> Step? {
-        guard name.hasPrefix(stepPrefix), let to = Int32(name.dropFirst(stepPrefix.count)),
+        guard name.hasPrefix(TopicState.stepPrefix), let to = Int32(name.dropFirst(TopicState.stepPrefix.count)),
             case let numbers = text.split(separator: " ").compactMap({ Int64($0) }),
             numbers.count > 2, numbers.count - 2 < to
         else { return nil }

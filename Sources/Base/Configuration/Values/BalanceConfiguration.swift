@@ -40,8 +40,4 @@ package struct BalanceConfiguration: Sendable, Equatable {
         SettingValues(BrokerLayers(cluster: cluster, given: given)).number(diskSetting)
     }
 
-    /// Whether a topic with these overrides has ``pinSetting``.
-    package static func isPinned(_ overrides: [String: String]) -> Bool {
-        overrides[pinSetting].flatMap { boolean(trimmed($0)) } ?? false
-    }
 }

@@ -4,26 +4,22 @@ extension TopicConfiguration {
     /// The values were validated when they were set. One that is invalid anyway is skipped in favor of the next source.
     package init(overrides: [String: String] = [:], broker: BrokerLayers = BrokerLayers()) {
         self.init()
-        table = TableConfiguration(overrides: overrides)
-        closing = overrides[Self.closingName].flatMap { Int64($0) }
-        divergedKeys = DivergedKeys(overrides[DivergedKeys.overrideName])
-        mergeInput = MergeInput(overrides: overrides)
-        scaling = TopicScaling(overrides: overrides)
+        definition = TopicDefinition(overrides)
         for setting in TopicSettings.all {
-            let own =
-                (overrides[setting.name] ?? TopicSettings.implied(setting.name, by: overrides)).map
-            { [$0] } ?? []
+            let own: [String] =
+                (overrides[setting.name] ?? definition.impliedDefault(of: setting.name)).map { [$0] } ?? []
             let inherited = TopicSettings.inherited(setting, from: broker).lazy.map(\.text)
             for text in own + inherited where set(setting.name, to: text) {
                 break
             }
         }
-        if isDiskless { durability = .async }
+        if definition.isDiskless { durability = .async }
         // An input must not keep a value for longer than its table may keep it after a delete.
-        guard mergeInput != nil, maxCompactionLagMs < .max else { return }
+        guard definition.mergeInput != nil, maxCompactionLagMs < .max else { return }
         retentionMs = retentionMs < 0 ? maxCompactionLagMs : min(retentionMs, maxCompactionLagMs)
         segmentMs = min(segmentMs, maxCompactionLagMs)
     }
+
 
     /// Sets one setting from its text; returns false, changing nothing, if the name or the text is invalid.
     private mutating func set(_ name: String, to text: String) -> Bool {
@@ -59,15 +55,9 @@ extension TopicConfiguration {
         case "confluent.value.subject.name.strategy":
             validation.valueStrategy = .init(className: text)
         case "strom.payload.validation": validation.checksPayloads = boolean(text) ?? false
-        case TopicSettings.deletesName:
-            refusesDeletes = text == "refuse"
-            ignoresDeletes = text == "ignore"
-        case TopicSettings.mergeName: isMerged = !text.isEmpty
-        case TopicSettings.partitionerName: keyPartitioning = .init(rawValue: text) ?? .auto
         case "min.insync.replicas": minInsyncReplicas = number(text)
         case "strom.durability": durability = .init(rawValue: text) ?? .sync
         case "errors.deadletterqueue.group.enable": takesDeadLetters = boolean(text) ?? false
-        case "strom.mirror": isMirror = boolean(text) ?? false
         case "unclean.leader.election.enable":
             uncleanLeaderElectionEnable = boolean(text) ?? false
         case "leader.replication.throttled.replicas": leaderThrottledReplicas = .init(text)
@@ -77,7 +67,6 @@ extension TopicConfiguration {
         case "local.retention.bytes": localRetentionBytes = number(text)
         case "remote.log.copy.disable": remoteLogCopyDisable = boolean(text) ?? false
         case "remote.log.delete.on.disable": remoteLogDeleteOnDisable = boolean(text) ?? false
-        case TopicSettings.disklessName: isDiskless = boolean(text) ?? false
         default: break
         }
         return true

@@ -13,7 +13,7 @@ extension TopicConfiguration {
         local.cleanupPolicy.insert(.delete)
         if localRetentionMs != -2 { local.retentionMs = localRetentionMs }
         if localRetentionBytes != -2 { local.retentionBytes = localRetentionBytes }
-        guard isDiskless else { return local }
+        guard definition.isDiskless else { return local }
         // A new leader replays all that the tier lacks, so segments are small. The cache frees its room soon.
         local.segmentBytes = min(segmentBytes, max(64 << 20, maxMessageBytes))
         local.fileDeleteDelayMs = min(fileDeleteDelayMs, 5000)

@@ -33,17 +33,9 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var validation = SchemaValidation()
     /// Whether share groups may write their dead letters to it.
     package var takesDeadLetters: Bool = false
-    package var refusesDeletes: Bool = false
-    /// Whether a merged table passes over the deletes of its input.
-    package var ignoresDeletes: Bool = false
-    /// Whether the topic is a merged table, whose records only its leaders write.
-    package var isMerged: Bool = false
-    package var keyPartitioning: KeyPartitioning = .auto
-
-    package var minInsyncReplicas = 1
+    
+package var minInsyncReplicas = 1
     package var durability = Durability.sync
-    /// Whether only copies of another cluster's records are appended.
-    package var isMirror = false
     package var uncleanLeaderElectionEnable = false
     package var leaderThrottledReplicas = ThrottledReplicas.none
     package var followerThrottledReplicas = ThrottledReplicas.none
@@ -55,27 +47,9 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var localRetentionBytes: Int64 = -2
     package var remoteLogCopyDisable = false
     package var remoteLogDeleteOnDisable = false
-    /// Whether the broker's write-ahead log in the object store makes records durable, so that the disk is a cache.
-    package var isDiskless: Bool = false
-
-    /// Nil unless the topic is also a table.
-    package var table: TableConfiguration?
-    /// The number of the deletion for which the topic is closed to producers, until its table has all records.
-    package var closing: Int64?
-    /// What the last census of its keys has found.
-    package var divergedKeys: DivergedKeys = DivergedKeys()
-    /// Nil unless the topic is the input of a merged table.
-    package var mergeInput: MergeInput?
-    /// Nil unless a rescaling of the topic was ever begun.
-    package var scaling: TopicScaling?
-
-    /// The values of `strom.keys.partitioner`.
-    package enum KeyPartitioning: String, CaseIterable, Sendable {
-        case auto, murmur2, crc32, fnv1a, custom
-    }
-
-    /// The override in which the controller keeps ``closing``; it is no setting, so clients neither see nor change it.
-    package static let closingName: String = "strom.closing"
+    
+    /// The features of Strom that the topic has.
+    package var definition: TopicDefinition = TopicDefinition()
 
     /// The defaults.
     package init() {}

@@ -15,7 +15,7 @@ extension BrokerCore {
             return
         }
         var change = IncrementalAlterConfigsRequest.Resources.Configs()
-        change.name = DivergedKeys.overrideName
+        change.name = TopicState.divergedKeysName
         change.value = keys.text ?? "0,0"
         var resource = IncrementalAlterConfigsRequest.Resources()
         resource.resourceType = ConfigResource.topic(topic).kind.rawValue
@@ -32,7 +32,7 @@ extension IncrementalAlterConfigsRequest {
     package var census: (topic: String, keys: DivergedKeys)? {
         guard !validateOnly, resources.count == 1, resources[0].configs.count == 1,
             resources[0].resourceType == ConfigResource.topic("").kind.rawValue,
-            resources[0].configs[0].name == DivergedKeys.overrideName
+            resources[0].configs[0].name == TopicState.divergedKeysName
         else { return nil }
         return (resources[0].resourceName, DivergedKeys(resources[0].configs[0].value))
     }
@@ -44,11 +44,10 @@ extension Controller {
         -> Decision<ConfigResults>
     {
         try decide(now: now) { draft in
-            let name: String = DivergedKeys.overrideName
-            if draft.image.clusterVersion >= 3, draft.image.topics[topic] != nil,
-                draft.image.overrides(of: .topic(topic))[name] != keys.text
+            if draft.image.clusterVersion >= 3, let known = draft.image.topics[topic],
+                known.definition.state.divergedKeys.text != keys.text
             {
-                draft.add(.config(ConfigRecord(.topic(topic), name: name, value: keys.text)))
+                draft.set(.divergedKeys(keys), of: known)
             }
             return [(resource: .topic(topic), error: nil)]
         }

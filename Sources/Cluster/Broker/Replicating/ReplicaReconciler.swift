@@ -88,7 +88,7 @@ final class ReplicaReconciler: Sendable {
             guard let scaling = topic.scaling else { return [Replica]() }
             return replicas.all(of: topic.id).filter { replica in
                 let index: Int32 = replica.partition.partition.rawValue
-                let born: Int32? = replica.configuration.scaling?.firstEpoch(of: index)
+                let born: Int32? = replica.configuration.definition.state.scaling?.firstEpoch(of: index)
                 return born != nil && born != scaling.firstEpoch(of: index)
                     && !moved.contains { $0 === replica }
             }

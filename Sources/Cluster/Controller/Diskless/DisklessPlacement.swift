@@ -27,11 +27,9 @@ struct DisklessPlacement {
     func canLead(_ broker: Int32) -> Bool { hosts.contains { $0.id == broker } }
 
     /// Returns the brokers that are best for a topic with these overrides.
-    func candidates(for overrides: [String: String]) -> [Int32] {
-        let rack: String? = overrides[TopicSettings.disklessRackName].flatMap {
-            $0.isEmpty ? nil : $0
-        }
-        func rank(_ broker: BrokerImage) -> Int {
+    func candidates(for topic: TopicImage) -> [Int32] {
+        let rack: String? = topic.definition.disklessRack
+func rank(_ broker: BrokerImage) -> Int {
             (leaving.contains(broker.id) ? 4 : avoided.contains(broker.id) ? 2 : 0)
                 + (rack == nil || broker.rack == rack ? 0 : 1)
         }

@@ -34,7 +34,7 @@ extension Draft {
         if !image.usesWals { setLevel(of: Self.diskless.feature, to: Self.diskless.level) }
         arrangeWals()
         var placement: DisklessPlacement = disklessPlacement
-        let candidates: [Int32] = placement.candidates(for: image.overrides(of: .topic(topic.name)))
+        let candidates: [Int32] = placement.candidates(for: topic)
         for (number, brokers) in replicas.enumerated() {
             let isKept: Bool = areChosen && placement.canLead(brokers[0])
             let leader: Int32? =

@@ -21,13 +21,10 @@ extension Draft {
         // Partitions that move together wait for each other's replay.
         var movesLeft: Int = spreads ? 200 : 0
         for topic in image.disklessTopics {
-            let overrides: [String: String] = image.overrides(of: .topic(topic.name))
-            let candidates: [Int32] = placement.candidates(for: overrides)
-            // A new leader builds its index anew, which even numbers are not worth.
-            let isPinned: Bool =
-                image.isPinned(topic.name)
-                || overrides[IndexedField.setting].flatMap(IndexedField.list) != nil
-            for (index, partition) in topic.partitions.enumerated() {
+            let candidates: [Int32] = placement.candidates(for: topic)
+// A new leader builds its index anew, which even numbers are not worth.
+            let isPinned: Bool = topic.definition.isPinned || topic.definition.index != nil
+for (index, partition) in topic.partitions.enumerated() {
                 guard let state = partition.diskless, state.lostObject == nil else { continue }
                 guard room > 2 else { return true }
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))

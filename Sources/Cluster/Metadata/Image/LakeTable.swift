@@ -87,8 +87,6 @@ package struct LakeTable: Sendable, Equatable {
     /// The pointer of a table in an outside catalog has this prefix and its name there in place of a metadata key.
     package static let outsideMark: String = "rest:"
 
-    /// The hidden override of a topic whose dropped table had erased rows; it lasts until the next table's first commit.
-    package static let erasedName: String = "strom.erased"
 
     /// Its name in the outside catalog; nil if the pointer is its commit.
     package var outsideName: String? {

@@ -50,7 +50,7 @@ extension MetadataImage {
     package func isResting(_ table: LakeTable) -> Bool {
         guard clusterVersion >= 2, table.state == .active else { return false }
         guard let topic = topics[table.topicID] else { return true }
-        return TableConfiguration(overrides: overrides(of: .topic(topic.name))) == nil
+        return topic.definition.lake == nil
     }
 
     /// The topic of a table; one without partitions stands for a deleted topic.
@@ -64,7 +64,6 @@ extension MetadataImage {
             return nil
         }
         let topic = String(name.dropLast(history.suffix.count))
-        let settings = TableConfiguration(overrides: overrides(of: .topic(topic)))
-        return settings?.histories.contains(history) == true ? topic : nil
+        return definition(of: topic).lake?.histories.contains(history) == true ? topic : nil
     }
 }

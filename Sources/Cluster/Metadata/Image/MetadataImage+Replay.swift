@@ -58,7 +58,9 @@ extension MetadataImage {
         case .unfenceBroker(let record): return setFenced(record.id, epoch: record.epoch, false)
         case .brokerRegistrationChange(let record): return change(record)
         case .topic(let record):
-            topics.set(TopicImage(name: record.name, id: record.topicId))
+            var topic: TopicImage = TopicImage(name: record.name, id: record.topicId)
+            topic.definition = TopicDefinition(overrides(of: .topic(record.name)))
+            topics.set(topic)
             return .topic(record.topicId)
         case .partition(let record): return add(record)
         case .partitionChange(let record): return change(record)
@@ -179,14 +181,14 @@ extension MetadataImage {
         let resource = ConfigResource(kind, record.resourceName)
         var values = overrides(of: resource)
         values[record.name] = record.value
+        let before: TopicImage? = kind == .topic ? topics[resource.name] : nil
         set(values, for: resource)
-        guard kind == .topic, let topic = topics[resource.name],
-            case let scaling = TopicScaling(overrides: values), scaling != topic.scaling
-        else { return .config(resource) }
-        _ = topics.change(topic.id) { topic in
-            // A rescaling that ends without its switch takes its children with it.
-            if record.name == TopicScaling.attemptName, record.value == nil { topic = topic.shown }
-            topic.scaling = scaling
+        guard let topic = before, topic.scaling != topics[topic.id]?.scaling else {
+            return .config(resource)
+        }
+        // A rescaling that ends without its switch takes its children with it.
+        if record.name == TopicState.attemptName, record.value == nil {
+            _ = topics.change(topic.id) { $0.partitions.removeAll(from: topic.shownCount) }
         }
         topicsVersion = offset.rawValue + 1
         return .several([.config(resource), .topic(topic.id)])

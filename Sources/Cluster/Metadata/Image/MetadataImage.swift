@@ -29,7 +29,7 @@ package struct MetadataImage: Sendable {
     package private(set) var configs = ShardedTable<ConfigResource, [String: String]>()
     /// About what ``configs`` take, in bytes.
     package private(set) var configsByteCount = 0
-    /// The topics that have a `TopicConfiguration.closing`, by name.
+    /// The topics that have a `TopicState.closing`, by name.
     package private(set) var closings: [String: Int64] = [:]
     /// The merged tables, and the topics that are being rescaled.
     package private(set) var derivedTopics: Set<String> = []
@@ -79,19 +79,27 @@ package struct MetadataImage: Sendable {
         configsByteCount += resource.byteCount(of: values)
         configs[resource] = values.isEmpty ? nil : values
         guard resource.kind == .topic else { return }
-        closings[resource.name] = values[TopicConfiguration.closingName].flatMap { Int64($0) }
-        if TopicSettings.isMerged(values) || values[TopicScaling.attemptName] != nil {
+        let definition: TopicDefinition = TopicDefinition(values)
+        if let topic = topics[resource.name], topic.definition != definition {
+            _ = topics.change(topic.id) { $0.definition = definition }
+        }
+        closings[resource.name] = definition.state.closing
+        if definition.isMerged || definition.state.scaling?.attempt != nil {
             derivedTopics.insert(resource.name)
         } else {
             derivedTopics.remove(resource.name)
         }
-        acls.share(rightsOf: values[MergeInput.tableName], with: resource.name)
+        acls.share(rightsOf: definition.mergeInput?.table, with: resource.name)
+    }
+
+    /// Returns what kind of topic has a name; a name without a topic has no features.
+    package func definition(of topic: String) -> TopicDefinition {
+        topics[topic]?.definition ?? TopicDefinition()
     }
 
     /// Returns the merged table whose input a topic is; nil for other topics.
     package func mergedTable(of input: String) -> String? {
-        input.hasSuffix(MergeInput.suffix)
-            ? overrides(of: .topic(input))[MergeInput.tableName] : nil
+        input.hasSuffix(MergeInput.suffix) ? definition(of: input).mergeInput?.table : nil
     }
 
     /// Returns the input of a merged table; nil for other topics.

@@ -9,8 +9,30 @@ package struct TopicImage: Sendable, Equatable {
     package let id: Uuid
     /// By partition number.
     package internal(set) var partitions: PartitionList = []
+    /// Nil for a topic without any of Strom's features, so that most topics need no memory for it.
+    private var parsed: Parsed?
+
+    private final class Parsed: Sendable, Equatable {
+        let definition: TopicDefinition
+
+        init(_ definition: TopicDefinition) { self.definition = definition }
+
+        static func == (left: Parsed, right: Parsed) -> Bool { left.definition == right.definition }
+    }
+
+    init(name: String, id: Uuid) {
+        self.name = name
+        self.id = id
+    }
+
+    /// What kind of topic it is.
+    package internal(set) var definition: TopicDefinition {
+        get { parsed?.definition ?? TopicDefinition() }
+        set { parsed = newValue == TopicDefinition() ? nil : Parsed(newValue) }
+    }
+
     /// Nil unless a rescaling was ever begun.
-    package internal(set) var scaling: TopicScaling?
+    package var scaling: TopicScaling? { parsed?.definition.state.scaling }
 
     /// The topic as clients see it: without the children of a rescaling that has not switched.
     package var shown: TopicImage {

@@ -32,12 +32,12 @@ struct KeyPlacer {
 
     private let table: OpenTable
     private let question: KeyQuestion
-    private let partitioning: TopicConfiguration.KeyPartitioning
+    private let partitioning: TopicDefinition.Partitioning
 
     init(_ table: OpenTable) throws {
         self.table = table
         question = try KeyQuestion(of: table.call)
-        partitioning = table.configuration.keyPartitioning
+        partitioning = table.configuration.definition.partitioning
     }
 
     private var declared: KeyPartitioner? { KeyPartitioner(rawValue: partitioning.rawValue) }

@@ -29,10 +29,7 @@ extension OpenTable {
         names == ["__key"] || names.sorted() == keyNames.sorted()
     }
 
-    var hasIndex: Bool {
-        TopicSettings.keepsChanges(overrides)
-            || IndexedField.list(overrides[IndexedField.setting] ?? "") != nil
-    }
+    var hasIndex: Bool { configuration.definition.index != nil }
 
     /// The fields of the key for which the value has a column of the same name and type.
     var namesakes: [(key: Column, value: Column)] {
@@ -94,7 +91,7 @@ extension OpenTable {
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.
     var indexedColumns: [(name: String, field: IndexedField, kind: Column.Kind)] {
-        (IndexedField.list(overrides[IndexedField.setting] ?? "") ?? []).compactMap { field in
+        (configuration.definition.index?.fields ?? []).compactMap { field in
             guard let part = RecordPart(rawValue: field.path[0]) else { return nil }
             var steps: ArraySlice<String> = field.path.dropFirst()
             if part == .key { steps.insert("__key_decoded", at: steps.startIndex) }

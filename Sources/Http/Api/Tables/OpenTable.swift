@@ -64,9 +64,8 @@ final class OpenTable {
         configuration = call.broker.configuration(of: topic)
         settings = cache.settings(of: topic.id, overrides)
         modes = try ColumnModes(key: settings.key, value: settings.value)
-        isKeyed = TopicSettings.isKeyed(
-            overrides, isCompacted: configuration.cleanupPolicy.contains(.compact))
-        guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
+        isKeyed = configuration.isKeyed
+guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
         self.keyed = keyed
         lakeTable = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0

@@ -106,7 +106,7 @@ final class PartitionRows {
         return answer
     }
 
-    var keepsChanges: Bool { TopicSettings.keepsChanges(table.overrides) }
+    var keepsChanges: Bool { table.configuration.definition.keepsChanges }
 
     private var readsChanges: Bool { keepsChanges && (wantsChanges || snapshot != nil) }
 
@@ -263,7 +263,7 @@ final class PartitionRows {
     private func checkDeletes(before fetched: borrowing FetchedRecords, from start: Offset) throws {
         let configuration: TopicConfiguration = table.configuration
         guard let known = snapshot ?? origin?.compactedEnd, table.isKeyed, start > .zero,
-            configuration.cleanupPolicy.contains(.compact)
+            configuration.isCompacted
         else { return }
         let own: DescribeTableResponse.Partitions = try facts()
         let seen: Int64 = max(start, known).rawValue

@@ -75,7 +75,7 @@ final class RowLookup {
                 409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
-        let diverged: DivergedKeys = table.configuration.divergedKeys
+        let diverged: DivergedKeys = table.configuration.definition.state.divergedKeys
         let retired: RetiredRows? =
             missed.isEmpty && diverged.isEmpty ? nil : try RetiredRows(of: table)
         if retired != nil, !diverged.isEmpty {

@@ -75,8 +75,8 @@ struct TableDescription {
         }
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
-            table.configuration.ignoresDeletes
-            || table.configuration.refusesDeletes && !table.columns.unwraps
+            table.configuration.definition.deletes == .ignore
+            || table.configuration.definition.deletes == .refuse && !table.columns.unwraps
         let partitions: [JSON] = try partitions()
         let rowCount: Int64 = estimatedRows(of: partitions)
         return .object([
@@ -92,9 +92,9 @@ struct TableDescription {
                                 $0 != key
                             } : [])
             ),
-            ("changes", .bool(TopicSettings.keepsChanges(table.overrides))),
+            ("changes", .bool(table.configuration.definition.keepsChanges)),
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
-            ("protected", .bool(TopicSettings.isProtected(table.overrides))),
+            ("protected", .bool(table.configuration.definition.isProtected)),
             ("keyMode", .string(table.modes.key.rawValue)),
             ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),
             ("envelopeMode", JSON(table.columns.unwraps ? table.modes.value.rawValue : nil)),

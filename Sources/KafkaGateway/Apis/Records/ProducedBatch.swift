@@ -20,10 +20,10 @@ enum ProducedBatch {
 
         init(_ topic: TopicConfiguration, in context: RequestContext) {
             rules = BatchRules(topic, in: context)
-            partitioner = topic.keyPartitioning.hash
-            scaling = topic.scaling
-            isMerged = topic.isMerged
-            isInput = topic.mergeInput != nil
+            partitioner = topic.definition.partitioning.hash
+            scaling = topic.definition.state.scaling
+            isMerged = topic.definition.isMerged
+            isInput = topic.definition.mergeInput != nil
             validation = topic.validation.isOn ? topic.validation : nil
         }
     }
@@ -122,8 +122,8 @@ extension BatchRules {
         expansionLimit = context.loop.memory.maxExpandedBytes
         maxBatchBytes = topic.maxMessageBytes
         allowsZstd = context.version >= 7
-        requiresKeys = topic.cleanupPolicy.contains(.compact) || topic.mergeInput != nil
-        requiresValues = topic.refusesDeletes
+        requiresKeys = topic.isCompacted || topic.definition.mergeInput != nil
+        requiresValues = topic.definition.deletes == .refuse
         timestampType = topic.messageTimestampType == .createTime ? .createTime : .logAppendTime
         timestampBeforeMaxMs = topic.messageTimestampBeforeMaxMs
         timestampAfterMaxMs = topic.messageTimestampAfterMaxMs
@@ -145,7 +145,7 @@ extension Compression {
     }
 }
 
-extension TopicConfiguration.KeyPartitioning {
+extension TopicDefinition.Partitioning {
     /// The hash that the topic demands of its producers.
     fileprivate var hash: KeyPartitioner? {
         switch self {

@@ -25,8 +25,8 @@ extension KafkaClient {
         else { return }
         var settings: [String: String] = [:]
         for config in configs { settings[config.name] = config.value }
-        guard TopicConfiguration(overrides: settings).cleanupPolicy.contains(.compact),
-            !TopicSettings.isKeyed(settings, isCompacted: true)
+        let own: TopicConfiguration = TopicConfiguration(overrides: settings)
+        guard own.isCompacted, !own.isKeyed
         else { return }
         Notice.print(
             "\(topic) is compacted, but with strom.lake.mode=append each of its records is a row, also for Flink, Spark and strom.read"

@@ -91,7 +91,7 @@ struct TopicCreate: ParsableCommand {
     private func isDiskless(_ name: String, _ configs: [(String, String)], by client: KafkaClient)
         -> Bool
     {
-        TopicSettings.isDiskless(Dictionary(configs) { $1 })
+        TopicDefinition(Dictionary(configs) { $1 }).isDiskless
             || (try? client.configs([TopicSettings.disklessName], ofTopics: [name]))?[name]?
                 .saysDiskless == true
     }

@@ -24,9 +24,9 @@ package enum RecordLoss: Hashable, Comparable {
         }
         let time = lowered { $0.cleanupPolicy.contains(.delete) ? $0.retentionMs : nil }
         let size = lowered { $0.cleanupPolicy.contains(.delete) ? $0.retentionBytes : nil }
-        let replaced = lowered { $0.cleanupPolicy.contains(.compact) ? $0.minCompactionLagMs : nil }
+        let replaced = lowered { $0.isCompacted ? $0.minCompactionLagMs : nil }
         let tombstones = lowered {
-            $0.cleanupPolicy.contains(.compact) ? $0.deleteRetentionMs : nil
+            $0.isCompacted ? $0.deleteRetentionMs : nil
         }
         let tier = lowered { !$0.remoteStorageEnable && $0.remoteLogDeleteOnDisable ? 0 : nil }
         let rows = lowered { $0.table?.isMaintained == true ? $0.table?.retentionMs : nil }

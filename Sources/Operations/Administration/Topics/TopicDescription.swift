@@ -112,9 +112,6 @@ package struct TopicDescription {
 extension [SettingReport] {
     /// Whether these settings of a topic make it diskless.
     package var saysDiskless: Bool {
-        contains {
-            $0.name == TopicSettings.disklessName
-                && TopicSettings.isDiskless([$0.name: $0.value ?? ""])
-        }
+        contains { TopicDefinition([$0.name: $0.value ?? ""]).isDiskless }
     }
 }

@@ -13,7 +13,6 @@ import Syscalls
 /// What a command needs for a census of a topic's keys: its settings, its schemas, and room on the disk.
 struct CommandCensus {
     let configuration: TopicConfiguration
-    let isKeyed: Bool
     let schemas: KeySchemas
     private let topic: String
     private let client: KafkaClient
@@ -30,8 +29,6 @@ struct CommandCensus {
         var settings: [String: String] = [:]
         for config in try client.configs(of: .topic(topic)) { settings[config.name] = config.value }
         configuration = TopicConfiguration(overrides: settings)
-        isKeyed = TopicSettings.isKeyed(
-            settings, isCompacted: configuration.cleanupPolicy.contains(.compact))
         let formats: TopicFormats = TopicFormats(of: topic, settings: settings)
         schemas = KeySchemas(hasNone: [.int, .long, .binaryUUID].contains(formats.keyFormat)) {
             formats.schemas(of: .key, SchemaCatalog(try registry.client(options)))

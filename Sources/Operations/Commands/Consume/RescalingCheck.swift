@@ -39,7 +39,7 @@ struct RescalingCheck {
         guard census.diverged.isEmpty, census.misplacedCount == 0 else {
             throw Failure(
                 census.diverged.isEmpty
-                    ? "topic \(topic) has \(Count.of(census.misplacedCount, "key")) in another partition than \(keys.configuration.keyPartitioning) gives"
+                    ? "topic \(topic) has \(Count.of(census.misplacedCount, "key")) in another partition than \(keys.configuration.definition.partitioning) gives"
                     : census.diverged.problem(of: topic),
                 advice: "Run `\(commandLine("topic repair-keys", topic))` first.")
         }

@@ -81,17 +81,17 @@ struct TopicRepairKeys: ParsableCommand {
     }
 
     private func check(_ keys: CommandCensus) throws {
-        guard keys.isKeyed else {
+        guard keys.configuration.isKeyed else {
             throw Failure(
                 "topic \(topic) is not compacted and has no upsert table, so none of its records replaces another"
             )
         }
-        guard dryRun || !keys.configuration.refusesDeletes else {
+        guard dryRun || keys.configuration.definition.deletes != .refuse else {
             throw Failure(
                 "topic \(topic) has \(TopicSettings.deletesName)=refuse, and a repair writes tombstones",
                 advice: "Stop the jobs that rely on it, and remove the setting for the repair.")
         }
-        guard dryRun || !keys.configuration.isMerged else {
+        guard dryRun || !keys.configuration.definition.isMerged else {
             throw Failure(
                 "topic \(topic) is a merged table, in which each spelling of a key has a row of its own",
                 advice:

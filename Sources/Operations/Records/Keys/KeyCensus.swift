@@ -54,9 +54,9 @@ package final class KeyCensus {
     ) throws {
         ranges = try leaders.stableRanges()
         keys = TopicKeys(schemas)
-        keepsPartitionsApart = configuration.keyPartitioning == .custom
-        declared = KeyPartitioner(rawValue: configuration.keyPartitioning.rawValue)
-        readsTable = configuration.table != nil && ranges.contains { $0.lowerBound > .zero }
+        keepsPartitionsApart = configuration.definition.partitioning == .custom
+        declared = KeyPartitioner(rawValue: configuration.definition.partitioning.rawValue)
+        readsTable = configuration.definition.lake != nil && ranges.contains { $0.lowerBound > .zero }
         self.leaders = leaders
         self.maxBytes = maxBytes
         self.memory = memory

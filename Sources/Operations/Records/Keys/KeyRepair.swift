@@ -53,7 +53,7 @@ package final class KeyRepair {
     /// Returns those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
     private static func placeholders(of configuration: TopicConfiguration) -> [[UInt8]] {
         var columns: TableColumns = TableColumns()
-        columns.placeholder = configuration.table?.placeholder
+        columns.placeholder = configuration.definition.lake?.placeholder
         let plain: [[UInt8]] = columns.placeholders.map { Array($0.dropFirst(4)) }
         let texts: [String] =
             [Base64.text(plain[0])]
@@ -70,7 +70,7 @@ package final class KeyRepair {
         self.census = census
         self.schemas = schemas
         self.configuration = configuration
-        declared = KeyPartitioner(rawValue: configuration.keyPartitioning.rawValue)
+        declared = KeyPartitioner(rawValue: configuration.definition.partitioning.rawValue)
         due = NumberPiles(spool)
         var count: Int = 0
         try census.run { places in
@@ -86,7 +86,7 @@ package final class KeyRepair {
         mayMove && homes.map { $0.count < census.families.count } ?? false
     }
 
-    private var mayMove: Bool { configuration.keyPartitioning != .custom }
+    private var mayMove: Bool { configuration.definition.partitioning != .custom }
 
     private func home(of place: KeyPlace) throws -> KeyHome? {
         guard mayMove, place.isLive, !census.isRetired(place) else { return nil }
@@ -206,7 +206,7 @@ package final class KeyRepair {
             return isKept && copy.value != nil ? nil : record
         }
         guard !old.isEmpty else { return [] }
-        if configuration.table?.unwraps == true, hasPlaceholder(newest.value ?? []) {
+        if configuration.definition.lake?.unwraps == true, hasPlaceholder(newest.value ?? []) {
             skippedCount += 1
             return []
         }

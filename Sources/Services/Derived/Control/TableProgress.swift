@@ -117,11 +117,10 @@ struct TableProgress: Sendable {
             guard let report = report(of: partition, now: now), report.isStopped, report.isSettled
             else { continue }
             reports[partition.index] = nil
-            draft.resume(
-                partition.index, of: derivation.source,
-                by: MergeInput.Resumption(
-                    lossCount: partition.source.lossCount,
-                    offset: max(report.committedEnd, report.sourceEnd)))
+            let resumption: MergeInput.Resumption = MergeInput.Resumption(
+                lossCount: partition.source.lossCount,
+                offset: max(report.committedEnd, report.sourceEnd))
+            draft.set(.resumption(resumption, partition: partition.index), of: derivation.source)
         }
     }
 

@@ -26,7 +26,7 @@ struct MergedPage {
 final class ChangeMerger {
     private let runner: ServiceRunner
     private let context: DerivingContext
-    private var rule: (overrides: [String: String], rule: MergeRule)?
+    private var rule: (settings: TopicConfiguration, rule: MergeRule)?
     /// The last change that each partition has skipped.
     private var skipped: [Int32: (alert: NodeAlert, time: Instant)] = [:]
     /// The partitions whose index is being built, so that the others need not wait for it, and when they are tried again.
@@ -60,11 +60,9 @@ final class ChangeMerger {
     /// Takes the table's present settings, and finds the old rows for a round's pages.
     func prepare(_ pages: [SourcePage], of derivation: Derivation) async throws -> OldRows {
         guard derivation.input != nil else { return OldRows() }
-        if rule?.overrides != derivation.overrides {
-            let settings: TopicConfiguration = runner.broker.configuration(of: derivation.topic)
-            rule = MergeRule(of: derivation.topic.name, derivation.overrides, settings).map {
-                (derivation.overrides, $0)
-            }
+        let settings: TopicConfiguration = runner.broker.configuration(of: derivation.topic)
+        if rule?.settings != settings {
+            rule = MergeRule(of: derivation.topic.name, settings).map { (settings, $0) }
         }
         rule?.rule.schemas.expire()
         guard !pages.isEmpty, rule?.rule.needsOldRows == true else { return OldRows() }

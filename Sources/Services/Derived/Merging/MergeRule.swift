@@ -27,14 +27,12 @@ final class MergeRule {
     private static let eraseHeader: [UInt8] = Array("strom.erase".utf8)
 
     /// Nil if the engine is not known.
-    init?(of topic: String, _ overrides: [String: String], _ settings: TopicConfiguration) {
-        guard let engine = overrides[TopicSettings.mergeName].flatMap(MergeEngine.init) else {
-            return nil
-        }
-        self.engine = engine
+    init?(of topic: String, _ settings: TopicConfiguration) {
+        guard case .merged(let engine?) = settings.definition.role else { return nil }
+self.engine = engine
         schemas = ValueSchemas(of: topic, settings.validation.valueStrategy)
-        ignoresDeletes = settings.ignoresDeletes
-        unwraps = TableConfiguration(assuming: overrides).unwraps
+        ignoresDeletes = settings.definition.deletes == .ignore
+        unwraps = settings.definition.rows.unwraps
         maxRowBytes = settings.maxMessageBytes
         (fields, reader) = Self.parts(for: engine, schemas)
     }

@@ -100,11 +100,11 @@ struct Lookup {
             throw .refused(.unknownTopicOrPartition, "it does not exist")
         }
         try check(partitionCount: topic.partitions.count)
-        let setting = image.indexSetting(of: topic.name)
-        let stored = view.topics[topic.id]
-        guard let marks = stored?.setting == setting ? stored : TopicMarks(setting: setting) else {
+        guard let index = topic.definition.index else {
             throw .refused(.invalidConfig, "it has no index")
         }
+        let marks: TopicMarks =
+            view.topics[topic.id].flatMap { $0.index == index ? $0 : nil } ?? TopicMarks(index)
         let terms = try terms(in: marks)
         if view.store == nil, let failure = view.failure {
             throw .refused(
@@ -172,7 +172,7 @@ struct Lookup {
         guard let field = marks.fields.firstIndex(where: { $0.name == request.field }) else {
             throw .refused(
                 .invalidConfig,
-                "it has no index on this field, only on \(marks.setting.prefix(1000))")
+                "it has no index on this field, only on \(marks.index.setting.prefix(1000))")
         }
         return ([request.term] + request.moreTerms.map(\.term)).map { text in
             FieldTerm.all(matching: text).map { IndexKeys.term($0, ofField: field) }

@@ -101,15 +101,13 @@ final class Indexer {
         guard image.offset != plannedAt else { return }
         var planned: [String: TopicIndexer] = [:]
         for topic in image.topics.all {
-            guard let wanted = TopicMarks(setting: image.indexSetting(of: topic.name)) else {
-                continue
-            }
-            let hosted = (0..<Int32(topic.partitions.count)).filter {
+            guard let wanted = topic.definition.index else { continue }
+let hosted = (0..<Int32(topic.partitions.count)).filter {
                 topic.partition($0)?.replicas.contains(broker.nodeID) == true
             }
             guard !hosted.isEmpty else { continue }
             let indexer = try indexer(of: topic, wanted)
-            indexer.host(hosted, setting: wanted.setting)
+            indexer.host(hosted)
             planned[topic.name] = indexer
         }
         for name in names where planned[name] !== topics[name] { topics[name]?.end(on: broker) }
@@ -121,28 +119,20 @@ final class Indexer {
         try context.store.remove(context.store.view.topics.keys.filter { !kept.contains($0) })
     }
 
-    private func indexer(of topic: TopicImage, _ wanted: TopicMarks) throws(KeyStoreError)
+    private func indexer(of topic: TopicImage, _ wanted: IndexDefinition) throws(KeyStoreError)
         -> TopicIndexer
     {
         if let known = topics[topic.name], known.topic == topic.id,
-            known.marks.hasLayout(of: wanted)
+            known.marks.index == wanted
         {
             return known
         }
         _ = try context.store.open()
         if let stored = context.store.view.topics[topic.id] {
-            if stored.hasLayout(of: wanted) { return TopicIndexer(topic, stored, context) }
+            if stored.index == wanted { return TopicIndexer(topic, stored, context) }
             try context.store.remove([topic.id])
         }
-        return TopicIndexer(topic, wanted, context)
+        return TopicIndexer(topic, TopicMarks(wanted), context)
     }
 }
 
-extension MetadataImage {
-    func indexSetting(of topic: String) -> String {
-        let overrides: [String: String] = overrides(of: .topic(topic))
-        let own: String = overrides[IndexedField.setting] ?? ""
-        guard TopicSettings.keepsChanges(overrides) else { return own }
-        return (own.isEmpty ? "key" : own) + TopicMarks.changesSuffix
-    }
-}

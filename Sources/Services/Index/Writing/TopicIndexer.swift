@@ -42,11 +42,10 @@ final class TopicIndexer {
         finder = TermFinder(marks.fields, schemas)
     }
 
-    /// Takes the hosted partitions and the setting from a new image; `setting` has the same fields as before.
-    func host(_ partitions: [Int32], setting: String) {
+    /// Takes the hosted partitions from a new image.
+    func host(_ partitions: [Int32]) {
         hosted = partitions
-        marks.setting = setting
-        for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(partition) }
+for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(partition) }
     }
 
     /// Lets compaction go on without the index.
@@ -201,9 +200,9 @@ final class TopicIndexer {
                     firstChange = max(
                         firstChange, replica.compactedEndOfSources(now: broker.wallTime))
                 }
-                let isMerged: Bool = replica.configuration.isMerged
+                let isMerged: Bool = replica.configuration.definition.isMerged
                 var notes: KeyNotes? =
-                    replica.configuration.cleanupPolicy.contains(.compact)
+                    replica.configuration.isCompacted
                     ? broker.image.topics[topic]?.newNotes(partition) : nil
                 defer {
                     if let notes { broker.service(KeyedTopics.self)?.watch.take(notes, of: topic) }
@@ -242,7 +241,7 @@ final class TopicIndexer {
         }
         if replica.configuration.remoteStorageEnable {
             let key: PartitionKey = PartitionKey(topic: topic, partition: partition)
-            if mark.next < log.end, replica.configuration.cleanupPolicy.contains(.compact) {
+            if mark.next < log.end, replica.configuration.isCompacted {
                 context.followerHolds.renew(key, from: mark.next, on: broker)
             }
             held = min(held, context.followerHolds.first(of: key, now: broker.clock()) ?? held)

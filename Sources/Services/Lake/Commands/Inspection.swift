@@ -138,7 +138,7 @@ final class Inspection {
         in columns: TableColumns
     ) async throws -> Lake.LeaderAnswer? {
         let start = LakeTable.Position(nextOffset: Offset(rawValue: offsets.lowerBound))
-        let settings: TableConfiguration? = topic.flatMap(lake.broker.image.tableSettings)
+        let settings: TableConfiguration? = topic?.definition.lake
         var request = AskLakeRequest(operation, timeoutMs: Lake.firstWriteTimeoutMs)
         request.order.columns = Array(columns.json.text.utf8)
         request.order.keyMode = settings?.key ?? "auto"

@@ -48,7 +48,7 @@ struct LakeCommands: Sendable {
             }
         case (.drop, let table?): respond(done) { try await drop(table, during: time) }
         case (.delete, let table?): respond(done) { try await delete(from: table, request) }
-        case (.status, _) where table != nil || topic.flatMap(image.tableSettings) != nil:
+        case (.status, _) where table != nil || topic?.definition.lake != nil:
             runner.startHere { try await status(of: table, topic, request, done) }
         default: done(AskLakeResponse(.noTable(request.table)))
         }
@@ -118,7 +118,7 @@ struct LakeCommands: Sendable {
 
     private func flushedTopic(of request: AskLakeRequest) throws(LakeError) -> TopicImage {
         let image = lake.broker.image
-        guard let topic = image.topics[request.table], image.tableSettings(of: topic) != nil else {
+        guard let topic = image.topics[request.table], topic.definition.lake != nil else {
             // The broker that has forwarded the request may have a newer image.
             let reason = "there is no topic \(request.table) with strom.lake"
             throw request.isForwarded

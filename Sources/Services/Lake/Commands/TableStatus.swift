@@ -55,7 +55,7 @@ extension TableStatus {
         name = source.name
         topic = source.name
         state = "new"
-        formats = image.tableSettings(of: source)?.formats ?? []
+        formats = source.definition.lake?.formats ?? []
         if isFilled { committer = source.partition(0)?.leader ?? -1 }
     }
 
@@ -109,7 +109,7 @@ extension TableStatus {
                 try metadata.checkOnlyWriter()
             }
             let terms: [PartitionTerm] =
-                lake.broker.image.topics[table.topicID].flatMap(lake.broker.image.tableSettings)?
+                lake.broker.image.topics[table.topicID]?.definition.lake?
                 .partitioning ?? []
             status.remarks += metadata.truncatedDecimals(among: terms).map {
                 "DuckDB 1.5 misses rows of a table that is partitioned by truncate of the decimal \($0)"
@@ -164,7 +164,7 @@ extension AskLakeResponse {
         self.init()
         guard image.hasLake else { return }
         let new = image.topics.all.filter {
-            image.lakeTables[topic: $0.id] == nil && image.tableSettings(of: $0) != nil
+            image.lakeTables[topic: $0.id] == nil && $0.definition.lake != nil
         }
         tables =
             image.lakeTables.all.flatMap { $0.views }.map { TableStatus($0, in: image) }

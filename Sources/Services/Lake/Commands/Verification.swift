@@ -178,7 +178,7 @@ final class Verification {
         let missing: Int64 = inspection.findings.missingRows &- others.unread
         inspection.findings.deletedRows = max(0, min(missing, removed))
         let configuration = inspection.topic.map { lake.broker.configuration(of: $0) }
-        let isCompacted = configuration?.cleanupPolicy.contains(.compact) ?? false
+        let isCompacted = configuration?.isCompacted ?? false
         return [
             (inspection.findings.repeatedRows, "rows repeat others"),
             (

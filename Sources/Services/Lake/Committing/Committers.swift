@@ -35,13 +35,13 @@ struct LedTable: Sendable {
             return
         }
         guard !isResting, let topic = image.topics[topicID]?.shown,
-            let settings = image.tableSettings(of: topic),
+            let settings = topic.definition.lake,
             let first = topic.partition(0), first.leader == broker.nodeID
         else { throw .transient("broker \(broker.nodeID) does not commit the table") }
         self.topic = topic
         self.settings = settings
         epoch = first.leaderEpoch
-        let isCompacted = broker.configuration(of: topic).cleanupPolicy.contains(.compact)
+        let isCompacted = broker.configuration(of: topic).isCompacted
         shape =
             table?.pointer.shape
             ?? (image.hasUpserts ? settings.shape(isCompacted: isCompacted) : .append)
@@ -55,13 +55,6 @@ struct LedTable: Sendable {
         if let format = settings.appendingFormats.first {
             throw .permanent("Strom cannot delete rows in \(format); remove it from strom.lake")
         }
-    }
-}
-
-extension MetadataImage {
-    /// Returns the settings of a topic's table; nil unless the topic has `strom.lake`.
-    func tableSettings(of topic: TopicImage) -> TableConfiguration? {
-        TableConfiguration(overrides: overrides(of: .topic(topic.name)))
     }
 }
 

@@ -54,7 +54,7 @@ extension MetadataImage {
     fileprivate func partsAwaitingSchemas(of topic: TopicImage) -> [RecordPart] {
         let positions = lakeTables[topic: topic.id]?.pointer.positions ?? []
         guard clusterVersion >= 2, topics[SchemasTopic.name] != nil,
-            let settings = tableSettings(of: topic), positions.allSatisfy({ $0.lastEpoch == .none })
+            let settings = topic.definition.lake, positions.allSatisfy({ $0.lastEpoch == .none })
         else { return [] }
         return [RecordPart.value, .key].filter { part in
             let mode = ColumnMode(rawValue: part == .key ? settings.key : settings.value)

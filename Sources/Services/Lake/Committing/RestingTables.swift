@@ -67,10 +67,7 @@ extension TableConfiguration {
         values[TopicSettings.lakeName] = "iceberg"
         values["strom.lake.maintenance.merge"] = "false"
         values["strom.lake.commit.interval.ms"] = String(RestingTables.intervalMs)
-        guard let settings = TableConfiguration(overrides: values) else {
-            preconditionFailure("it has a format")
-        }
-        return settings
+        return TableConfiguration(assuming: values)
     }
 }
 

@@ -165,7 +165,7 @@ final class TableSync {
                 LakeTable.Position(nextOffset: Offset(rawValue: $0.startOffset))
             }
             draft.metadata.firstEnds = bounds.map(\.endOffset)
-            if draft.led.overrides[LakeTable.erasedName] != nil {
+            if draft.led.topic.definition.state.hadErasures {
                 draft.metadata[.earlierErasures] = 1
             }
             let change = TableChange(offsets: starts.map(\.nextOffset.rawValue))

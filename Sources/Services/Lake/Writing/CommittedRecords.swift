@@ -137,7 +137,7 @@ struct CommittedRecords {
         let whole = replica.uncompactedStarts
         var limit: Offset = needsOnlyLatest ? whole.tombstones : whole.records
         // A derived log has offsets without records even where compaction has not been.
-        if copiedEnd > .zero || replica.configuration.isMerged {
+        if copiedEnd > .zero || replica.configuration.definition.isMerged {
             limit = min(limit, max(whole.tombstones, replica.cleanedTo ?? .zero))
         }
         owed = owed.lowerBound..<max(limit.rawValue, owed.lowerBound)

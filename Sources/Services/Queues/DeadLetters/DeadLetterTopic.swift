@@ -42,7 +42,7 @@ struct DeadLetterTopic: Sendable {
         guard settings.takesDeadLetters else {
             throw DeadLetterError("the topic lacks errors.deadletterqueue.group.enable=true")
         }
-        guard !settings.cleanupPolicy.contains(.compact), !settings.validation.isOn else {
+        guard !settings.isCompacted, !settings.validation.isOn else {
             throw DeadLetterError("the topic is compacted, or validates schemas")
         }
         self.topic = topic

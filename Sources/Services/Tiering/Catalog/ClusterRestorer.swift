@@ -123,7 +123,7 @@ package struct ClusterRestorer {
             case .lakeTable, .partition, .producerIDs: return
             case .topic(let topic) where TopicName.isInternal(topic.name): return
             case .config(let config) where TopicName.isInternal(config.resourceName): return
-            case .config(let config) where config.name == TopicConfiguration.closingName: return
+            case .config(let config) where config.name == TopicState.closingName: return
             case .config(let config)
             where config.resourceName == SchemasTopic.name
                 && config.name == TopicSettings.disklessName && stored.movesSchemasToDisk:

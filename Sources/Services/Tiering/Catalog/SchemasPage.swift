@@ -98,7 +98,7 @@ struct SchemasPage: Sendable {
 
     /// Appends the records that the new leader's log lacks, at their old offsets.
     func restore(to replica: Replica, now: Timestamp) throws(ReplicaError) {
-        let isMirror = replica.configuration.isMirror
+        let isMirror = replica.configuration.definition.isMirror
         for entry in entries {
             let status = replica.status
             guard entry.offset >= status.endOffset else { continue }

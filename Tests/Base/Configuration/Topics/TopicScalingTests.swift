@@ -5,8 +5,8 @@ import Testing
     @Test func `a child has its parent from the step that has made it`() throws {
         let scaling = try #require(
             TopicScaling(overrides: [
-                TopicScaling.epochName: "3", "strom.rescaled.12": "1 2000 70 71 72 73",
-                "strom.rescaled.4": "0 1000 10 11", TopicScaling.attemptName: "12 24 draining 9 0",
+                "strom.rescaling.epoch": "3", "strom.rescaled.12": "1 2000 70 71 72 73",
+                "strom.rescaled.4": "0 1000 10 11", TopicState.attemptName: "12 24 draining 9 0",
             ]))
         #expect(scaling.shownCount == 12)
         #expect([1, 3, 7, 12].map { scaling.origin(of: $0)?.copiedEnd } == [nil, 11, 73, nil])

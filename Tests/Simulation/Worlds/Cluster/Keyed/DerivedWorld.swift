@@ -73,7 +73,7 @@ package final class DerivedWorld: SeededWorld {
         if let model {
             own += [
                 ("strom.merge", model.engine),
-                ("strom.deletes", model.ignoresDeletes ? "ignore" : "allow"),
+                ("strom.deletes", model.definition.deletes == .ignore ? "ignore" : "allow"),
             ]
             // The model reads all changes.
             own += [("retention.ms", "-1")]

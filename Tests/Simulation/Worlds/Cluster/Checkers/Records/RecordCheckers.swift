@@ -159,7 +159,7 @@ final class RecordCheckers: Sendable {
             check(topic) { known throws(Breach) in
                 let change = known.copies.note(replica.status, of: partition, at: life, topic)
                 guard let change else { return }
-                if !replica.configuration.isDiskless {
+                if !replica.configuration.definition.isDiskless {
                     try HighWatermarks.check(change)
                     try CommittedCopies.check(change)
                     try Truncations.check(change)

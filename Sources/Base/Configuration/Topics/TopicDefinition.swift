@@ -1,0 +1,129 @@
+/// What kind of topic a topic is: which of Strom's features it has, and what the controller has noted about it.
+///
+/// This type is the only reader of the settings for those features. Other code asks `TopicImage.definition` or
+/// ``TopicConfiguration/definition``. It depends on the topic's overrides alone, so all brokers agree on it.
+///
+/// A new topic feature gets a row in ``TopicSettings``, a property here, and its rules in the controller's `TopicRules`.
+package struct TopicDefinition: Sendable, Equatable {
+    /// Who writes the topic's records, and what for.
+    package enum Role: Sendable, Equatable {
+        /// Producers write to the topic, and consumers read what they have written.
+        case plain
+        /// The brokers build the topic's rows from its input; the engine is nil if this build does not know it.
+        indirect case merged(MergeEngine?)
+        /// Producers write the changes of a merged table to the topic.
+        case input(MergeInput)
+    }
+
+    /// The values of `strom.keys.partitioner`.
+    package enum Partitioning: String, CaseIterable, Sendable {
+        case auto, murmur2, crc32, fnv1a, custom
+
+        /// Whether it names the hash that gives each key its partition.
+        package var isHash: Bool { self != .auto && self != .custom }
+    }
+
+    /// The values of `strom.deletes`.
+    package enum Deletes: String, CaseIterable, Sendable {
+        case allow, refuse, ignore
+    }
+
+    package var role: Role = .plain
+    /// Whether the broker's write-ahead log in the object store makes records durable, so that the disk is a cache.
+    package var isDiskless: Bool = false
+    /// The rack whose brokers lead a diskless topic; nil for any.
+    package private(set) var disklessRack: String?
+    /// Whether only copies of another cluster's records are appended.
+    package var isMirror: Bool = false
+    /// Whether only a reassignment that names the topic may move its replicas.
+    package private(set) var isPinned: Bool = false
+    /// Whether the topic cannot be deleted.
+    package private(set) var isProtected: Bool = false
+    package var partitioning: Partitioning = .auto
+    package var deletes: Deletes = .allow
+    /// Nil unless the brokers keep an index of the topic's keys.
+    package private(set) var index: IndexDefinition?
+    /// The settings that begin with `strom.lake`; nil if the topic has none of them.
+    package var lakeSettings: TableConfiguration?
+    package var state: TopicState = TopicState()
+
+    /// Parses a topic's overrides; a value that cannot be read counts as the default.
+    package init(_ overrides: [String: String] = [:]) {
+        guard !overrides.isEmpty else { return }
+        func flag(_ name: String) -> Bool { overrides[name].flatMap { boolean(trimmed($0)) } ?? false }
+        func text(_ name: String) -> String? { overrides[name].flatMap { $0.isEmpty ? nil : $0 } }
+        if let engine = text(TopicSettings.mergeName) {
+            role = .merged(MergeEngine(engine))
+        } else if let input = MergeInput(overrides: overrides) {
+            role = .input(input)
+        }
+        isDiskless = flag(TopicSettings.disklessName)
+        disklessRack = text(TopicSettings.disklessRackName)
+        isMirror = flag(TopicSettings.mirrorName)
+        isPinned = flag(BalanceConfiguration.pinSetting)
+        isProtected = flag(TopicSettings.protectionName)
+        partitioning = text(TopicSettings.partitionerName).flatMap(Partitioning.init) ?? .auto
+        deletes = text(TopicSettings.deletesName).flatMap(Deletes.init) ?? .allow
+        let keepsChanges: Bool = flag(TopicSettings.changesName)
+        index = (text(IndexedField.setting) ?? (keepsChanges ? "key" : nil))
+            .flatMap(IndexedField.list).map { IndexDefinition($0, keepsChanges: keepsChanges) }
+        if overrides.keys.contains(where: { $0.hasPrefix(TopicSettings.lakeName) }) {
+            lakeSettings = TableConfiguration(assuming: overrides)
+        }
+        state = TopicState(overrides)
+    }
+
+    /// Whether the topic is a merged table, whose records only its leaders write.
+    package var isMerged: Bool { if case .merged = role { true } else { false } }
+
+    /// Nil unless the topic is the input of a merged table.
+    package var mergeInput: MergeInput? { if case .input(let input) = role { input } else { nil } }
+
+    /// Whether readers can get the old row of each update.
+    package var keepsChanges: Bool { index?.keepsChanges ?? false }
+
+    /// The settings of the topic's lake table; nil unless it has `strom.lake`.
+    package var lake: TableConfiguration? { lakeSettings.flatMap { $0.formats.isEmpty ? nil : $0 } }
+
+    /// The settings by which records become rows, which also hold for a topic without a lake table.
+    package var rows: TableConfiguration { lakeSettings ?? .defaults }
+
+    /// Returns the default that the topic's features give to another setting; it wins over the broker's.
+    func impliedDefault(of name: String) -> String? {
+        switch name {
+        case "min.compaction.lag.ms" where keepsChanges: "86400000"
+        case "remote.storage.enable" where isDiskless: "true"
+        default: nil
+        }
+    }
+}
+
+/// What the index of a topic holds beside its keys.
+package struct IndexDefinition: Sendable, Equatable {
+    /// The fields of `strom.index`, sorted.
+    package let fields: [IndexedField]
+    /// Whether the index links each record to the one that it has replaced, for `strom.changes`.
+    package let keepsChanges: Bool
+
+    package init(_ fields: [IndexedField], keepsChanges: Bool) {
+        self.fields = fields
+        self.keepsChanges = keepsChanges
+    }
+
+    /// The value of `strom.index` that asks for these fields.
+    package var setting: String { (["key"] + fields.map(\.name)).joined(separator: ",") }
+}
+
+/// These facts also depend on `cleanup.policy`, whose default is a setting of the broker.
+extension TopicConfiguration {
+    /// Whether the topic is keyed, which means that a record replaces the row of its key.
+    package var isKeyed: Bool {
+        definition.keepsChanges || definition.rows.shape(isCompacted: isCompacted).isUpsert
+    }
+
+    /// Whether compaction keeps the last record of each key.
+    package var isCompacted: Bool { cleanupPolicy.contains(.compact) }
+
+    /// The shape of a lake table that is made now; nil without `strom.lake`.
+    package var tableShape: TableShape? { definition.lake?.shape(isCompacted: isCompacted) }
+}
