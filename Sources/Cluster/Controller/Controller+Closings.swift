@@ -38,7 +38,9 @@ extension Draft {
         guard let name = image.closings.first(where: { $0.value == closing })?.key,
             let topic = image.topics[name]
         else { return }
-        guard deletes, protection(of: topic) == nil else { return set(.closing(nil), of: topic) }
+        guard deletes, image.protection(ofTopic: name) == nil else {
+            return set(.closing(nil), of: topic)
+        }
         remove(topic)
     }
 

@@ -39,7 +39,7 @@ extension Controller {
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
             let left = draft.image.overrides(of: resource.resource).keys
                 .filter { $0 != TopicSettings.disklessName && !TopicState.owns($0) }
-.filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
+                .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
             let changes =
                 left.map { ConfigChange($0, .delete, nil) }
                 + given.values.map { .init($0.name, .set, $0.value) }
@@ -62,7 +62,7 @@ extension Controller {
                         throw .resourceTwice
                     }
                     let values = try change(draft, resource)
-                    let all = try draft.withInput(values, of: resource.resource)
+                    let all = draft.withInput(values, of: resource.resource)
                     var opened: [TopicImage?] = []
                     for (changed, values) in all {
                         opened.append(try draft.mirror(openedBy: values, changed))
@@ -92,16 +92,30 @@ extension Draft {
     fileprivate mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
         let present = image.overrides(of: resource)
         if resource.kind == .topic {
-            prepareUpserts(for: values.reduce(into: present) { $0[$1.0] = $1.1 }, of: resource.name)
+            prepare(
+                resource.name, for: values.reduce(into: present) { $0[$1.0] = $1.1 }, from: present)
         }
         for (name, value) in values.sorted(by: { $0.0 < $1.0 }) where present[name] != value {
-            if resource.kind == .topic { finalizeValidation(before: name, is: value) }
-            nameTier(before: name, is: value)
-            if resource.kind == .topic { prepareLake(before: name, is: value, of: resource.name) }
             add(.config(ConfigRecord(resource, name: name, value: value)))
             noteChange(of: name, for: resource)
         }
         for (name, _) in values { noteAdministered(name, of: resource) }
+    }
+
+    /// Adds what must be in the metadata before a topic gets new overrides.
+    mutating func prepare(
+        _ topic: String, for overrides: [String: String], from present: [String: String] = [:]
+    ) {
+        let (new, old): (TopicConfiguration, TopicConfiguration) = (
+            rules.resolve(overrides), rules.resolve(present)
+        )
+        for feature in rules.missingFeatures(of: topic, new) {
+            setLevel(of: feature.name, to: feature.level)
+        }
+        if new.remoteStorageEnable, !old.remoteStorageEnable { _ = nameTier() }
+        if let lake = new.definition.lake, lake.formats != old.definition.lake?.formats {
+            freeTableName(of: topic)
+        }
     }
 
     /// The new values of what is changed; nil where it falls back.
@@ -123,23 +137,10 @@ extension Draft {
         } catch {
             throw ClusterError(error, of: resource.kind)
         }
+        if resource.kind == .topic { try rules.checkAlteration(of: resource.name, to: values) }
         try checkCordon(values, of: resource)
         try checkRoom(for: values, of: resource)
         return changes.map { ($0.name, values[$0.name]) }
-    }
-
-    /// Retention or compaction would remove the positions of share groups.
-    private func checkShareState(_ values: [String: String], replacing present: [String: String])
-        throws(SettingError)
-    {
-        let topic = InternalTopic.all(configuration).first { $0.name == TopicName.shareGroupState }
-        for (name, value) in topic?.cleanup ?? []
-        where values[name] != value && values[name] != present[name] {
-            throw .conflict(
-                [name],
-                "\(TopicName.shareGroupState) needs \(name)=\(value ?? ""): its coordinators delete old records"
-            )
-        }
     }
 
     private func checkDeadLetterTopic(_ name: String) throws(SettingError) {
@@ -161,19 +162,7 @@ extension Draft {
         _ changes: [ConfigChange], of resource: ConfigResource, from present: [String: String]
     ) throws(SettingError) -> [String: String] {
         if resource.kind == .topic {
-            let values = try TopicSettings.apply(changes, to: present, broker: brokerLayers)
-            try checkValidation(values)
-            try checkIndex(values)
-            try checkPin(values)
-            try checkProtection(values)
-            try checkTiering(values, of: resource.name)
-            if resource.name == TopicName.shareGroupState {
-                try checkShareState(values, replacing: present)
-            }
-            try checkLake(values, replacing: present, of: resource.name)
-            try checkMemory(
-                for: values, "max.message.bytes", present: maxMessageBytes(overrides: present))
-            return values
+            return try TopicSettings.apply(changes, to: present, broker: brokerLayers)
         }
         if resource.kind == .group {
             let values = try GroupSettings.apply(changes, to: present, broker: brokerLayers)
@@ -194,49 +183,14 @@ extension Draft {
             given: configuration.layers.given)
         try checkModes(values, of: resource)
         try checkBalancing(values, of: resource)
-        try checkMemory(for: values, "message.max.bytes", present: maxMessageBytes())
+        try checkMemory(
+            for: values, "message.max.bytes", present: rules.resolve([:]).maxMessageBytes)
         return values
-    }
-
-    /// The largest message that a topic with these overrides takes now.
-    private func maxMessageBytes(overrides: [String: String] = [:]) -> Int {
-        TopicConfiguration(overrides: overrides, broker: brokerLayers).maxMessageBytes
     }
 
     /// What is set for this broker, on which the topics' defaults rest.
     var brokerLayers: BrokerLayers {
         image.layers(ofBroker: configuration.nodeID, given: configuration.layers.given)
-    }
-
-    /// What is set for a new topic, as it is stored (A-4).
-    func checkedTopicConfigs(
-        _ configs: [(name: String, value: String?)], of topic: String
-    ) throws(ClusterError) -> [String: String] {
-        for (name, value) in configs {
-            if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
-        }
-        // The default is stored with the topic, which must keep its kind when the default changes.
-        var defaults: [(String, String?)] =
-            configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
-        if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
-            defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
-        }
-        do throws(SettingError) {
-            let values = try TopicSettings.check(
-                Dictionary(defaults + configs.map { ($0.name, $0.value) }) { _, later in later },
-                broker: brokerLayers)
-            try checkDiskless(values)
-            try checkValidation(values)
-            try checkIndex(values)
-            try checkPin(values)
-            try checkProtection(values)
-            try checkTiering(values, of: topic)
-            try checkLake(values, of: topic)
-            try checkMemory(for: values, "max.message.bytes", present: maxMessageBytes())
-            return values
-        } catch {
-            throw .invalidConfig(error.message)
-        }
     }
 
     private func checkExists(_ resource: ConfigResource) throws(ClusterError) {

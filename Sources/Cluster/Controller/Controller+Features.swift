@@ -106,7 +106,7 @@ extension Draft {
                 "Can't downgrade the version of this feature without setting the upgrade type to "
                 + "either safe or unsafe downgrade."
         }
-        if update.feature == SupportedFeature.validationVersion { return needOfValidation }
+        if update.feature == SupportedFeature.validationVersion { return rules.needOfValidation }
         guard
             ![
                 SupportedFeature.clusterVersion, SupportedFeature.lakeVersion,

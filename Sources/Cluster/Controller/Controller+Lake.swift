@@ -29,71 +29,10 @@ extension Controller {
 }
 
 extension Draft {
-    /// Refuses settings for a table that the cluster cannot keep; `present` are those that they replace.
-    func checkLake(
-        _ values: [String: String], replacing present: [String: String] = [:], of topic: String
-    ) throws(SettingError) {
-        let name = TopicSettings.lakeName
-        guard values.keys.contains(where: { $0.hasPrefix(name) }) else { return }
-        let update = FeatureUpdate(SupportedFeature.lakeVersion, to: 1, .upgrade)
-        if !image.hasLake, let reason = unsupported(update) {
-            throw .conflict(
-                [name], "\(name) needs a newer version of Strom on all nodes. \(reason)")
-        }
-        if !image.hasLake { try checkUpgraded(for: name) }
-        let endings: [String] = [
-            ".mapping", ".unwrap", ".maintenance.merge", ".maintenance.expiry",
-        ]
-        for newer in endings.map({ name + $0 }) where values[newer] != nil {
-            try checkUpgraded(for: newer, to: 2)
-        }
-        for newer in [".numeric.scale", ".unwrap.placeholder", ".vectors"].map({ name + $0 })
-        where values[newer] != nil {
-            try checkUpgraded(for: newer, to: 3)
-        }
-        guard let settings = TableConfiguration(overrides: values) else { return }
-        try checkShape(of: values, replacing: present, of: topic)
-        try checkFormats(of: settings, replacing: present, of: topic)
-        if let before = TableConfiguration(overrides: present) {
-            guard settings.hasVariant, !before.hasVariant else { return }
-            throw .conflict(
-                [name],
-                "a Variant column stays in the table for good, and many readers cannot load such a "
-                    + "table; to accept that, remove \(name), and set it again together with the mode"
-            )
-        }
-        guard !TopicName.isInternal(topic) else {
-            throw .conflict([name], "the internal topic \(topic) cannot be a table")
-        }
-        guard configuration.hasSharedLake || image.brokers.count <= 1 else {
-            throw .conflict(
-                [name],
-                "\(name) needs a store that all brokers share: set strom.lake.store or strom.tier "
-                    + "on every node, to s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER")
-        }
-    }
 
-    /// Refuses to add a format that could not read the older files of the topic's table.
-    private func checkFormats(
-        of settings: TableConfiguration, replacing present: [String: String], of topic: String
-    ) throws(SettingError) {
-        let before: [String] = TableConfiguration(assuming: present).formats + ["iceberg"]
-        guard let table = image.topics[topic].flatMap({ image.lakeTables[topic: $0.id] }),
-            table.pointer.isWidened, table.outsideName == nil,
-            let format = settings.formats.first(where: { !before.contains($0) })
-        else { return }
-        throw .conflict(
-            [TopicSettings.lakeName],
-            "a column of the table of \(topic) was widened, so \(format) could not read its older "
-                + "files: keep to iceberg, or drop the table and begin another")
-    }
-
-    /// Finalizes the feature before the first setting for tables, and frees the topic's name for its table.
-    mutating func prepareLake(before setting: String, is value: String?, of topic: String) {
-        guard setting.hasPrefix(TopicSettings.lakeName), let value else { return }
-        if !image.hasLake { setLevel(of: SupportedFeature.lakeVersion, to: 1) }
-        guard TableConfiguration(overrides: [setting: value]) != nil,
-            var table = image.lakeTables.named(topic), table.topicID != image.topics[topic]?.id,
+    /// Frees a topic's name for its lake table, by renaming that of an earlier topic with the same name.
+    mutating func freeTableName(of topic: String) {
+        guard var table = image.lakeTables.named(topic), table.topicID != image.topics[topic]?.id,
             table.history == nil
         else { return }
         table.takeSuffix { image.topics[$0] != nil || image.lakeTables.named($0) != nil }
@@ -136,7 +75,7 @@ extension Draft {
             }
             if let topic = image.topics[table.topicID], table.pointer.erasureCount > 0 {
                 set(.hadErasures(true), of: topic)
-}
+            }
             table.state = .dropped
             add(.lakeTable(LakeTableRecord(table)))
         case .forget(let id):
@@ -155,14 +94,14 @@ extension Draft {
         guard pointer.positions.count <= topic.partitions.count else {
             throw .invalidRequest("The commit has more partitions than the topic.")
         }
-        guard allows(pointer.shape, for: topic) else {
+        guard rules.allows(pointer.shape, for: topic) else {
             throw .invalidRequest("The table has another mode or history than the commit.")
         }
         var table = present ?? LakeTable(id: id, of: topic.id, called: topic.name, pointer)
         table.pointer = pointer
         if present == nil { try checkRoom(for: table.byteCount, isNew: false) }
         if topic.definition.state.hadErasures { set(.hadErasures(false), of: topic) }
-if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
+        if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
             // The committer has given the suffix to the table that had this name in the outside catalog.
             for var earlier in image.lakeTables.all
             where earlier.outsideName == name && earlier.topicID != topic.id {
@@ -179,8 +118,4 @@ if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
         add(.removeLakeTable(record))
     }
 
-}
-
-extension TableConfiguration {
-    fileprivate var hasVariant: Bool { key == "variant" || value == "variant" }
 }

@@ -60,23 +60,7 @@ extension Draft {
             throw .unknownTopic(name: growth.name)
         }
         _ = try addedPartitions(growth, to: topic.shown)
-        guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
-            throw .policyViolation("The schema registry needs _schemas to have one partition.")
-        }
-        try checkNotMerged(topic)
-        let overrides: [String: String] = image.overrides(of: .topic(topic.name))
-        let settings: TopicConfiguration = TopicConfiguration(
-            overrides: overrides, broker: brokerLayers)
-        let hasFixedKeys: Bool =
-            settings.cleanupPolicy == .compact
-            && ![.auto, .custom].contains(settings.definition.partitioning)
-        guard !TopicSettings.keepsChanges(overrides), !hasFixedKeys,
-            topic.scaling?.shownCount == nil
-        else {
-            throw .policyViolation(
-                "With more partitions, keys would move away from their old rows. `strom topic rescale` moves the rows too."
-            )
-        }
+        try rules.checkGrowth(of: topic)
         let replicas: [[Int32]] = try replicas(for: growth, of: topic)
         addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
     }

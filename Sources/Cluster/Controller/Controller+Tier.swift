@@ -15,15 +15,8 @@ extension Controller {
 }
 
 extension Draft {
-    /// Names the cluster before the first topic is tiered.
-    mutating func nameTier(before setting: String, is value: String?) {
-        guard ["remote.storage.enable", TopicSettings.disklessName].contains(setting) else {
-            return
-        }
-        if value?.lowercased() == "true" { _ = nameTier() }
-    }
 
-    fileprivate mutating func nameTier() -> String {
+    mutating func nameTier() -> String {
         if let name = image.tierName { return name }
         let digits = UInt64.random(in: 1 << 44..<1 << 48, using: &random)
         let name = "\(image.clusterID).\(String(digits, radix: 16))"
@@ -57,12 +50,4 @@ extension Draft {
         return nil
     }
 
-    /// Rejects tiered storage for internal topics with disks, because coordinators load those from the disk alone.
-    func checkTiering(_ values: [String: String], of topic: String) throws(SettingError) {
-        guard TopicName.isInternal(topic),
-            TopicConfiguration(overrides: values).remoteStorageEnable,
-            !PartitionBacking(values).loadsFromTier
-        else { return }
-        throw .conflict(["remote.storage.enable"], "the internal topic \(topic) cannot be tiered")
-    }
 }

@@ -108,7 +108,7 @@ extension Controller {
 extension Draft {
     fileprivate mutating func create(_ topic: NewTopic) throws(ClusterError) -> CreatedTopic {
         try checkName(topic.name)
-        let overrides = try checkedTopicConfigs(topic.configs, of: topic.name)
+        let overrides = try rules.overrides(ofNew: topic.name, topic.configs)
         let definition: TopicDefinition = TopicDefinition(overrides)
         let backing: PartitionBacking = PartitionBacking(definition)
         let replicas =
@@ -142,11 +142,8 @@ extension Draft {
     ) -> Uuid {
         let id = newTopicID()
         add(.topic(TopicRecord(name: topic, id: id)))
-        prepareUpserts(for: overrides, of: topic)
+        prepare(topic, for: overrides)
         for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
-            finalizeValidation(before: name, is: value)
-            nameTier(before: name, is: value)
-            prepareLake(before: name, is: value, of: topic)
             add(.config(ConfigRecord(.topic(topic), name: name, value: value)))
         }
         addPartitions(on: replicas, areChosen: areChosen, to: id)
@@ -304,7 +301,8 @@ extension Draft {
             let topic = topics[position]
             let error =
                 complaint(about: topic, found: found[position], mentions)
-                ?? found[position].flatMap(protection(of:)) ?? refusal(toDelete: found[position])
+                ?? found[position].flatMap { self.image.protection(ofTopic: $0.name) }
+                ?? refusal(toDelete: found[position])
             guard error == nil, let image = found[position] else {
                 return .init(name: topic.name, id: topic.id, error: error)
             }

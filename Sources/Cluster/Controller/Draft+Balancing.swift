@@ -21,12 +21,6 @@ extension Draft {
         }
     }
 
-    /// Refuses a pin while a node of an older version, whose balancer ignores it, may become the controller.
-    func checkPin(_ values: [String: String]) throws(SettingError) {
-        guard BalanceConfiguration.isPinned(values) else { return }
-        try checkUpgraded(for: BalanceConfiguration.pinSetting, to: 2)
-    }
-
     /// Begins a move, or cancels one with nil.
     ///
     /// - Returns: false if that is refused.

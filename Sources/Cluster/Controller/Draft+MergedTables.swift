@@ -1,5 +1,5 @@
-package import ClusterMetadata
-package import Configuration
+import ClusterMetadata
+import Configuration
 import KafkaMessages
 
 /// A merged table is two topics. Its input has the table's settings, except those that make a table.
@@ -12,7 +12,7 @@ extension Draft {
         ] + separateSettings
 
     /// A mirror is finished, and a move is throttled, topic by topic.
-    private static let separateSettings: [String] =
+    static let separateSettings: [String] =
         ThrottledReplicas.settingNames + [TopicSettings.mirrorName]
 
     /// Returns the value that the input gets for one of its table's settings.
@@ -26,38 +26,22 @@ extension Draft {
     static func overrides(ofInputOf table: String, _ overrides: [String: String]) -> [String:
         String]
     {
-        var input: [String: String] = [TopicState.mergedTableName: table, "cleanup.policy": "delete"]
+        var input: [String: String] = [
+            TopicState.mergedTableName: table, "cleanup.policy": "delete",
+        ]
         for case let (name, value)? in overrides.map(shared) { input[name] = value }
         input[TopicSettings.mirrorName] = overrides[TopicSettings.mirrorName]
         return input
     }
 
     /// Returns the new values of a resource, and those of its input if it is a merged table.
-    func withInput(_ values: [(String, String?)], of resource: ConfigResource) throws(ClusterError)
-        -> [(ConfigResource, [(String, String?)])]
-    {
-        guard resource.kind == .topic else { return [(resource, values)] }
-        if let input = image.input(of: resource.name) {
-            return [(resource, values), (.topic(input.name), values.compactMap(Self.shared))]
+    func withInput(_ values: [(String, String?)], of resource: ConfigResource) -> [(
+        ConfigResource, [(String, String?)]
+    )] {
+        guard resource.kind == .topic, let input = image.input(of: resource.name) else {
+            return [(resource, values)]
         }
-        let present: [String: String] = image.overrides(of: resource)
-        guard let table = present[MergeInput.tableName],
-            values.contains(where: {
-                present[$0] != $1 && !Self.separateSettings.contains(where: $0.hasPrefix)
-            })
-        else { return [(resource, values)] }
-        throw .policyViolation(
-            "The topic is the input of the merged table \(table), and has its settings. Change them there."
-        )
-    }
-
-    func checkNotMerged(_ topic: TopicImage) throws(ClusterError) {
-        guard image.input(of: topic.name) != nil || image.mergedTable(of: topic.name) != nil else {
-            return
-        }
-        throw .policyViolation(
-            "A merged table and its input keep their number of partitions, because each row has the offset of its change."
-        )
+        return [(resource, values), (.topic(input.name), values.compactMap(Self.shared))]
     }
 
 }

@@ -12,20 +12,15 @@ import Syscalls
 /// other cluster may have had more. That is a failover, and counts as a restore of the topic.
 extension Draft {
     /// Returns the topic if these new values of its settings end its time as a mirror.
-    ///
-    /// It refuses values that make a mirror of an open topic. A mirror takes no markers from this cluster's coordinators,
-    /// so the transactions that are open in the topic would never be committed there.
     func mirror(
         openedBy values: [(String, String?)], _ resource: ConfigResource
     ) throws(ClusterError) -> TopicImage? {
-        guard resource.kind == .topic, let topic = image.topics[resource.name] else { return nil }
-        let before: [String: String] = image.overrides(of: resource)
-        let after: [String: String] = values.reduce(into: before) { $0[$1.0] = $1.1 }
-        guard isMirror(before) || !isMirror(after) else {
-            throw .invalidConfig(
-                "Only a new topic can become a copy. Create it with strom.mirror=true.")
-        }
-        guard image.clusterVersion >= 3, isMirror(before), !isMirror(after) else { return nil }
+        guard resource.kind == .topic, image.clusterVersion >= 3,
+            let topic = image.topics[resource.name],
+            topic.definition.isMirror,
+            !TopicDefinition(values.reduce(into: image.overrides(of: resource)) { $0[$1.0] = $1.1 })
+                .isMirror
+        else { return nil }
         // The change is one batch, so a topic of any size gets a batch to itself.
         guard records.isEmpty || 2 * topic.partitions.count < room else {
             throw .policyViolation("Excessively large number of changes per request.")
@@ -35,7 +30,7 @@ extension Draft {
 
     /// Makes each partition begin a new leader epoch, which is the first with records of this cluster.
     mutating func open(_ topic: TopicImage, now: Timestamp) {
-        guard image.overrides(of: .topic(topic.name))["strom.mirror"] == nil else {
+        guard image.overrides(of: .topic(topic.name))[TopicSettings.mirrorName] == nil else {
             return failOver(to: topic, now: now)
         }
         for (index, partition) in topic.partitions.enumerated() {
@@ -64,7 +59,4 @@ extension Draft {
         add(SchemasTopic.failover(at: now))
     }
 
-    private func isMirror(_ overrides: [String: String]) -> Bool {
-        TopicConfiguration(overrides: overrides, broker: brokerLayers).isMirror
-    }
 }

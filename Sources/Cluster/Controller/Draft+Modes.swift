@@ -27,33 +27,6 @@ extension Draft {
         }
     }
 
-    /// Refuses a setting that would prevent a downgrade, or that nodes of the previous version would ignore.
-    func checkUpgraded(for setting: String, to level: Int16 = 1) throws(SettingError) {
-        guard image.clusterVersion < level else { return }
-        throw .conflict(
-            [setting],
-            "\(setting) needs `strom cluster upgrade`, after which no node can return to the previous version"
-        )
-    }
-
-    /// Refuses an index while a broker of the previous version, which answers no look-up, may come to lead.
-    ///
-    /// The later settings for keys and rows wait likewise, because an older broker would ignore them.
-    func checkIndex(_ values: [String: String]) throws(SettingError) {
-        let later: [String] = [
-            KeyFormat.setting, TopicSettings.changesName, TopicSettings.deletesName,
-            TopicSettings.definitionName,
-        ]
-        for name in later where values[name] != nil { try checkUpgraded(for: name, to: 2) }
-        if TopicSettings.isMerged(values) { try checkUpgraded(for: TopicSettings.mergeName, to: 3) }
-        if values[TopicSettings.partitionerName] != nil {
-            try checkUpgraded(for: TopicSettings.partitionerName, to: 3)
-        }
-        guard let fields = IndexedField.list(values[IndexedField.setting] ?? "") else { return }
-        try checkUpgraded(
-            for: IndexedField.setting, to: fields.contains { $0.path[0] == "key" } ? 2 : 1)
-    }
-
     /// Refuses new replicas on a broker that is leaving or cordoned.
     func checkStaying(_ brokers: [Int32]) throws(ClusterError) {
         guard let closed = brokers.first(where: { !image.takesReplicas($0) }) else { return }

@@ -6,17 +6,12 @@ package import Syscalls
 
 /// The changes of the metadata that a rescaling makes; the service `Deriving` decides when they are due.
 extension Draft {
-    /// The ends of so many parents fit into one override.
-    private static let maxParents: Int = 1500
 
     /// Adds the hidden children that give a topic so many partitions.
     package mutating func rescale(_ name: String, to count: Int32) throws(ClusterError) {
         guard let topic = image.topics[name] else { throw .unknownTopic(name: name) }
         guard topic.scaling?.attempt?.children.upperBound != count else { return }
-        try checkNotMerged(topic)
-        if let obstacle = obstacle(toRescaling: topic, to: Int(count)) {
-            throw .policyViolation(obstacle)
-        }
+        try rules.checkRescaling(of: topic, to: Int(count))
         guard Int(count) - topic.partitions.count < room - 8 else {
             throw .policyViolation("Excessively large number of partitions per request.")
         }
@@ -28,33 +23,6 @@ extension Draft {
             round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount)
         set(.attempt(attempt), of: topic)
         addPartitions(on: replicas, areChosen: false, to: topic.id)
-    }
-
-    private func obstacle(toRescaling topic: TopicImage, to count: Int) -> String? {
-        let settings: TopicConfiguration = TopicConfiguration(
-            overrides: image.overrides(of: .topic(topic.name)), broker: brokerLayers)
-        let present: Int = topic.shownCount
-        return if image.clusterVersion < 3 {
-            "Rescaling needs `strom cluster upgrade`, after which no node can return to the previous version."
-        } else if let attempt = topic.scaling?.attempt {
-            "The topic is being rescaled to \(attempt.children.upperBound) partitions. Wait for that, or cancel it."
-        } else if topic.isInternal || topic.name == SchemasTopic.name {
-            "The brokers' own topics cannot be rescaled."
-        } else if settings.definition.isMirror {
-            "A mirror has the partitions of its source. Finish it first."
-        } else if settings.cleanupPolicy != .compact {
-            "Rescaling needs cleanup.policy=compact without delete, because it copies each key's row from the log."
-        } else if [.auto, .custom].contains(settings.definition.partitioning) {
-            "Rescaling must know where each key belongs. Set \(TopicSettings.partitionerName) to the producers' hash: murmur2, crc32 or fnv1a."
-        } else if !settings.definition.state.divergedKeys.isEmpty {
-            "The \(settings.definition.state.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys \(topic.name)` first."
-        } else if count <= present || !count.isMultiple(of: present) {
-            "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
-        } else if present > Self.maxParents {
-            "A topic with more than \(Self.maxParents) partitions cannot be rescaled."
-        } else {
-            nil
-        }
     }
 
     /// Ends a rescaling that has not switched, and removes its children.

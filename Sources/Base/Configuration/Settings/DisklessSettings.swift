@@ -13,30 +13,6 @@ extension TopicSettings {
         ),
     ]
 
-
-    /// Refuses to change the kind of an existing topic, and settings that would keep a diskless topic out of the tier.
-    static func checkDiskless(
-        _ overrides: [String: String], replacing previous: [String: String]?,
-        _ topic: TopicConfiguration
-    ) throws(SettingError) {
-        if let previous, isDiskless(previous) != topic.isDiskless {
-            throw .conflict(
-                [disklessName],
-                "\(disklessName) cannot be changed after the topic was created. Create another topic, and copy the records"
-            )
-        }
-        guard topic.isDiskless || overrides[disklessRackName, default: ""].isEmpty else {
-            throw .conflict([disklessRackName], "\(disklessRackName) needs \(disklessName)=true")
-        }
-        guard topic.isDiskless, !topic.copiesToTier else { return }
-        let (name, value) =
-            topic.remoteStorageEnable
-            ? ("remote.log.copy.disable", true) : ("remote.storage.enable", false)
-        throw .conflict(
-            [name, disklessName],
-            "a diskless topic cannot have \(name)=\(value), because only the object store keeps its records"
-        )
-    }
 }
 
 extension BrokerSettings {

@@ -31,24 +31,25 @@ extension TopicSettings {
         ),
         Setting(
             "strom.lake.unwrap", .string, "none", in: .oneOf(["none", "debezium"]),
-            update: .clusterWide,
+            update: .clusterWide, from: 2,
             "debezium makes an upsert table with the columns of the source table, from Debezium's change events. It is fixed when the table is made."
         ),
         Setting(
-            "strom.lake.unwrap.placeholder", .string, "", update: .clusterWide,
+            "strom.lake.unwrap.placeholder", .string, "", update: .clusterWide, from: 3,
             "The unavailable.value.placeholder of the topic's connector, which Debezium sends for a large value that has not changed. An empty value means Debezium's default."
         ),
         Setting(
             "strom.lake.numeric.scale", .int, "-1", in: .between(-1, 38), update: .clusterWide,
+            from: 3,
             "Digits after the point for decimals whose schema has no scale, such as PostgreSQL's plain numeric. They become decimals of 38 digits. -1 makes them text."
         ),
         Setting(
-            "strom.lake.vectors", .list, "", in: .columnLengths, update: .clusterWide,
+            "strom.lake.vectors", .list, "", in: .columnLengths, update: .clusterWide, from: 3,
             "Columns whose lists of floats have a fixed length, such as embedding:384. The copy to Lance makes them vector columns."
         ),
         Setting(
             "strom.lake.mapping", .string, "auto", in: .oneOf(["auto", "1", "2"]),
-            update: .clusterWide,
+            update: .clusterWide, from: 2,
             "Version of the rules by which fields become columns. 1 is that of Strom 0.2, and auto the newest that the cluster's feature level allows. It is fixed when the table is made."
         ),
         Setting(
@@ -77,69 +78,15 @@ extension TopicSettings {
             "If true, the broker merges small files of the table, and deletes old snapshots and files."
         ),
         Setting(
-            "strom.lake.maintenance.merge", .boolean, "true", update: .clusterWide,
+            "strom.lake.maintenance.merge", .boolean, "true", update: .clusterWide, from: 2,
             "If false, the broker merges no small files of the table. It still rewrites files to remove rows or to fill in defaults."
         ),
         Setting(
-            "strom.lake.maintenance.expiry", .boolean, "true", update: .clusterWide,
+            "strom.lake.maintenance.expiry", .boolean, "true", update: .clusterWide, from: 2,
             "If false, the broker lets no snapshot of the table expire, so the files of removed rows stay in the store."
         ),
     ]
 
-    /// Throws if a change introduces a conflict among the table settings.
-    ///
-    /// An existing conflict, which a broker's defaults can cause, does not block other changes.
-    static func checkLake(
-        _ overrides: [String: String], replacing previous: [String: String], broker: BrokerLayers
-    ) throws(SettingError) {
-        guard let conflict = lakeConflict(in: overrides, broker: broker),
-            conflict != lakeConflict(in: previous, broker: broker)
-        else { return }
-        throw conflict
-    }
-
-    private static func lakeConflict(in overrides: [String: String], broker: BrokerLayers)
-        -> SettingError?
-    {
-        guard let table = TableConfiguration(overrides: overrides) else { return nil }
-        let retention = "strom.lake.retention.ms"
-        let lag = "strom.lake.delete.lag.ms"
-        if table.retentionMs >= 0 || overrides[lag] != nil, !table.isMaintained {
-            let names = [table.retentionMs >= 0 ? retention : lag, "strom.lake.maintenance"]
-            return .conflict(names, "\(names[0]) would delete nothing with \(names[1])=false")
-        }
-        let mode = "strom.lake.mode"
-        let history = "strom.lake.history"
-        let unwrap = "strom.lake.unwrap"
-        if table.unwraps, table.mapping == 1 || !["auto", "schema", "latest"].contains(table.value)
-        {
-            let name: String = table.mapping == 1 ? "strom.lake.mapping" : "strom.lake.value"
-            return .conflict([unwrap, name], "\(unwrap) needs typed fields: set \(name)=auto")
-        }
-        guard TopicConfiguration(overrides: overrides, broker: broker).tableShape != .append else {
-            guard table.unwraps || !table.histories.isEmpty || overrides[lag] != nil else {
-                return nil
-            }
-            let name: String = table.unwraps ? unwrap : table.histories.isEmpty ? lag : history
-            return .conflict([name, mode], "\(name) needs an upsert table: set \(mode)=upsert")
-        }
-        let partitioning: String = "strom.lake.partition.by"
-        func refusal(_ name: String, _ reason: String) -> SettingError {
-            .conflict(
-                [name, mode],
-                "an upsert table \(reason), or set \(mode)=append for a row for each record")
-        }
-        if let format = table.appendingFormats.first {
-            return refusal(
-                lakeName, "deletes rows, which Strom cannot do in \(format): take iceberg and delta"
-            )
-        }
-        if overrides[partitioning] != nil, !table.partitioning.isEmpty {
-            return refusal(partitioning, "has no partitions: remove \(partitioning)")
-        }
-        guard table.retentionMs >= 0, table.histories.isEmpty else { return nil }
-        return refusal(retention, "keeps each key until its tombstone: remove \(retention)")
-    }
 }
 
 extension BrokerSettings {

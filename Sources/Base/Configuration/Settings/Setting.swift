@@ -16,10 +16,13 @@ package struct Setting: Sendable {
     package let summary: String
     /// Names of broker settings that a topic's setting falls back to, strongest first.
     package let synonyms: [Synonym]
+    /// The level of `strom.cluster.version` from which a topic may have another value than the default.
+    package let clusterLevel: Int16
 
     package init(
         _ name: String, _ kind: Kind, _ fallback: String?, in allowed: Allowed = .anything,
-        update: Update = .readOnly, synonyms: [Synonym] = [], _ summary: String
+        update: Update = .readOnly, synonyms: [Synonym] = [], from clusterLevel: Int16 = 0,
+        _ summary: String
     ) {
         self.name = name
         self.kind = kind
@@ -27,6 +30,7 @@ package struct Setting: Sendable {
         self.allowed = allowed
         self.update = update
         self.synonyms = synonyms
+        self.clusterLevel = clusterLevel
         self.summary = summary
     }
 

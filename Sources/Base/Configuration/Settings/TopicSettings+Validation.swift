@@ -23,12 +23,4 @@ extension TopicSettings {
         ]
     }
 
-    /// Refuses a check of payloads that would check nothing.
-    static func check(_ validation: SchemaValidation) throws(SettingError) {
-        guard validation.checksPayloads, !validation.isOn else { return }
-        throw .conflict(
-            ["strom.payload.validation"],
-            "strom.payload.validation=true needs confluent.value.schema.validation=true or "
-                + "confluent.key.schema.validation=true")
-    }
 }

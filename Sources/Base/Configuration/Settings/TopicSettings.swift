@@ -18,19 +18,20 @@ package enum TopicSettings {
 
     static let protection: [Setting] = [
         Setting(
-            protectionName, .boolean, "false", update: .clusterWide,
+            protectionName, .boolean, "false", update: .clusterWide, from: 4,
             "If true, nobody can delete the topic, nor drop or replace its SQL table. Its records can still expire or be deleted."
         )
     ]
 
     static let lookups: [Setting] = [
         Setting(
-            IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide,
+            IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide, from: 1,
             "key makes brokers keep an index for look-ups by key. Each further item allows look-ups by that field. An empty list means no index."
         ),
         Setting(
             KeyFormat.setting, .string, "auto",
             in: .oneOf(["auto"] + KeyFormat.allCases.map(\.rawValue)), update: .clusterWide,
+            from: 2,
             "How the command line, the HTTP API and the console read and write keys without a schema."
         ),
     ]
@@ -176,7 +177,7 @@ package enum TopicSettings {
             "When the broker confirms a write with acks=all: after the records are on the disk (sync) or in the page cache (async)."
         ),
         Setting(
-            BalanceConfiguration.pinSetting, .boolean, "false", update: .clusterWide,
+            BalanceConfiguration.pinSetting, .boolean, "false", update: .clusterWide, from: 2,
             "If true, only a reassignment that names the topic moves its replicas. The balancer and strom cluster rebalance leave it alone, also when a broker is dead."
         ),
         Setting(

@@ -6,32 +6,11 @@ import KafkaProtocol
 
 /// What administrators can do with diskless topics: create them, move their leaders, and accept a loss.
 extension Draft {
-    private static let diskless: FeatureUpdate = FeatureUpdate(
-        SupportedFeature.disklessVersion, to: 1, .upgrade)
-
-    /// Refuses a new diskless topic if the store or a node is unfit for it.
-    func checkDiskless(_ values: [String: String]) throws(SettingError) {
-        guard TopicSettings.isDiskless(values) else { return }
-        let name: String = TopicSettings.disklessName
-        let lacksStore: Bool = configuration.layers.given["strom.tier", default: ""].isEmpty
-        if let problem = lacksStore ? "strom.tier is not set" : configuration.diskless.storeProblem
-        {
-            throw .conflict([name], "\(name) needs a suitable object store, but \(problem)")
-        }
-        guard !image.usesWals else { return }
-        if let complaint = unsupported(Self.diskless) {
-            throw .conflict(
-                [name],
-                "\(name) needs the feature \(Self.diskless.feature) on all nodes. \(complaint)")
-        }
-        try checkUpgraded(for: name, to: 2)
-    }
 
     /// Adds partitions to a diskless topic; each is led by the first of its `replicas` if the client has chosen them.
     mutating func addDisklessPartitions(
         on replicas: [[Int32]], areChosen: Bool, to topic: TopicImage
     ) {
-        if !image.usesWals { setLevel(of: Self.diskless.feature, to: Self.diskless.level) }
         arrangeWals()
         var placement: DisklessPlacement = disklessPlacement
         let candidates: [Int32] = placement.candidates(for: topic)

@@ -240,24 +240,19 @@ package struct ClusterRestorer {
 extension StoredCluster {
     /// The features that its topics, tables and groups need; the catalog itself has none.
     fileprivate func usedFeatures(with layers: BrokerLayers) -> [(name: String, level: Int16)] {
-        let settings = image.topics.all.map { image.overrides(of: .topic($0.name)) }
-            .filter { !$0.isEmpty }
-        let validates = settings.contains { TopicConfiguration(overrides: $0).validation.isOn }
-        let hasLake =
-            !image.lakeTables.isEmpty
-            || settings.contains { $0.keys.contains { $0.hasPrefix(TopicSettings.lakeName) } }
-        let hasUpserts: Bool =
-            image.lakeTables.all.contains { $0.pointer.shape.isUpsert }
-            || settings.contains {
-                TopicConfiguration(overrides: $0, broker: layers).tableShape?.isUpsert == true
-            }
-        var features: [(name: String, level: Int16)] = []
-        if settings.contains(where: TopicSettings.isDiskless) {
-            features.append((SupportedFeature.disklessVersion, 1))
+        var levels: [String: Int16] = [:]
+        for table in image.lakeTables.all {
+            levels.merge(
+                [SupportedFeature.lakeVersion: table.pointer.shape.isUpsert ? 2 : 1],
+                uniquingKeysWith: max)
         }
-        if validates { features.append((SupportedFeature.validationVersion, 1)) }
-        if hasLake { features.append((SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)) }
-        if !shareStarts.isEmpty { features.append((SupportedFeature.shareVersion, 1)) }
-        return features
+        for overrides in image.topics.all.map({ image.overrides(of: .topic($0.name)) })
+        where !overrides.isEmpty {
+            let used: [TopicFeature] = TopicFeature.all(
+                of: TopicConfiguration(overrides: overrides, broker: layers))
+            levels.merge(used.map { ($0.name, $0.level) }, uniquingKeysWith: max)
+        }
+        if !shareStarts.isEmpty { levels[SupportedFeature.shareVersion] = 1 }
+        return levels.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 }

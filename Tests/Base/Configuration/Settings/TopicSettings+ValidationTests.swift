@@ -15,8 +15,7 @@ struct TopicSettingsValidationTests {
     }
 
     @Test(arguments: [
-        ("confluent.key.subject.name.strategy", "com.example.RecordNameStrategy"),
-        ("strom.payload.validation", "true"),
+        ("confluent.key.subject.name.strategy", "com.example.RecordNameStrategy")
     ])
     func `a setting that would not do what it says is refused`(name: String, value: String) {
         #expect(throws: SettingError.self) { try TopicSettings.check([name: value]) }

@@ -17,21 +17,7 @@ struct TableConfigurationTests {
         let plain = ["strom.lake": "iceberg"]
         let changed = TopicConfiguration(overrides: plain.merging([name: value]) { $1 })
         #expect(changed != TopicConfiguration(overrides: plain))
-        #expect((TableConfiguration(overrides: [name: value]) != nil) == (name == "strom.lake"))
-    }
-
-    @Test func `a compacted topic must ask for a row for each record in Hudi`() throws {
-        var values: [String: String?] = ["strom.lake": "hudi", "cleanup.policy": "compact"]
-        #expect(throws: SettingError.self) { try TopicSettings.check(values) }
-        values["strom.lake.mode"] = "append"
-        #expect(try TopicSettings.check(values).count == 3)
-    }
-
-    @Test func `a conflict that the broker's defaults have brought stops no other change`() throws {
-        let values = try TopicSettings.apply(
-            [ConfigChange("retention.ms", .set, "7")], to: ["strom.lake": "hudi"],
-            broker: BrokerLayers(given: ["log.cleanup.policy": "compact"]))
-        #expect(values["retention.ms"] == "7")
+        #expect((TopicDefinition([name: value]).lake != nil) == (name == "strom.lake"))
     }
 
     @Test(arguments: [

@@ -1,11 +1,8 @@
-import ClusterController
 import ClusterMetadata
 import Configuration
 import Foundation
 import KafkaMessages
 import Testing
-
-@testable import ClusterFixtures
 
 /// Asks a controller about each pair of topic features, and compares its answers with the reference page.
 struct TopicRulesTests {
@@ -54,50 +51,6 @@ private struct Feature {
     func combined(with other: Feature) -> [String: String]? {
         let all = settings.merging(other.settings) { first, _ in first }
         return other.settings.allSatisfy { all[$0] == $1 } ? all : nil
-    }
-}
-
-/// A controller with an object store, and its topic `orders`.
-private struct TopicWorld {
-    private let world: MemberWorld
-
-    private static let configuration = Result {
-        try BrokerConfiguration(BrokerLayers(given: ["strom.tier": "file:///tier"]))
-    }
-
-    /// The settings that a rescaling needs.
-    static let rescalable = ["cleanup.policy": "compact", "strom.keys.partitioner": "murmur2"]
-
-    init(_ settings: [String: String], level: Int16 = SupportedFeature.newestClusterVersion) throws
-    {
-        world = try MemberWorld(configuration: Self.configuration.get()) {
-            $0.apply(.featureLevel(.init(name: SupportedFeature.clusterVersion, level: level)))
-        }
-        let topic = NewTopic(name: "orders", partitionCount: 2, configs: settings.map { ($0, $1) })
-        _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
-    }
-
-    func alter(_ settings: [String: String], of topic: String = "orders") throws {
-        let change = ResourceChange(.topic(topic), settings.map { ConfigChange($0, .set, $1) })
-        let results = try world.controller.incrementalAlterConfigs([change], now: world.now)
-        if let error = results.value[0].error { throw error }
-    }
-
-    func grow() throws {
-        let growth = Controller.Growth(name: "orders", count: 8)
-        let results = try world.controller.createPartitions([growth], now: world.now)
-        if let error = results.value[0].error { throw error }
-    }
-
-    func rescale(switches: Bool = false) throws {
-        let now = world.now
-        try world.controller.decide(now: now) { draft in
-            Result {
-                try draft.rescale("orders", to: 4)
-                guard switches, let topic = draft.image.topics["orders"] else { return }
-                draft.switchPartitions(of: topic, at: [0, 0], now: now)
-            }
-        }.value.get()
     }
 }
 
@@ -151,7 +104,7 @@ private struct FeatureTables {
         ) -> Row {
             let cell = { (feature: Feature) -> TopicWorld? in
                 let world = try make()
-                try world.alter(feature.settings, of: topic)
+                try world.alter(feature.settings, of: .topic(topic))
                 return world
             }
             return (name, cell)

@@ -9,7 +9,7 @@ import Testing
 @testable import ClusterMetadata
 @testable import ClusterFixtures
 
-@Suite struct DraftValidationTests {
+@Suite struct TopicRulesLevelsTests {
     private let setting = "confluent.key.schema.validation"
     private let feature = SupportedFeature.validationVersion
 

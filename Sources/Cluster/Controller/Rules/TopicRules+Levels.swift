@@ -1,0 +1,90 @@
+import ClusterMetadata
+package import Configuration
+
+/// A feature that the controller finalizes when the first topic uses it; nodes that lack it cannot join afterwards.
+package struct TopicFeature {
+    package let name: String
+    package let level: Int16
+    /// What has asked for it, for messages.
+    let cause: String
+    /// The level of `strom.cluster.version` that finalizing it needs.
+    let clusterLevel: Int16
+
+    /// Returns the features that a topic with these settings uses, with the lower levels first.
+    package static func all(of topic: TopicConfiguration) -> [TopicFeature] {
+        var all: [TopicFeature] = []
+        func add(_ name: String, level: Int16 = 1, for cause: String, from clusterLevel: Int16) {
+            all.append(
+                TopicFeature(name: name, level: level, cause: cause, clusterLevel: clusterLevel))
+        }
+        if PartitionBacking(topic.definition) == .wal {
+            add(SupportedFeature.disklessVersion, for: TopicSettings.disklessName, from: 2)
+        }
+        if topic.validation.isOn {
+            let part: String = topic.validation.checksValues ? "value" : "key"
+            add(
+                SupportedFeature.validationVersion, for: "confluent.\(part).schema.validation",
+                from: 1)
+        }
+        if topic.definition.lakeSettings != nil {
+            add(SupportedFeature.lakeVersion, for: TopicSettings.lakeName, from: 1)
+        }
+        if topic.tableShape?.isUpsert == true {
+            add(SupportedFeature.lakeVersion, level: 2, for: "an upsert table", from: 0)
+        }
+        return all
+    }
+}
+
+/// The rules that keep a setting out of a cluster in which a node of an earlier version would ignore it.
+extension TopicRules {
+    func checkLevels(_ change: Proposal) throws(SettingError) {
+        for feature in missingFeatures(of: change.topic, change.new) {
+            if let reason = draft.unsupported(
+                FeatureUpdate(feature.name, to: feature.level, .upgrade))
+            {
+                throw .conflict(
+                    [feature.cause],
+                    "\(feature.cause) needs a newer version of Strom on all nodes. \(reason)")
+            }
+            try draft.checkUpgraded(for: feature.cause, to: feature.clusterLevel)
+        }
+        for (name, value) in change.overrides.sorted(by: { $0.key < $1.key }) {
+            guard let row = TopicSettings.row(name), value.lowercased() != row.fallback else {
+                continue
+            }
+            try draft.checkUpgraded(for: name, to: row.clusterLevel)
+        }
+        if change.new.definition.index?.fields.contains(where: { $0.path[0] == "key" }) == true {
+            try draft.checkUpgraded(for: IndexedField.setting, to: 2)
+        }
+    }
+
+    /// Returns the features that must be finalized before a topic gets these settings.
+    func missingFeatures(of topic: String, _ settings: TopicConfiguration) -> [TopicFeature] {
+        TopicFeature.all(of: settings).filter { feature in
+            // An existing lake table keeps its shape, whatever the settings imply.
+            image.features[feature.name, default: 0] < feature.level
+                && (feature.level == 1 || fixedShape(of: topic) == nil)
+        }
+    }
+
+    /// Why the feature for validation cannot be downgraded; nil if no topic validates schemas.
+    var needOfValidation: String? {
+        image.topics.sortedNames.first { name in
+            let overrides: [String: String] = image.overrides(of: .topic(name))
+            return !overrides.isEmpty && resolve(overrides).validation.isOn
+        }.map { "The topic \($0) validates schemas." }
+    }
+}
+
+extension Draft {
+    /// Refuses a setting that would prevent a downgrade, or that nodes of the previous version would ignore.
+    func checkUpgraded(for setting: String, to level: Int16 = 1) throws(SettingError) {
+        guard image.clusterVersion < level else { return }
+        throw .conflict(
+            [setting],
+            "\(setting) needs `strom cluster upgrade`, after which no node can return to the previous version"
+        )
+    }
+}

@@ -1,0 +1,168 @@
+import ClusterMetadata
+import Configuration
+
+/// The rules that concern more than one setting of a topic; they include those of Kafka's `LogConfig.validate`.
+extension TopicRules {
+    /// Checks the settings of a new or an altered topic.
+    func check(_ change: Proposal) throws(SettingError) {
+        let new: TopicConfiguration = change.new
+        try checkOrder(
+            "min.compaction.lag.ms", new.minCompactionLagMs, "max.compaction.lag.ms",
+            new.maxCompactionLagMs, new.minCompactionLagMs <= new.maxCompactionLagMs)
+        try require(
+            new.validation.isOn || !new.validation.checksPayloads,
+            "strom.payload.validation=true needs confluent.value.schema.validation=true or confluent.key.schema.validation=true"
+        )
+        // Retention would remove rows without a change that says so.
+        try require(
+            !new.definition.keepsChanges || change.asksForCompaction,
+            "\(TopicSettings.changesName)=true needs cleanup.policy=compact on the topic, without delete"
+        )
+        try checkMerging(change)
+        try checkFixedKeys(change)
+        try checkDiskless(change)
+        try checkLakeSettings(change)
+        try checkTiering(change)
+        try checkShareState(change)
+        try checkLevels(change)
+        try checkLakeTable(change)
+        try draft.checkMemory(
+            for: change.overrides, "max.message.bytes",
+            present: (change.old ?? resolve([:])).maxMessageBytes)
+    }
+
+    func require(_ isMet: Bool, _ message: @autoclosure () -> String) throws(SettingError) {
+        if !isMet { throw .conflict([], message()) }
+    }
+
+    /// A merged table finds its old rows by the bytes of their keys, in the index of their partition.
+    private func checkMerging(_ change: Proposal) throws(SettingError) {
+        let name: String = TopicSettings.mergeName
+        let new: TopicDefinition = change.new.definition
+        try require(
+            change.old?.definition.isMerged ?? new.isMerged == new.isMerged,
+            "\(name) can be given only to a new topic, and never be removed")
+        guard new.isMerged else {
+            return try require(
+                new.deletes != .ignore,
+                "\(TopicSettings.deletesName)=ignore needs a topic that was created with \(name), such as \(name)=last"
+            )
+        }
+        guard new.role != .merged(nil) else {
+            throw .badValue(name, value: change.overrides[name], allowed: MergeEngine.forms)
+        }
+        try require(
+            change.asksForCompaction,
+            "\(name) needs cleanup.policy=compact on the topic, without delete")
+        try require(
+            change.overrides[IndexedField.setting]?.isEmpty == false,
+            "\(name) needs an index, such as \(IndexedField.setting)=key")
+        try require(
+            new.partitioning.isHash,
+            "\(name) needs \(TopicSettings.partitionerName)=murmur2, crc32 or fnv1a, or two producers could each build half a row"
+        )
+    }
+
+    /// The keys of a merged or rescaled topic are where its partitioner has put them.
+    private func checkFixedKeys(_ change: Proposal) throws(SettingError) {
+        guard let old = change.old?.definition else { return }
+        let name: String = TopicSettings.partitionerName
+        try require(
+            !change.changes(name) || !old.isMerged && old.state.scaling?.shownCount == nil,
+            "\(name) cannot change once a topic is merged or rescaled")
+        for name in ["cleanup.policy", TopicSettings.mirrorName]
+        where old.state.scaling?.attempt != nil {
+            try require(
+                !change.changes(name), "\(name) cannot change while the topic is being rescaled")
+        }
+    }
+
+    /// A topic keeps its kind of storage, and a diskless one needs the tier.
+    private func checkDiskless(_ change: Proposal) throws(SettingError) {
+        let name: String = TopicSettings.disklessName
+        let new: TopicConfiguration = change.new
+        try require(
+            change.old.map { PartitionBacking($0.definition) == change.backing } ?? true,
+            "\(name) cannot be changed after the topic was created. Create another topic, and copy the records"
+        )
+        guard change.backing == .wal else {
+            return try require(
+                new.definition.disklessRack == nil,
+                "\(TopicSettings.disklessRackName) needs \(name)=true")
+        }
+        let hindrance: String =
+            new.remoteStorageEnable ? "remote.log.copy.disable=true" : "remote.storage.enable=false"
+        try require(
+            new.copiesToTier,
+            "a diskless topic cannot have \(hindrance), because only the object store keeps its records"
+        )
+    }
+
+    private func checkTiering(_ change: Proposal) throws(SettingError) {
+        let new: TopicConfiguration = change.new
+        guard new.remoteStorageEnable else {
+            return try require(
+                change.old?.remoteStorageEnable != true || new.remoteLogDeleteOnDisable,
+                "remote.storage.enable=false needs remote.log.delete.on.disable=true. To keep the segments in the object "
+                    + "store, leave it true and set remote.log.copy.disable=true")
+        }
+        let name: String =
+            change.backing == .wal ? TopicSettings.disklessName : "remote.storage.enable"
+        let given: [String: String] = draft.configuration.layers.given
+        let hasStore: Bool = given["strom.tier"]?.isEmpty == false
+        try require(
+            hasStore || given["remote.log.storage.system.enable"]?.lowercased() == "true",
+            "\(name) needs an object store on the brokers: strom.tier=s3://BUCKET/PREFIX or strom.tier=file:///FOLDER"
+        )
+        try require(
+            !new.isCompacted || new.copiesToTier,
+            "remote.log.copy.disable=true needs cleanup.policy=delete, because a tiered topic is compacted in the object store"
+        )
+        // A local limit of -2 means the total one, and -1 means none.
+        func fits(_ local: Int64, _ whole: Int64) -> Bool {
+            local == -2 || whole == -1 || (local != -1 && local <= whole)
+        }
+        try checkOrder(
+            "local.retention.ms", new.localRetentionMs, "retention.ms", new.retentionMs,
+            fits(new.localRetentionMs, new.retention.milliseconds))
+        try checkOrder(
+            "local.retention.bytes", new.localRetentionBytes, "retention.bytes", new.retentionBytes,
+            fits(new.localRetentionBytes, new.retention.bytes))
+        if change.backing == .wal, change.old == nil,
+            let problem = hasStore
+                ? draft.configuration.diskless.storeProblem : "strom.tier is not set"
+        {
+            throw .conflict([name], "\(name) needs a suitable object store, but \(problem)")
+        }
+        // Coordinators load a partition with a disk from that disk alone.
+        try require(
+            !TopicName.isInternal(change.topic) || change.backing.loadsFromTier,
+            "the internal topic \(change.topic) cannot be tiered")
+    }
+
+    /// Retention or compaction would remove the positions of share groups.
+    private func checkShareState(_ change: Proposal) throws(SettingError) {
+        guard change.topic == TopicName.shareGroupState else { return }
+        let topic = InternalTopic.all(draft.configuration).first { $0.name == change.topic }
+        for (name, value) in topic?.cleanup ?? [] {
+            try require(
+                change.overrides[name] == value || !change.changes(name),
+                "\(change.topic) needs \(name)=\(value ?? ""): its coordinators delete old records")
+        }
+    }
+
+    private func checkOrder(
+        _ least: String, _ minValue: Int64, _ most: String, _ maxValue: Int64, _ isGood: Bool
+    ) throws(SettingError) {
+        try require(isGood, "\(least) (\(minValue)) must not be greater than \(most) (\(maxValue))")
+    }
+}
+
+extension TopicRules.Proposal {
+    var backing: PartitionBacking { PartitionBacking(new.definition) }
+
+    /// Whether the topic itself has `cleanup.policy=compact`, so that no change of the brokers' default can take it away.
+    fileprivate var asksForCompaction: Bool {
+        overrides["cleanup.policy"] != nil && new.cleanupPolicy == .compact
+    }
+}

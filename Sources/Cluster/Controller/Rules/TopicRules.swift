@@ -1,0 +1,162 @@
+package import ClusterMetadata
+import Configuration
+
+/// The one place that decides what may be done with a topic: creating, altering, growing, rescaling and deleting it.
+///
+/// This file has an entry for each of these. The rules for combining settings are in `TopicRules+Settings.swift`, those
+/// for lake tables in `TopicRules+Lake.swift`, and the feature levels that settings need in `TopicRules+Levels.swift`.
+/// docs/reference/topic-features.md shows the answers for each pair of features.
+///
+/// The controller does not see records. So the leaders check two more conditions of a rescaling while they copy; see
+/// `PlacementCheck`.
+struct TopicRules {
+    /// The settings that a topic is to have.
+    struct Proposal {
+        let topic: String
+        let overrides: [String: String]
+        /// The overrides that they replace; nil for a new topic.
+        let replaced: [String: String]?
+        let new: TopicConfiguration
+        let old: TopicConfiguration?
+
+        /// Whether an existing topic gets another value for a setting.
+        func changes(_ name: String) -> Bool {
+            replaced.map { $0[name] != overrides[name] } ?? false
+        }
+    }
+
+    let draft: Draft
+
+    /// The ends of so many parents fit into one override.
+    private static let maxParents: Int = 1500
+
+    var image: MetadataImage { draft.image }
+
+    /// Returns the overrides of a new topic, as they are stored.
+    func overrides(ofNew topic: String, _ configs: [(name: String, value: String?)])
+        throws(ClusterError) -> [String: String]
+    {
+        for (name, value) in configs {
+            if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
+        }
+        // The default is stored with the topic, which must keep its kind when the default changes.
+        var defaults: [(String, String?)] =
+            draft.configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
+        if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
+            defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
+        }
+        do throws(SettingError) {
+            let overrides: [String: String] = try TopicSettings.check(
+                Dictionary(defaults + configs.map { ($0.name, $0.value) }) { _, later in later })
+            try check(proposal(overrides, for: topic, replacing: nil))
+            return overrides
+        } catch {
+            throw .invalidConfig(error.message)
+        }
+    }
+
+    /// Throws unless an existing topic may get these overrides.
+    func checkAlteration(of topic: String, to overrides: [String: String]) throws(ClusterError) {
+        let present: [String: String] = image.overrides(of: .topic(topic))
+        let change: Proposal = proposal(overrides, for: topic, replacing: present)
+        do throws(SettingError) { try check(change) } catch { throw .invalidConfig(error.message) }
+        if let table = change.new.definition.mergeInput?.table,
+            Set(present.keys).union(overrides.keys).contains(where: {
+                change.changes($0) && !Draft.separateSettings.contains(where: $0.hasPrefix)
+            })
+        {
+            throw .policyViolation(
+                "The topic is the input of the merged table \(table), and has its settings. Change them there."
+            )
+        }
+        // A mirror takes no markers from this cluster's coordinators, so its open transactions would never be committed.
+        if change.new.definition.isMirror, change.old?.definition.isMirror == false {
+            throw .invalidConfig(
+                "Only a new topic can become a copy. Create it with strom.mirror=true.")
+        }
+    }
+
+    /// Throws unless a topic may get empty partitions, to which producers then send some of its keys.
+    func checkGrowth(of topic: TopicImage) throws(ClusterError) {
+        guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
+            throw .policyViolation("The schema registry needs _schemas to have one partition.")
+        }
+        try checkNotMerged(topic)
+        let hasFixedKeys: Bool = isOnlyCompacted(topic) && topic.definition.partitioning.isHash
+        guard !topic.definition.keepsChanges, !hasFixedKeys, topic.scaling?.shownCount == nil else {
+            throw .policyViolation(
+                "With more partitions, keys would move away from their old rows. `strom topic rescale` moves the rows too."
+            )
+        }
+    }
+
+    /// Throws unless a topic may be rescaled to so many partitions, which moves the rows of its keys there.
+    func checkRescaling(of topic: TopicImage, to count: Int) throws(ClusterError) {
+        try checkNotMerged(topic)
+        let definition: TopicDefinition = topic.definition
+        let present: Int = topic.shownCount
+        let obstacle: String? =
+            if image.clusterVersion < 3 {
+                "Rescaling needs `strom cluster upgrade`, after which no node can return to the previous version."
+            } else if let attempt = topic.scaling?.attempt {
+                "The topic is being rescaled to \(attempt.children.upperBound) partitions. Wait for that, or cancel it."
+            } else if topic.isInternal || topic.name == SchemasTopic.name {
+                "The brokers' own topics cannot be rescaled."
+            } else if definition.isMirror {
+                "A mirror has the partitions of its source. Finish it first."
+            } else if !isOnlyCompacted(topic) {
+                "Rescaling needs cleanup.policy=compact without delete, because it copies each key's row from the log."
+            } else if !definition.partitioning.isHash {
+                "Rescaling must know where each key belongs. Set \(TopicSettings.partitionerName) to the producers' hash: murmur2, crc32 or fnv1a."
+            } else if !definition.state.divergedKeys.isEmpty {
+                "The \(definition.state.divergedKeys.problem(of: topic.name)). Run `strom topic repair-keys \(topic.name)` first."
+            } else if count <= present || !count.isMultiple(of: present) {
+                "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
+            } else if present > Self.maxParents {
+                "A topic with more than \(Self.maxParents) partitions cannot be rescaled."
+            } else {
+                nil
+            }
+        if let obstacle { throw .policyViolation(obstacle) }
+    }
+
+    private func checkNotMerged(_ topic: TopicImage) throws(ClusterError) {
+        guard topic.definition.role != .plain else { return }
+        throw .policyViolation(
+            "A merged table and its input keep their number of partitions, because each row has the offset of its change."
+        )
+    }
+
+    private func isOnlyCompacted(_ topic: TopicImage) -> Bool {
+        resolve(image.overrides(of: .topic(topic.name))).cleanupPolicy == .compact
+    }
+
+    /// Returns the settings of a topic with these overrides, by the controller's own defaults.
+    func resolve(_ overrides: [String: String]) -> TopicConfiguration {
+        TopicConfiguration(overrides: overrides, broker: draft.brokerLayers)
+    }
+
+    private func proposal(
+        _ overrides: [String: String], for topic: String, replacing present: [String: String]?
+    ) -> Proposal {
+        Proposal(
+            topic: topic, overrides: overrides, replaced: present, new: resolve(overrides),
+            old: present.map(resolve))
+    }
+}
+
+extension Draft {
+    var rules: TopicRules { TopicRules(draft: self) }
+}
+
+extension MetadataImage {
+    /// Returns the refusal to delete a topic; nil if the topic is not protected.
+    package func protection(ofTopic topic: String) -> ClusterError? {
+        // An input has the settings of its merged table, which is where they are changed.
+        let name: String = mergedTable(of: topic) ?? topic
+        guard definition(of: name).isProtected else { return nil }
+        return .policyViolation(
+            "The topic \(name) is protected against deletion. To delete it, first run "
+                + "`strom config delete --topic \(name) \(TopicSettings.protectionName)`.")
+    }
+}
