@@ -162,7 +162,7 @@ package final class BrokerCore: Sendable {
     /// How many replicas of this broker are not in their in-sync sets.
     package var replicasOutOfSync: Int {
         image.topics.all.reduce(0) { count, topic in
-            count + topic.partitions.count { $0.isOutOfSync(nodeID) }
+            count + topic.allPartitions.count { $0.isOutOfSync(nodeID) }
         }
     }
 

@@ -110,7 +110,7 @@ extension Draft {
         _ elections: (TopicImage) -> LeaderElection
     ) -> ErrorCode {
         guard let topic = image.topics[id] else { return .unknownTopicId }
-        guard let before = topic.partition(index) else { return .unknownTopicOrPartition }
+        guard let before = topic.anyPartition(index) else { return .unknownTopicOrPartition }
         guard before.replicas.contains(broker) else { return .notLeaderOrFollower }
         guard before.directory(on: broker) != directory else { return .none }
         var wanted = before.with(directory, on: broker)

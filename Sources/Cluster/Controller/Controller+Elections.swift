@@ -54,7 +54,7 @@ extension Controller {
 extension Draft {
     fileprivate var allPartitions: [TopicPartition] {
         image.topics.all.sorted { $0.name < $1.name }.flatMap { topic in
-            topic.partitions.indices.map { index in
+            topic.allPartitions.indices.map { index in
                 TopicPartition(
                     topic: topic.name, partition: PartitionIndex(rawValue: Int32(index)))
             }

@@ -56,7 +56,7 @@ extension Draft {
         _ elections: (TopicImage) -> LeaderElection
     ) -> Answer {
         let index = wanted.partitionIndex
-        guard let before = topic.partition(index) else {
+        guard let before = topic.anyPartition(index) else {
             return Answer(index, .unknownTopicOrPartition)
         }
         if let pointer = wanted.tierPointer {
@@ -64,7 +64,7 @@ extension Draft {
                 wanted.complaint(aboutEpochsOf: before, ledBy: leader)
                 ?? setTier(pointer, of: index, in: topic, from: before)
             return error.map { Answer(index, $0) }
-                ?? Answer(index, image.topics[topic.id]?.partition(index) ?? before)
+                ?? Answer(index, image.topics[topic.id]?.anyPartition(index) ?? before)
         }
         if let error = wanted.complaint(about: before, ledBy: leader) {
             return Answer(index, error)
@@ -88,7 +88,7 @@ extension Draft {
         }
         // The broker that asks may have resigned, or the end of a reassignment may take the lead from it.
         guard next.leader == leader else { return Answer(index, .newLeaderElected) }
-        return Answer(index, image.topics[topic.id]?.partition(index) ?? next)
+        return Answer(index, image.topics[topic.id]?.anyPartition(index) ?? next)
     }
 }
 

@@ -91,7 +91,7 @@ extension Draft {
         guard present?.id == image.lakeTables[id]?.id,
             pointer.version == (present?.pointer.version ?? 0) + 1
         else { throw .invalidUpdateVersion("The table has another commit since.") }
-        guard pointer.positions.count <= topic.partitions.count else {
+        guard pointer.positions.count <= topic.allPartitions.count else {
             throw .invalidRequest("The commit has more partitions than the topic.")
         }
         guard rules.allows(pointer.shape, for: topic) else {

@@ -83,7 +83,8 @@ extension Draft {
         in key: PartitionKey, _ logs: ReportedLogs, _ elections: (TopicImage) -> LeaderElection,
         isOverdue: Bool
     ) -> PartitionChangeRecord? {
-        guard let topic = image.topics[key.topic], let partition = topic.partition(key.partition),
+        guard let topic = image.topics[key.topic],
+            let partition = topic.anyPartition(key.partition),
             !partition.hasLeader, !partition.formerMembers.isEmpty
         else { return nil }
         let election = elections(topic)
@@ -142,6 +143,6 @@ extension Draft {
 extension MetadataImage {
     /// A partition, if it exists.
     func partition(_ key: PartitionKey) -> PartitionImage? {
-        topics[key.topic]?.partition(key.partition)
+        topics[key.topic]?.anyPartition(key.partition)
     }
 }

@@ -59,7 +59,7 @@ extension Draft {
         guard let topic = image.topics[growth.name] else {
             throw .unknownTopic(name: growth.name)
         }
-        _ = try addedPartitions(growth, to: topic.shown)
+        _ = try addedPartitions(growth, to: topic)
         try rules.checkGrowth(of: topic)
         let replicas: [[Int32]] = try replicas(for: growth, of: topic)
         addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)

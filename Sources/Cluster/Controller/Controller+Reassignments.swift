@@ -90,7 +90,7 @@ extension Draft {
         _ partition: TopicPartition
     ) throws(ClusterError) -> (TopicImage, PartitionImage) {
         guard let topic = image.topics[partition.topic],
-            let image = topic.partition(partition.partition.rawValue)
+            let image = topic.anyPartition(partition.partition.rawValue)
         else { throw .unknownTopic(name: nil) }
         return (topic, image)
     }

@@ -16,7 +16,7 @@ extension Controller {
         guard !isDeclared, !image.isMigrating else { return }
         let epoch = DeclaredRestore.epoch(after: image, now: now)
         var rest = image.topics.all.sorted { $0.id < $1.id }.flatMap { topic in
-            topic.partitions.indices.map { PartitionKey(topic: topic.id, partition: Int32($0)) }
+            topic.allPartitions.indices.map { PartitionKey(topic: topic.id, partition: Int32($0)) }
         }[...]
         _ = try decideInPieces(now: now) { draft in
             draft.endOpenTransaction()

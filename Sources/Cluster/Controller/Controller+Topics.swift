@@ -127,7 +127,7 @@ extension Draft {
         let id: Uuid = addTopic(topic.name, overrides, on: replicas, areChosen: areChosen)
         if isMerged {
             // On the same brokers, the changes are merged without a way over the network.
-            let hosts: [[Int32]] = image.topics[id]?.partitions.map(\.replicas) ?? replicas
+            let hosts: [[Int32]] = image.topics[id]?.allPartitions.map(\.replicas) ?? replicas
             _ = addTopic(
                 input, Self.overrides(ofInputOf: topic.name, overrides), on: hosts, areChosen: true)
         }
@@ -320,7 +320,7 @@ extension Draft {
     /// Why no more may be deleted now, if so.
     private mutating func refusal(toDelete topic: TopicImage?) -> ClusterError? {
         do throws(ClusterError) {
-            try allowance.take(topic?.partitions.count ?? 0)
+            try allowance.take(topic?.allPartitions.count ?? 0)
             return nil
         } catch {
             return error

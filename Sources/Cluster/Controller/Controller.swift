@@ -245,7 +245,7 @@ package struct Draft {
 
     private func partition(changedBy record: MetadataRecord) -> PartitionImage? {
         guard case .partitionChange(let change) = record else { return nil }
-        return image.topics[change.topicId]?.partition(change.partitionId)
+        return image.topics[change.topicId]?.anyPartition(change.partitionId)
     }
 
     /// An identifier that no topic has.

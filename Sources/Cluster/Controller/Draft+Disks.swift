@@ -15,8 +15,8 @@ extension Draft {
         let elections = elections(without: id)
         for topic in topics(troubledBy: report) {
             let election = elections(topic)
-            for (index, partition) in topic.partitions.enumerated() where partition.isr.contains(id)
-            {
+            for (index, partition) in topic.allPartitions.enumerated()
+            where partition.isr.contains(id) {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
                 guard report.cannotStore(key, partition, on: broker) else { continue }
                 let able = partition.isr.filter { canTakeOver(key, partition, on: $0) }

@@ -74,7 +74,7 @@ extension Draft {
             ? image.topics.all.sorted { $0.id < $1.id }
             : image.topics[resource.name].map { [$0] } ?? []
         let changes = topics.flatMap { topic in
-            topic.partitions.enumerated().compactMap { index, partition in
+            topic.allPartitions.enumerated().compactMap { index, partition in
                 guard !partition.isr.isEmpty, !partition.eligibleLeaderReplicas.isEmpty else {
                     return nil as PartitionChangeRecord?
                 }

@@ -115,7 +115,7 @@ extension Draft {
 
     /// Whether a broker leads a partition.
     func leadsSomething(_ broker: Int32) -> Bool {
-        image.topics.all.contains { topic in topic.partitions.contains { $0.leader == broker } }
+        image.topics.all.contains { topic in topic.allPartitions.contains { $0.leader == broker } }
     }
 
     /// Returns a function that builds a topic's election rules; the broker `absent` cannot be elected.
@@ -181,7 +181,7 @@ extension Draft {
         for topic in image.topics.all.sorted(by: { $0.id < $1.id }) where topic.backing.hasElections
         {
             let election = elections(topic)
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
                 guard let next = change(key, partition, election),
                     let record = PartitionChangeRecord(

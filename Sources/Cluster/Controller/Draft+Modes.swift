@@ -41,7 +41,7 @@ extension Draft {
     ///
     /// The hidden children of a rescaling do not count: they have only copies, and begin again on the brokers that stay.
     func holdsSomething(_ broker: Int32) -> Bool {
-        image.topics.all.contains { $0.shown.partitions.contains { $0.replicas.contains(broker) } }
+        image.topics.all.contains { $0.partitions.contains { $0.replicas.contains(broker) } }
     }
 
     /// Bars a node's data directories from the cluster, and deletes its configs so that no new node inherits them.

@@ -29,8 +29,10 @@ extension Draft {
     package mutating func cancelRescaling(of topic: TopicImage) {
         guard let attempt = topic.scaling?.attempt else { return }
         // A broker that is away keeps the files of a child, which must not pass for those of a later one.
-        let last: Int32? = attempt.children.compactMap { topic.partition($0)?.leaderEpoch.rawValue }
-            .max()
+        let last: Int32? = attempt.children.compactMap {
+            topic.anyPartition($0)?.leaderEpoch.rawValue
+        }
+        .max()
         set(.attempt(nil), of: topic)
         set(.firstEpoch((last ?? 0) + 1), of: topic)
     }
@@ -57,5 +59,5 @@ extension Draft {
 
 extension TopicImage {
     /// The sum of the counts of losses of the partitions that clients see.
-    package var lossCount: Int64 { shown.partitions.reduce(0) { $0 + Int64($1.lossCount) } }
+    package var lossCount: Int64 { partitions.reduce(0) { $0 + Int64($1.lossCount) } }
 }

@@ -60,7 +60,7 @@ extension Draft {
         switch PartitionBacking(topic.definition) {
         case .replicas:
             for (number, brokers) in replicas.enumerated() {
-                addPartition(Int32(topic.partitions.count + number), of: id, on: brokers)
+                addPartition(Int32(topic.allPartitions.count + number), of: id, on: brokers)
             }
         case .wal: addDisklessPartitions(on: replicas, areChosen: areChosen, to: topic)
         }

@@ -50,7 +50,7 @@ package struct DeclaredRestore: Sendable, Equatable {
     package static func epoch(after topics: [TopicImage], now: Timestamp) -> LeaderEpoch {
         var highest = LeaderEpoch.none
         for topic in topics {
-            for partition in topic.partitions { highest = max(highest, partition.leaderEpoch) }
+            for partition in topic.allPartitions { highest = max(highest, partition.leaderEpoch) }
         }
         let seconds = min(now.rawValue / 1000 - firstSecond, Int64(Int32.max / 2))
         return LeaderEpoch(

@@ -29,7 +29,7 @@ package final class ShareCoordinator: Coordinator {
         var call = call
         // The leader must know whether the state was set before or after a loss.
         if call.kind == .initialize,
-            let read = image.topics[call.key.topicID]?.partition(call.key.partition),
+            let read = image.topics[call.key.topicID]?.anyPartition(call.key.partition),
             image.countsLosses || read.uncleanEpoch != .none
         {
             if image.countsLosses { call.state.lossCount = read.lossCount }

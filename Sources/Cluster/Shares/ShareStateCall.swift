@@ -80,6 +80,6 @@ extension SharePartitionKey: LosslessStringConvertible {
 
     /// Whether the image has the partition.
     package func exists(in image: MetadataImage) -> Bool {
-        image.topics[topicID]?.partition(partition) != nil
+        image.topics[topicID]?.anyPartition(partition) != nil
     }
 }

@@ -71,7 +71,7 @@ extension MetricsPage {
         _ image: MetadataImage, isController: Bool, _ health: PartitionHealth
     ) {
         let fenced = image.brokers.values.count { $0.isFenced }
-        let partitions = image.topics.all.reduce(0) { $0 + $1.partitions.count }
+        let partitions = image.topics.all.reduce(0) { $0 + $1.allPartitions.count }
         for (metric, value) in [
             (KafkaMetrics.underReplicated, health.underReplicated),
             (KafkaMetrics.underMinInSync, health.underMinInSync),

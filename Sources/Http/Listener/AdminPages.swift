@@ -85,7 +85,7 @@ package struct AdminPages: Sendable {
         let image = broker.image
         let live = Set(image.brokers.values.filter { !$0.isFenced }.map { $0.id })
         let silent = broker.replication.silentLeaders
-        let partitions = image.topics.all.lazy.flatMap { $0.partitions }
+        let partitions = image.topics.all.lazy.flatMap { $0.allPartitions }
         return catchUp.withLock { $0.awaitedReplicas(of: partitions, live: live, silent: silent) }
     }
 

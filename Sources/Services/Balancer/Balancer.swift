@@ -146,7 +146,8 @@ struct Balancer: Sendable {
                 on: state.staying, bytes: Int64(load.peakBytes))
             partition.traffic = load.traffic
             partition.isFixed =
-                size < 0 || image.definition(of: topic).isPinned || !state.isWhole(without: queue.dead)
+                size < 0 || image.definition(of: topic).isPinned
+                || !state.isWhole(without: queue.dead)
                 || state.isMoving && !own.isRunning(key, state)
             history.restrict(&partition, of: key)
             keys.append(key)
@@ -209,7 +210,7 @@ struct Balancer: Sendable {
 
     private static func whyReplicasStay(on node: Int32, in image: MetadataImage) -> String {
         let isPinned = image.pinnedTopics.contains { id in
-            image.topics[id]?.partitions.contains { $0.replicas.contains(node) } == true
+            image.topics[id]?.allPartitions.contains { $0.replicas.contains(node) } == true
         }
         return isPinned
             ? "has replicas of a topic with \(BalanceConfiguration.pinSetting)"

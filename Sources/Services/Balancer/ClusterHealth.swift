@@ -108,7 +108,7 @@ extension MetadataImage {
     func forEachPartition(_ body: (_ topic: String, PartitionKey, PartitionImage) -> Void) {
         for name in topics.sortedNames {
             guard let topic = topics[name] else { continue }
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 body(name, PartitionKey(topic: topic.id, partition: Int32(index)), partition)
             }
         }

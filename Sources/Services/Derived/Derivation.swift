@@ -39,13 +39,13 @@ struct Derivation {
     }
 
     var partitions: [Partition] {
-        (attempt?.children ?? 0..<Int32(topic.partitions.count)).compactMap(partition)
+        (attempt?.children ?? 0..<Int32(topic.allPartitions.count)).compactMap(partition)
     }
 
     func partition(_ index: Int32) -> Partition? {
         let sourceIndex: Int32 = attempt.map { index % $0.children.lowerBound } ?? index
-        guard attempt?.children.contains(index) ?? true, let own = topic.partition(index),
-            let source = source.partition(sourceIndex)
+        guard attempt?.children.contains(index) ?? true, let own = topic.anyPartition(index),
+            let source = source.anyPartition(sourceIndex)
         else { return nil }
         return Partition(index: index, own: own, sourceIndex: sourceIndex, source: source)
     }

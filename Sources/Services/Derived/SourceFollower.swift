@@ -223,8 +223,9 @@ final class SourceFollower {
             try await merger.merge(page, with: oldRows, into: &batches, &merged)
         }
         // Once the input has another leader, the table may have reported the end at which it has stopped.
-        let source: PartitionImage? = runner.broker.image.topics[derivation.source.id]?.partition(
-            partition.sourceIndex)
+        let source: PartitionImage? = runner.broker.image.topics[derivation.source.id]?
+            .anyPartition(
+                partition.sourceIndex)
         guard source?.leaderEpoch == partition.source.leaderEpoch,
             try log.append(batches, merged.rows, now: runner.broker.wallTime)
         else { return }

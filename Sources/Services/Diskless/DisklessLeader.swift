@@ -193,7 +193,7 @@ final class DisklessLeader: @unchecked Sendable {
             writer.enqueue(partition)
         }
         for (key, partition) in writer.partitions {
-            guard let state = image.topics[key.topic]?.partition(key.partition),
+            guard let state = image.topics[key.topic]?.anyPartition(key.partition),
                 state.leaderEpoch == partition.epoch
             else {
                 writer.partitions.removeValue(forKey: key)?.resign(confirmedEnd: 0)
@@ -255,7 +255,7 @@ final class DisklessLeader: @unchecked Sendable {
             if case .resigned(let objects) = partition.stage {
                 report.resignations.append(.init(of: partition, naming: objects))
             } else if partition.stage == .leading, let replayed = partition.replayed,
-                let state = image.topics[key.topic]?.partition(key.partition),
+                let state = image.topics[key.topic]?.anyPartition(key.partition),
                 state.diskless?.spans.isEmpty == false, replayed.isCovered(by: state.tier)
             {
                 // The replayed records are not in this WAL, so their spans must stay until the tier has them (ZD2).

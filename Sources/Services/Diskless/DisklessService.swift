@@ -105,7 +105,7 @@ package final class DisklessService: Service {
         let now: Instant = context.clock()
         var queue: [LedPartition] = broker.replicas.all.compactMap { replica in
             let key: PartitionKey = PartitionKey(replica)
-            return image.topics[key.topic]?.partition(key.partition).flatMap {
+            return image.topics[key.topic]?.anyPartition(key.partition).flatMap {
                 $0.diskless?.wal == wal ? LedPartition(replica, $0, at: now) : nil
             }
         }

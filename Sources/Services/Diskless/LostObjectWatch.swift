@@ -62,7 +62,7 @@ final class LostObjectWatch: @unchecked Sendable {
     private func losses(in image: MetadataImage) -> [String: Loss] {
         var losses: [String: Loss] = [:]
         for topic in image.disklessTopics {
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 guard let object = partition.diskless?.lostObject,
                     let span = partition.diskless?.spans.first(where: { $0.epoch == object.epoch })
                 else { continue }

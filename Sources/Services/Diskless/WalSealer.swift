@@ -166,7 +166,7 @@ final class WalSealer: @unchecked Sendable {
     private func noteHandovers(in image: MetadataImage, at now: Instant) {
         let known = exchange(&handovers, with: [:])
         for topic in image.disklessTopics {
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 guard let state = partition.diskless, state.successor != nil, partition.hasLeader
                 else { continue }
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
@@ -185,7 +185,8 @@ final class WalSealer: @unchecked Sendable {
         let now: Instant = context.runner.now
         let overdue: [Uuid] = handovers.filter { key, handover in
             now.milliseconds(since: handover.since) >= Self.maxQuietMs - Self.graceMs
-                && image.topics[key.topic]?.partition(key.partition)?.leaderEpoch == handover.epoch
+                && image.topics[key.topic]?.anyPartition(key.partition)?.leaderEpoch
+                    == handover.epoch
         }.map(\.value.wal)
         let open: [WalImage] = image.sortedWals.filter(\.isOpen)
         let failing: Set<Uuid> = controller.failingWriters

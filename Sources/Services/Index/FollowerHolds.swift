@@ -29,7 +29,7 @@ final class FollowerHolds: Sendable {
     /// Asks the leader not to compact from an offset on, unless it was asked a moment ago.
     func renew(_ key: PartitionKey, from offset: Offset, on broker: BrokerCore) {
         guard let topic = broker.image.topics[key.topic],
-            let partition = topic.partition(key.partition),
+            let partition = topic.anyPartition(key.partition),
             partition.hasLeader, partition.leader != broker.nodeID
         else { return }
         let now: Instant = broker.clock()
@@ -52,7 +52,7 @@ final class FollowerHolds: Sendable {
     func note(_ request: LookUpKeysRequest, on broker: BrokerCore) {
         guard let topic = broker.image.topics[request.topic],
             let partition = request.partitions.first,
-            topic.partition(partition) != nil
+            topic.anyPartition(partition) != nil
         else { return }
         let now: Instant = broker.clock()
         let hold: Hold = Hold(

@@ -1,3 +1,4 @@
+import Configuration
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -61,7 +62,7 @@ final class IndexContext: Sendable {
         let image: MetadataImage = broker.image
         let unfinished: [TopicImage] = image.topics.all.filter { topic in
             topic.definition.index != nil
-                && (0..<Int32(topic.shownCount)).contains {
+                && (0..<Int32(topic.partitions.count)).contains {
                     isUnfinished($0, of: topic, on: broker)
                 }
         }

@@ -72,7 +72,7 @@ package final class KeyWatch: Sendable {
     ) rethrows -> (forms: KeyForms, isComplete: Bool) {
         let now: Instant = .now()
         let known: WatchedTopic = update(topic.id) { known in
-            known.follow(partitionCount: topic.shownCount)
+            known.follow(partitionCount: topic.partitions.count)
             return known
         }
         if known.forms.isEmpty
@@ -173,7 +173,8 @@ package final class KeyWatch: Sendable {
         let diverged: DivergedKeys = known.diverged(configuration)
         // Without a record in the metadata, only this broker knows of its census.
         let isOwn: Bool =
-            topic.partition(0)?.leader == broker.nodeID || configuration.definition.state.divergedKeys.isEmpty
+            topic.partition(0)?.leader == broker.nodeID
+            || configuration.definition.state.divergedKeys.isEmpty
         guard configuration.isKeyed else {
             if !configuration.definition.state.divergedKeys.isEmpty, isOwn {
                 broker.report(DivergedKeys(), of: topic.name)
@@ -222,4 +223,3 @@ package final class KeyWatch: Sendable {
         queue.stop(waitingMs: 250)
     }
 }
-

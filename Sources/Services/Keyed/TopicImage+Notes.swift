@@ -4,7 +4,7 @@ package import Fields
 extension TopicImage {
     /// Returns empty notes for the keys of a partition; nil for a child that is still hidden.
     package func newNotes(_ partition: Int32) -> KeyNotes? {
-        guard partition < shownCount else { return nil }
-        return KeyNotes(partition: partition, of: shownCount, only: placement(of: partition))
+        guard partition < partitions.count else { return nil }
+        return KeyNotes(partition: partition, of: partitions.count, only: placement(of: partition))
     }
 }

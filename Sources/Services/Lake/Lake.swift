@@ -150,7 +150,7 @@ final class Lake: Sendable {
     func askLeaders(
         _ request: AskLakeRequest, about partitions: [PartitionRequest], of topic: TopicImage
     ) async throws -> [LeaderAnswer] {
-        let shares = Dictionary(grouping: partitions) { topic.partition($0.index)?.leader ?? -1 }
+        let shares = Dictionary(grouping: partitions) { topic.anyPartition($0.index)?.leader ?? -1 }
         let requests = shares.sorted { $0.key < $1.key }.map { node, share in
             var request = request
             request.topicId = topic.id
@@ -166,7 +166,7 @@ final class Lake: Sendable {
     func listOffsets(of topic: TopicImage, from pointer: LakeTable.Pointer?) async throws
         -> [PartitionReport]
     {
-        let partitions = (0..<Int32(topic.shownCount)).map {
+        let partitions = (0..<Int32(topic.partitions.count)).map {
             PartitionRequest($0, of: topic, from: pointer?.position($0) ?? LakeTable.Position())
         }
         let request = AskLakeRequest(.listOffsets, timeoutMs: Self.quickTimeoutMs)
@@ -230,7 +230,7 @@ extension PartitionRequest {
         self.init()
         self.index = index
         endOffset = end
-        leaderEpoch = topic.partition(index)?.leaderEpoch.rawValue ?? 0
+        leaderEpoch = topic.anyPartition(index)?.leaderEpoch.rawValue ?? 0
         nextOffset = position.nextOffset.rawValue
         lastEpoch = position.lastEpoch.rawValue
         epochEnds = position.epochEnds

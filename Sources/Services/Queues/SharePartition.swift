@@ -41,7 +41,7 @@ package final class SharePartition: Sendable {
         self.key = key
         self.replica = replica
         let uncleanEpoch: LeaderEpoch =
-            broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch ?? .none
+            broker.image.topics[key.topicID]?.anyPartition(key.partition)?.uncleanEpoch ?? .none
         self.broker = broker
         self.context = context
         let status = replica.status

@@ -64,8 +64,8 @@ final class FinalOrphans {
         guard let topic = image.topics[name.topicID] else {
             return restored.topics[name.topicID] == nil
         }
-        guard let pointer = topic.partition(name.partition.rawValue)?.tier,
-            let cataloged = restored.topics[topic.id]?.partition(name.partition.rawValue)?.tier,
+        guard let pointer = topic.anyPartition(name.partition.rawValue)?.tier,
+            let cataloged = restored.topics[topic.id]?.anyPartition(name.partition.rawValue)?.tier,
             base < min(pointer.startOffset, cataloged.startOffset)
         else { return false }
         // An upload that is not committed yet can begin before the start too. That of a round is newer than the manifest,

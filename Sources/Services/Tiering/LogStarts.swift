@@ -23,7 +23,7 @@ final class LogStarts: Sendable {
         var questions = LeaderStarts<TierFolder>()
         for folder in folders {
             guard let topic = topics[folder.topicID],
-                let image = topic.partition(folder.partition.rawValue), image.hasLeader
+                let image = topic.anyPartition(folder.partition.rawValue), image.hasLeader
             else { continue }
             if image.leader == broker.nodeID {
                 let status = broker.replica(of: topic.id, folder.partition.rawValue)?.status

@@ -133,7 +133,7 @@ extension MetadataImage {
     ) -> (topic: String, folder: TierFolder, pointer: TierPointer)? {
         guard let name = tierName, let object = TierObjectName(key),
             let topic = topics[object.topicID],
-            let pointer = topic.partition(object.partition.rawValue)?.tier
+            let pointer = topic.anyPartition(object.partition.rawValue)?.tier
         else { return nil }
         let folder = TierFolder(cluster: name, topicID: topic.id, partition: object.partition)
         return (topic.name, folder, pointer)

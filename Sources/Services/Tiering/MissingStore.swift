@@ -36,6 +36,6 @@ extension MetadataImage {
     /// Whether the object store has records of any partition.
     fileprivate var hasTieredPartitions: Bool {
         tierName != nil
-            && topics.all.contains { $0.isDiskless || $0.partitions.contains { $0.tier != nil } }
+            && topics.all.contains { $0.isDiskless || $0.allPartitions.contains { $0.tier != nil } }
     }
 }

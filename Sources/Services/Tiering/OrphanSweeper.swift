@@ -154,7 +154,7 @@ final class OrphanSweeper: Sendable {
         }
         for (folder, keys) in partitions.sorted(by: { $0.value[0] < $1.value[0] }) {
             let topic = image.topics[folder.topicID]
-            let partition = topic?.partition(folder.partition.rawValue)
+            let partition = topic?.anyPartition(folder.partition.rawValue)
             if let pointer = partition?.tier {
                 let log = tier.log(of: folder.topicID, folder.partition, in: name)
                 used.formUnion(log.references(to: keys, from: pointer))

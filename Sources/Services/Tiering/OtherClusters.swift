@@ -67,7 +67,9 @@ final class OtherClusters {
         to keys: [String], from folder: TierFolder
     ) throws(ObjectStoreError) -> [String] {
         guard let image = try image(of: folder.cluster) else { return keys }
-        guard let pointer = image.topics[folder.topicID]?.partition(folder.partition.rawValue)?.tier
+        guard
+            let pointer = image.topics[folder.topicID]?.anyPartition(folder.partition.rawValue)?
+                .tier
         else { return [] }
         return TierObjects(in: folder, of: store).references(to: keys, from: pointer)
     }

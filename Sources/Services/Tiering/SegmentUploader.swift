@@ -135,7 +135,7 @@ extension MetadataImage {
         var found: [(TierFolder, TierPointer)] = []
         for topic in topics.all where found.count < count {
             let limit = min(found.count + 4, count)
-            for (number, partition) in topic.partitions.enumerated() where found.count < limit {
+            for (number, partition) in topic.allPartitions.enumerated() where found.count < limit {
                 guard let pointer = partition.tier else { continue }
                 let index = PartitionIndex(rawValue: Int32(number))
                 found.append(

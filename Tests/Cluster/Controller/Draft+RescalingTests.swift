@@ -27,6 +27,13 @@ import Testing
         try #require(results.value[0].error == nil)
     }
 
+    @Test func `children are hidden unless the caller asks for all partitions`() throws {
+        let topic = try #require(world.image.topics["t"])
+        #expect([topic.partitions.count, topic.allPartitions.count] == [1, 4])
+        #expect(topic.partition(3) == nil)
+        #expect(topic.anyPartition(3) != nil)
+    }
+
     @Test func `hidden children do not keep a broker from being decommissioned`() throws {
         _ = try world.controller.unregister(2, observed: [], now: world.now)
         #expect(world.image.decommissionedNodes == [2])

@@ -131,6 +131,6 @@ final class MemberWorld {
 
     /// The leader of each partition.
     func leaders(_ name: String) -> [Int32] {
-        image.topics[name]?.partitions.map(\.leader) ?? []
+        image.topics[name]?.allPartitions.map(\.leader) ?? []
     }
 }

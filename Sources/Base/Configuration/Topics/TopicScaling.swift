@@ -50,7 +50,6 @@ package final class TopicScaling: Sendable, Equatable {
             self.ends = ends
         }
 
-
         /// The value of its override.
         package var text: String {
             ([Int64(firstEpoch), timeMs] + ends).map(String.init).joined(separator: " ")
@@ -86,7 +85,8 @@ package final class TopicScaling: Sendable, Equatable {
     }
 
     private static func step(named name: String, _ text: String) -> Step? {
-        guard name.hasPrefix(TopicState.stepPrefix), let to = Int32(name.dropFirst(TopicState.stepPrefix.count)),
+        guard name.hasPrefix(TopicState.stepPrefix),
+            let to = Int32(name.dropFirst(TopicState.stepPrefix.count)),
             case let numbers = text.split(separator: " ").compactMap({ Int64($0) }),
             numbers.count > 2, numbers.count - 2 < to
         else { return nil }
@@ -96,7 +96,7 @@ package final class TopicScaling: Sendable, Equatable {
     }
 
     /// How many partitions clients see; nil if those are all.
-    package var shownCount: Int32? {
+    package var visibleCount: Int32? {
         attempt?.children.lowerBound ?? steps.last?.children.upperBound
     }
 

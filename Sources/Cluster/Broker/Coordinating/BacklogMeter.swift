@@ -134,7 +134,7 @@ package final class BacklogMeter: Sendable {
         rows.reserveCapacity(committed.count)
         for (group, topics) in offsets.sorted(by: { $0.key < $1.key }) {
             for (topic, committed) in topics.sorted(by: { $0.key < $1.key }) {
-                for index in 0..<Int32(image.topics[topic]?.shownCount ?? 0) {
+                for index in 0..<Int32(image.topics[topic]?.partitions.count ?? 0) {
                     let position = Backlog.Position(
                         topic: topic, partition: index, offset: committed[index])
                     rows.append(GroupBacklog(group: group, position: position))
@@ -148,7 +148,7 @@ package final class BacklogMeter: Sendable {
         .Position: Backlog]
     {
         var byLeader = Dictionary(grouping: positions) {
-            image.topics[$0.topic]?.partitions.leader(of: $0.partition) ?? -1
+            image.topics[$0.topic]?.allPartitions.leader(of: $0.partition) ?? -1
         }
         let own = byLeader.removeValue(forKey: core.nodeID) ?? []
         let requests = byLeader.flatMap { leader, led in

@@ -17,7 +17,7 @@ struct ClusterMarkerSender: MarkerSender {
 
     func deliver(_ task: MarkerTask, now wallTime: Timestamp) -> MarkerDelivery {
         let leader = local.image().topics[task.partition.topic]?
-            .partition(task.partition.partition.rawValue)?.leader
+            .anyPartition(task.partition.partition.rawValue)?.leader
         guard let leader, leader != nodeID else { return local.deliver(task, now: wallTime) }
         guard leader >= 0 else { return .later }
         return remote.withLock { $0.deliver(task, to: leader, now: now) }

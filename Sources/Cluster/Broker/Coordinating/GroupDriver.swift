@@ -16,7 +16,7 @@ package final class GroupDriver: Sendable {
         let matches = core.groups.matches
         return TopicDirectory(
             version: image.topicsVersion,
-            topic: { name in image.topics[name].map { ($0.id, Int32($0.shownCount)) } },
+            topic: { name in image.topics[name].map { ($0.id, Int32($0.partitions.count)) } },
             name: { id in image.topics[id]?.name },
             matching: { regex in matches.topics(matching: regex, in: image) })
     }

@@ -35,7 +35,7 @@ struct PartitionEnds: Sendable {
         var wanted: [Int32: Set<TopicPartition>] = [:]
         let places: [(SharePartitionKey, TopicPartition)] = keys.compactMap { key in
             guard let topic = image.topics[key.topicID],
-                let leader = topic.partition(key.partition)?.leader
+                let leader = topic.anyPartition(key.partition)?.leader
             else { return nil }
             let partition = TopicPartition(
                 topic: topic.name, partition: PartitionIndex(rawValue: key.partition))

@@ -177,7 +177,7 @@ final class ShareStartOffsets: Sendable {
             guard summary.code == .none, summary.state.startOffset < 0, let self else {
                 return then(summary)
             }
-            let partition = self.core.image.topics[key.topicID]?.partition(key.partition)
+            let partition = self.core.image.topics[key.topicID]?.anyPartition(key.partition)
             let epoch: Int32 = partition?.leaderEpoch.rawValue ?? 0
             self.states.ask(
                 ShareStateCall(.write, key, leaderEpoch: epoch, state: state), then: then)

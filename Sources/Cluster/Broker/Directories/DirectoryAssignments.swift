@@ -19,7 +19,7 @@ struct DirectoryAssignments {
     mutating func drop(knownBy image: MetadataImage, on node: Int32) {
         guard image.offset >= imageOffset else { return }
         waiting = waiting.filter { key, directory in
-            guard let partition = image.topics[key.topic]?.partition(key.partition),
+            guard let partition = image.topics[key.topic]?.anyPartition(key.partition),
                 partition.replicas.contains(node)
             else { return false }
             return partition.directory(on: node) != directory

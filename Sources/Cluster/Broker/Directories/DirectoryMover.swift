@@ -125,7 +125,7 @@ package final class DirectoryMover: Sendable {
     private func announce(_ move: ReplicaMoves.Move) throws(LogError) {
         try move.replica.syncCopy(on: move.target.files.disk)
         let key = PartitionKey(move.replica)
-        let assigned = core.image.topics[key.topic]?.partition(key.partition)?.directory(
+        let assigned = core.image.topics[key.topic]?.anyPartition(key.partition)?.directory(
             on: core.nodeID)
         guard assigned == move.target.id else {
             return core.storage.assignments.withLock { $0.note(move.target.id, of: key) }

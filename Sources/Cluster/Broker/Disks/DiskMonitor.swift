@@ -87,7 +87,7 @@ package final class DiskMonitor: Sendable {
         let offline = core.replicas.faulty.filter { replica in
             guard let failure = replica.failure, failure != .disk(.inProgress),
                 core.storage.directory(of: replica)?.isOnline == true,
-                let partitions = image.topics[replica.topicID]?.partitions
+                let partitions = image.topics[replica.topicID]?.allPartitions
             else { return false }
             let index = Int(replica.partition.partition.rawValue)
             return index < partitions.count && partitions[index].leader == core.nodeID
@@ -134,7 +134,7 @@ package final class DiskMonitor: Sendable {
         let topics = core.image.topics
         return core.storage.share(of: directory, in: core.replicas.all).contains { replica in
             let key = PartitionKey(replica)
-            return topics[key.topic]?.partition(key.partition)?.isr == [core.nodeID]
+            return topics[key.topic]?.anyPartition(key.partition)?.isr == [core.nodeID]
                 && (fault != .failed || replica.failure != nil)
         }
     }
@@ -156,7 +156,7 @@ package final class DiskMonitor: Sendable {
             let isStuck = isCutOff || health.fault == .hanging
             for replica in core.storage.share(of: directory, in: core.replicas.all) {
                 let key = PartitionKey(replica)
-                let members = topics[key.topic]?.partition(key.partition)?.isr ?? []
+                let members = topics[key.topic]?.anyPartition(key.partition)?.isr ?? []
                 if isStuck || !members.contains(core.nodeID) { withheld.insert(key) }
             }
         }

@@ -53,7 +53,7 @@ final class FullFollowers: Sendable {
         for replica in full {
             guard
                 let partition = topics[replica.topicID]?
-                    .partition(replica.partition.partition.rawValue),
+                    .anyPartition(replica.partition.partition.rawValue),
                 partition.hasLeader, !partition.isr.contains(core.nodeID)
             else { continue }
             queries.add(replica, replica.partition, partition)

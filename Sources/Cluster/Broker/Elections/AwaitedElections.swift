@@ -58,13 +58,13 @@ struct AwaitedElections {
 extension MetadataImage {
     fileprivate var leaderless: [PartitionKey] {
         topics.all.flatMap { topic in
-            topic.partitions.indices.filter { !topic.partitions[$0].hasLeader }
+            topic.allPartitions.indices.filter { !topic.allPartitions[$0].hasLeader }
                 .map { PartitionKey(topic: topic.id, partition: Int32($0)) }
         }
     }
 
     fileprivate func find(_ key: PartitionKey) -> (TopicPartition, PartitionImage)? {
-        guard let topic = topics[key.topic], let partition = topic.partition(key.partition)
+        guard let topic = topics[key.topic], let partition = topic.anyPartition(key.partition)
         else { return nil }
         let index = PartitionIndex(rawValue: key.partition)
         return (TopicPartition(topic: topic.name, partition: index), partition)

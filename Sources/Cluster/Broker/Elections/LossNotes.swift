@@ -72,7 +72,7 @@ final class LossNotes: Sendable {
         let isQuiet = promised.isEmpty && !hasOtherDirectories && crashed.isEmpty
         for replica in isQuiet ? [] : replicas.all {
             let key = PartitionKey(replica)
-            guard let partition = image.topics[key.topic]?.partition(key.partition) else {
+            guard let partition = image.topics[key.topic]?.anyPartition(key.partition) else {
                 continue
             }
             let hasLostFolder: Bool = crashed.contains {

@@ -54,7 +54,7 @@ package final class BatchRepair: Sendable {
     private func askForCopy(_ replica: Replica, at offset: Offset, round: Int) {
         let image = core.image
         guard
-            let partition = image.topics[replica.topicID]?.partition(
+            let partition = image.topics[replica.topicID]?.anyPartition(
                 replica.partition.partition.rawValue)
         else { return }
         func canSend(_ id: Int32) -> Bool {

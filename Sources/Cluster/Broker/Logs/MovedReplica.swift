@@ -32,7 +32,9 @@ struct MovedReplica: Sendable {
             guard !new.replicas.contains(node) else { return nil }
         } else {
             // Only the child of a rescaling can vanish from its topic.
-            guard now.topics[topic.id] != nil, key.partition >= topic.shownCount else { return nil }
+            guard now.topics[topic.id] != nil, key.partition >= topic.partitions.count else {
+                return nil
+            }
         }
         uncleanEpoch = old.uncleanEpoch
     }

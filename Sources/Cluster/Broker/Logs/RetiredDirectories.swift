@@ -61,7 +61,7 @@ final class RetiredDirectories: Sendable {
                 if let topic, topic.isDiskless, try discardCache(of: partition, in: topic.id) {
                     continue
                 }
-                let replicas = topic?.partition(partition.partition.rawValue)?.replicas
+                let replicas = topic?.anyPartition(partition.partition.rawValue)?.replicas
                 var owner = replicas?.contains(node) == true ? topic?.id : nil
                 if let id = owner, copies.stage(of: partition) == nil,
                     try isNameless(partition, in: id, known)

@@ -24,7 +24,8 @@ struct KafkaSuccession {
         guard !directories.contains(where: predecessor.directories.contains) else { return }
         var names: [String] = []
         for topic in image.topics.sortedNames.compactMap({ image.topics[$0] }) {
-            for (index, partition) in topic.partitions.enumerated() where isNeeded(by: partition) {
+            for (index, partition) in topic.allPartitions.enumerated() where isNeeded(by: partition)
+            {
                 names.append("\(topic.name)-\(index)")
             }
         }

@@ -220,11 +220,11 @@ struct ImageChanges {
         for topic in removed { log.info("topic deleted", ["topic": topic.name]) }
         for topic in topics.sorted().compactMap({ new.topics[$0] }) {
             if let known = old.topics[topic.id] { logLosses(of: topic, since: known, log) }
-            let before = old.topics[topic.id]?.shownCount
-            guard before != topic.shownCount else { continue }
+            let before = old.topics[topic.id]?.partitions.count
+            guard before != topic.partitions.count else { continue }
             log.info(
                 before == nil ? "topic created" : "partitions added",
-                ["topic": topic.name, "partitions": "\(topic.shownCount)"])
+                ["topic": topic.name, "partitions": "\(topic.partitions.count)"])
         }
         for resource in configs.sorted() {
             guard let changed = ChangedSettings(resource, from: old, to: new) else { continue }
@@ -240,8 +240,8 @@ struct ImageChanges {
     }
 
     private func logLosses(of topic: TopicImage, since old: TopicImage, _ log: Log) {
-        let lost = topic.partitions.changed(since: old.partitions).filter { index in
-            topic.partitions[index].lossCount != old.partition(Int32(index))?.lossCount ?? 0
+        let lost = topic.allPartitions.changed(since: old.allPartitions).filter { index in
+            topic.allPartitions[index].lossCount != old.anyPartition(Int32(index))?.lossCount ?? 0
         }
         guard !lost.isEmpty else { return }
         let named = lost.prefix(BrokerLog.maxLines).map { "\($0)" }.joined(separator: ",")

@@ -78,7 +78,7 @@ package final class QuorumRecovery {
 
     private func partitions(where isChosen: (PartitionImage) -> Bool) -> [String] {
         image.topics.sortedNames.flatMap { name in
-            (image.topics[name]?.partitions ?? []).enumerated()
+            (image.topics[name]?.allPartitions ?? []).enumerated()
                 .filter { isChosen($0.element) }.map { "\(name):\($0.offset)" }
         }
     }

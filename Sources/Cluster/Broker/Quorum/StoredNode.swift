@@ -63,7 +63,7 @@ package struct StoredNode {
         let mayLackOne = environment.isOfKafka || !ids.isSuperset(of: registered)
         var missing: [TopicPartition] = []
         for topic in image.topics.all {
-            for (index, partition) in topic.partitions.enumerated()
+            for (index, partition) in topic.allPartitions.enumerated()
             where partition.replicas.contains(node) {
                 let id = partition.directory(on: node)
                 let name = TopicPartition(

@@ -20,7 +20,7 @@ enum ForgottenThrottles {
             let overrides = image.overrides(of: resource)
             guard
                 ThrottledReplicas.settingNames.contains(where: { overrides[$0]?.isEmpty == false }),
-                let partitions = image.topics[resource.name]?.partitions,
+                let partitions = image.topics[resource.name]?.allPartitions,
                 partitions.allSatisfy({ $0.adding.isEmpty }),
                 partitions.contains(where: { $0.replicas.contains(node) && !$0.isr.contains(node) })
             else { return nil }

@@ -101,7 +101,7 @@ package final class InSyncProposer: Sendable {
         let now = core.clock()
         let proposals = waiting.compactMap { replica in
             let key = PartitionKey(replica)
-            let partition = image.topics[key.topic]?.partition(key.partition)
+            let partition = image.topics[key.topic]?.anyPartition(key.partition)
             return replica.proposeInSync(
                 maxLagMs: core.configuration.replication.maxLagMs, now: now
             ) { member in

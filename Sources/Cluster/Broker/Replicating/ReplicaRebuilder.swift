@@ -46,7 +46,7 @@ final class ReplicaRebuilder: Sendable {
             if replica.failure != nil { broker.fetchers.leaveOut(replica) }
             let key = PartitionKey(replica)
             guard replica.needsNewCopy, broker.storage.directory(of: replica)?.isOnline == true,
-                let partition = image.topics[key.topic]?.partition(key.partition),
+                let partition = image.topics[key.topic]?.anyPartition(key.partition),
                 image.hasSource(for: partition, on: broker.nodeID)
             else { continue }
             switch stages.withLock({ $0[key] }) {

@@ -76,7 +76,7 @@ final class ReplicaReconciler: Sendable {
     private func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
         let moved = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
             changedPartitions(of: topic).compactMap { index -> Replica? in
-                let partition: PartitionImage = topic.partitions[index]
+                let partition: PartitionImage = topic.allPartitions[index]
                 let replica: Replica? = replicas.replica(of: topic.id, Int32(index))
                 // Each leader epoch of a diskless partition begins with an empty cache.
                 let isOver: Bool =
@@ -88,7 +88,8 @@ final class ReplicaReconciler: Sendable {
             guard let scaling = topic.scaling else { return [Replica]() }
             return replicas.all(of: topic.id).filter { replica in
                 let index: Int32 = replica.partition.partition.rawValue
-                let born: Int32? = replica.configuration.definition.state.scaling?.firstEpoch(of: index)
+                let born: Int32? = replica.configuration.definition.state.scaling?.firstEpoch(
+                    of: index)
                 return born != nil && born != scaling.firstEpoch(of: index)
                     && !moved.contains { $0 === replica }
             }
@@ -99,7 +100,7 @@ final class ReplicaReconciler: Sendable {
 
     /// Returns the changed partitions of a topic, so that a change costs the same in a topic of any size.
     private func changedPartitions(of topic: TopicImage) -> [Int] {
-        topic.partitions.changed(since: followed.withLock { $0?[topic.id]?.partitions })
+        topic.allPartitions.changed(since: followed.withLock { $0?[topic.id]?.allPartitions })
     }
 
     /// Brings the replicas, and the coordinators that go with them, to what a new image says.
@@ -123,7 +124,7 @@ final class ReplicaReconciler: Sendable {
             messages.makeRoom(forMessagesOf: configuration.maxMessageBytes)
             let indices =
                 changes.configs.isEmpty
-                ? changedPartitions(of: topic) : Array(topic.partitions.indices)
+                ? changedPartitions(of: topic) : Array(topic.allPartitions.indices)
             applyPartitionChange(indices, of: topic, configuration, in: image)
         }
         fetchers.begin()
@@ -149,8 +150,8 @@ final class ReplicaReconciler: Sendable {
         _ indices: [Int], of topic: TopicImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        for index in indices where hosts(topic.partitions[index], in: image) {
-            let partition = topic.partitions[index]
+        for index in indices where hosts(topic.allPartitions[index], in: image) {
+            let partition = topic.allPartitions[index]
             let known = replicas.replica(of: topic.id, Int32(index))
             let replica =
                 known.flatMap { retireIfLost($0, partition) ? nil : $0 }
@@ -202,7 +203,7 @@ final class ReplicaReconciler: Sendable {
         _ replica: Replica, _ configuration: TopicConfiguration, in image: MetadataImage
     ) {
         let index = replica.partition.partition.rawValue
-        guard let partition = image.topics[replica.topicID]?.partition(index) else { return }
+        guard let partition = image.topics[replica.topicID]?.anyPartition(index) else { return }
         for service in services { service.follow(replica, partition, configuration, in: image) }
         if image.tierName != nil { replica.follow(tierOf: partition) }
     }
@@ -215,7 +216,7 @@ final class ReplicaReconciler: Sendable {
         let configurations = TopicConfigurations(image, on: node, given: given)
         for topic in image.topics.all {
             let configuration = configurations[topic]
-            for (index, partition) in topic.partitions.enumerated()
+            for (index, partition) in topic.allPartitions.enumerated()
             where partition.replicas.contains(node) && partition.leader != node {
                 guard let replica = replicas.replica(of: topic.id, Int32(index)) else { continue }
                 applyPartitionChange(partition, by: replica, configuration, in: image)
@@ -293,7 +294,7 @@ final class ReplicaReconciler: Sendable {
         for topic in image.topics.all.sorted(by: { $0.id < $1.id }) {
             let configuration = configurations[topic]
             messages.makeRoom(forMessagesOf: configuration.maxMessageBytes)
-            for (index, partition) in topic.partitions.enumerated()
+            for (index, partition) in topic.allPartitions.enumerated()
             where partition.replicas.contains(node) && partition.diskless == nil {
                 let name = TopicPartition(
                     topic: topic.name, partition: PartitionIndex(rawValue: Int32(index)))

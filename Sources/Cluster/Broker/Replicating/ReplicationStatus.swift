@@ -22,7 +22,8 @@ package struct InSyncChanges: Sendable {
         _ topics: Set<Uuid>, from old: MetadataImage, to new: MetadataImage, on node: Int32
     ) {
         for id in topics {
-            guard let old = old.topics[id]?.partitions, let new = new.topics[id]?.partitions else {
+            guard let old = old.topics[id]?.allPartitions, let new = new.topics[id]?.allPartitions
+            else {
                 continue
             }
             for index in new.changed(since: old)
@@ -64,7 +65,7 @@ package final class ReplicationStatus: Sendable {
         let configurations = TopicConfigurations(image, on: core.nodeID, given: core.configuration)
         var health = PartitionHealth()
         for topic in image.topics.all {
-            for partition in topic.partitions {
+            for partition in topic.allPartitions {
                 guard partition.hasLeader else {
                     health.offline += 1
                     continue

@@ -20,7 +20,7 @@ struct DisklessPlacement {
         self.avoided = avoided
         leaving = image.nodes(listedBy: NodeMode.leavingSetting)
         for topic in image.disklessTopics {
-            for partition in topic.partitions { count(1, of: topic.id, on: partition.nextHost) }
+            for partition in topic.allPartitions { count(1, of: topic.id, on: partition.nextHost) }
         }
     }
 
@@ -29,7 +29,7 @@ struct DisklessPlacement {
     /// Returns the brokers that are best for a topic with these overrides.
     func candidates(for topic: TopicImage) -> [Int32] {
         let rack: String? = topic.definition.disklessRack
-func rank(_ broker: BrokerImage) -> Int {
+        func rank(_ broker: BrokerImage) -> Int {
             (leaving.contains(broker.id) ? 4 : avoided.contains(broker.id) ? 2 : 0)
                 + (rack == nil || broker.rack == rack ? 0 : 1)
         }

@@ -27,7 +27,8 @@ extension Draft {
             add(
                 .partition(
                     PartitionRecord(
-                        partition, index: Int32(topic.partitions.count + number), topic: topic.id)))
+                        partition, index: Int32(topic.allPartitions.count + number), topic: topic.id
+                    )))
         }
     }
 

@@ -22,9 +22,9 @@ extension Draft {
         var movesLeft: Int = spreads ? 200 : 0
         for topic in image.disklessTopics {
             let candidates: [Int32] = placement.candidates(for: topic)
-// A new leader builds its index anew, which even numbers are not worth.
+            // A new leader builds its index anew, which even numbers are not worth.
             let isPinned: Bool = topic.definition.isPinned || topic.definition.index != nil
-for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 guard let state = partition.diskless, state.lostObject == nil else { continue }
                 guard room > 2 else { return true }
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))

@@ -68,7 +68,7 @@ extension TopicRules {
         guard let old = change.old?.definition else { return }
         let name: String = TopicSettings.partitionerName
         try require(
-            !change.changes(name) || !old.isMerged && old.state.scaling?.shownCount == nil,
+            !change.changes(name) || !old.isMerged && old.state.scaling?.visibleCount == nil,
             "\(name) cannot change once a topic is merged or rescaled")
         for name in ["cleanup.policy", TopicSettings.mirrorName]
         where old.state.scaling?.attempt != nil {

@@ -83,7 +83,8 @@ struct TopicRules {
         }
         try checkNotMerged(topic)
         let hasFixedKeys: Bool = isOnlyCompacted(topic) && topic.definition.partitioning.isHash
-        guard !topic.definition.keepsChanges, !hasFixedKeys, topic.scaling?.shownCount == nil else {
+        guard !topic.definition.keepsChanges, !hasFixedKeys, topic.scaling?.visibleCount == nil
+        else {
             throw .policyViolation(
                 "With more partitions, keys would move away from their old rows. `strom topic rescale` moves the rows too."
             )
@@ -94,7 +95,7 @@ struct TopicRules {
     func checkRescaling(of topic: TopicImage, to count: Int) throws(ClusterError) {
         try checkNotMerged(topic)
         let definition: TopicDefinition = topic.definition
-        let present: Int = topic.shownCount
+        let present: Int = topic.partitions.count
         let obstacle: String? =
             if image.clusterVersion < 3 {
                 "Rescaling needs `strom cluster upgrade`, after which no node can return to the previous version."

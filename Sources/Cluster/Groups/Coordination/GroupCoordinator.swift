@@ -30,7 +30,7 @@ package final class GroupCoordinator: Coordinator {
         of groupID: String, in image: MetadataImage
     ) throws(GroupError) -> OffsetsPartition {
         guard let topic = image.topics[TopicName.consumerOffsets] else { throw .notAvailable }
-        let index = Self.partition(of: groupID, count: Int32(topic.partitions.count))
+        let index = Self.partition(of: groupID, count: Int32(topic.allPartitions.count))
         guard let found = partitions[index] else { throw .notCoordinator }
         return found
     }

@@ -100,7 +100,7 @@ package final class DisklessImage: Sendable, Equatable {
 }
 
 extension TopicImage {
-    package var isDiskless: Bool { partitions.first?.diskless != nil }
+    package var isDiskless: Bool { allPartitions.first?.diskless != nil }
 }
 
 extension PartitionImage {

@@ -21,7 +21,7 @@ extension TopicTable {
 
 extension TopicImage {
     /// About what it takes with its partitions, in bytes.
-    package var byteCount: Int { TopicTable.byteCount(of: name, partitions: partitions.count) }
+    package var byteCount: Int { TopicTable.byteCount(of: name, partitions: allPartitions.count) }
 }
 
 extension ConfigResource {

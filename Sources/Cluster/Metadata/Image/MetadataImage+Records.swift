@@ -23,7 +23,7 @@ extension MetadataImage {
         }
         for topic in topics.all.sorted(by: { $0.id < $1.id }) {
             try body(.topic(TopicRecord(name: topic.name, id: topic.id)))
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 try body(
                     .partition(PartitionRecord(partition, index: Int32(index), topic: topic.id)))
             }

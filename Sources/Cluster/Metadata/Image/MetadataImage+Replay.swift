@@ -136,10 +136,10 @@ extension MetadataImage {
         let partition = PartitionImage(record)
         let isThere = topics.change(record.topicId) { topic in
             let index = Int(record.partitionId)
-            if index < topic.partitions.count {
-                topic.partitions[index] = partition
+            if index < topic.allPartitions.count {
+                topic.allPartitions[index] = partition
             } else {
-                topic.partitions.append(partition)
+                topic.allPartitions.append(partition)
             }
         }
         return isThere ? .topic(record.topicId) : .nothing
@@ -147,8 +147,8 @@ extension MetadataImage {
 
     private mutating func change(_ record: PartitionChangeRecord) -> MetadataChange {
         let isThere = topics.change(record.topicId) { topic in
-            guard topic.partitions.indices.contains(Int(record.partitionId)) else { return }
-            topic.partitions[Int(record.partitionId)].apply(record)
+            guard topic.allPartitions.indices.contains(Int(record.partitionId)) else { return }
+            topic.allPartitions[Int(record.partitionId)].apply(record)
         }
         return isThere ? .topic(record.topicId) : .nothing
     }
@@ -158,12 +158,12 @@ extension MetadataImage {
         let all = name.isEmpty ? topics.all.map(\.id).sorted() : topics[name].map { [$0.id] } ?? []
         for id in all {
             _ = topics.change(id) { topic in
-                for index in topic.partitions.indices
-                where topic.partitions[index].hasEligibleLeaders {
+                for index in topic.allPartitions.indices
+                where topic.allPartitions[index].hasEligibleLeaders {
                     var record = PartitionChangeRecord()
                     record.eligibleLeaderReplicas = []
                     record.lastKnownElr = []
-                    topic.partitions[index].apply(record)
+                    topic.allPartitions[index].apply(record)
                 }
             }
         }
@@ -188,7 +188,7 @@ extension MetadataImage {
         }
         // A rescaling that ends without its switch takes its children with it.
         if record.name == TopicState.attemptName, record.value == nil {
-            _ = topics.change(topic.id) { $0.partitions.removeAll(from: topic.shownCount) }
+            _ = topics.change(topic.id) { $0.allPartitions.removeAll(from: topic.partitions.count) }
         }
         topicsVersion = offset.rawValue + 1
         return .several([.config(resource), .topic(topic.id)])

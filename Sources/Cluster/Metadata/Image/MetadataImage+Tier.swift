@@ -25,7 +25,8 @@ extension MetadataImage {
 extension TopicImage {
     /// Returns where a replica restarts if its files are lost: at the end of the tier for a sole replica, else at 0.
     package func startOfLostLog(_ index: Int32, on broker: Int32) -> Offset {
-        guard let partition = partition(index), partition.replicas == [broker], !isDiskless else {
+        guard let partition = anyPartition(index), partition.replicas == [broker], !isDiskless
+        else {
             return .zero
         }
         return partition.tier?.endOffset ?? .zero

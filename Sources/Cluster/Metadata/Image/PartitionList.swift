@@ -44,6 +44,13 @@ package struct PartitionList: RandomAccessCollection, MutableCollection, Sendabl
         }
     }
 
+    /// Returns a view of the first partitions for reading, which copies no page.
+    func limited(to count: Int) -> PartitionList {
+        var view: PartitionList = self
+        view.endIndex = Swift.min(count, endIndex)
+        return view
+    }
+
     /// Removes the partitions from this number on.
     mutating func removeAll(from index: Int) {
         guard index < endIndex else { return }

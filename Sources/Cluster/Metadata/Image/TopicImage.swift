@@ -7,8 +7,10 @@ package import LogEngine
 package struct TopicImage: Sendable, Equatable {
     package let name: String
     package let id: Uuid
-    /// By partition number.
-    package internal(set) var partitions: PartitionList = []
+    /// The partitions by number, with the hidden children of a rescaling that has not switched.
+    ///
+    /// Only code that stores, replicates or places partitions needs the hidden ones. All other code uses ``partitions``.
+    package internal(set) var allPartitions: PartitionList = []
     /// Nil for a topic without any of Strom's features, so that most topics need no memory for it.
     private var parsed: Parsed?
 
@@ -34,17 +36,10 @@ package struct TopicImage: Sendable, Equatable {
     /// Nil unless a rescaling was ever begun.
     package var scaling: TopicScaling? { parsed?.definition.state.scaling }
 
-    /// The topic as clients see it: without the children of a rescaling that has not switched.
-    package var shown: TopicImage {
-        guard let attempt = scaling?.attempt else { return self }
-        var shown: TopicImage = self
-        shown.partitions.removeAll(from: Int(attempt.children.lowerBound))
-        return shown
-    }
-
-    /// The number of partitions that clients see.
-    package var shownCount: Int {
-        scaling?.attempt.map { Int($0.children.lowerBound) } ?? partitions.count
+    /// The partitions that clients see.
+    package var partitions: PartitionList {
+        scaling?.attempt.map { allPartitions.limited(to: Int($0.children.lowerBound)) }
+            ?? allPartitions
     }
 
     /// Whether a rescaling has switched.
@@ -63,9 +58,14 @@ package struct TopicImage: Sendable, Equatable {
     /// Whether it holds state of the broker's own; clients do not write to it (M-13).
     package var isInternal: Bool { TopicName.isInternal(name) }
 
-    /// The partition of a number, if there is one.
+    /// The partition with this number, if clients see it.
     package func partition(_ index: Int32) -> PartitionImage? {
-        partitions.indices.contains(Int(index)) ? partitions[Int(index)] : nil
+        scaling?.attempt?.children.contains(index) == true ? nil : anyPartition(index)
+    }
+
+    /// The partition with this number, even if it is hidden.
+    package func anyPartition(_ index: Int32) -> PartitionImage? {
+        allPartitions.indices.contains(Int(index)) ? allPartitions[Int(index)] : nil
     }
 }
 

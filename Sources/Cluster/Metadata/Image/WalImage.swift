@@ -73,7 +73,7 @@ extension MetadataImage {
     /// For each WAL that a present or future leader may read, the number of the first such object.
     package var firstNeededObjects: [Uuid: Int64] {
         var needed: [Uuid: Int64] = wals.filter { $0.value.seal == nil }.mapValues(\.floor)
-        for state in disklessTopics.lazy.flatMap(\.partitions).compactMap(\.diskless) {
+        for state in disklessTopics.lazy.flatMap(\.allPartitions).compactMap(\.diskless) {
             if let wal = wals[state.wal] { needed[wal.id] = min(needed[wal.id] ?? .max, wal.floor) }
             for span in state.spans { needed[span.wal] = min(needed[span.wal] ?? .max, span.first) }
         }

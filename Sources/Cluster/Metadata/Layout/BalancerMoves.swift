@@ -54,6 +54,6 @@ extension PartitionImage {
 extension TopicTable {
     /// The partition of a key.
     package subscript(partition key: PartitionKey) -> PartitionImage? {
-        self[key.topic]?.partition(key.partition)
+        self[key.topic]?.anyPartition(key.partition)
     }
 }

@@ -71,7 +71,7 @@ package struct LocalMarkerSender: MarkerSender {
     package func deliver(_ task: MarkerTask, now: Timestamp) -> MarkerDelivery {
         let index = task.partition.partition.rawValue
         guard let topic = image().topics[task.partition.topic],
-            topic.partition(index) != nil
+            topic.anyPartition(index) != nil
         else { return .needless }
         do throws(ReplicaError) {
             guard topic.name != TopicName.consumerOffsets else {

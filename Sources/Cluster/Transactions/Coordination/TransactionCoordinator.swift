@@ -33,7 +33,7 @@ package final class TransactionCoordinator: Coordinator {
     ) throws(TransactionError) -> TransactionsPartition {
         // NOT_COORDINATOR too where the topic is not made yet, as from a Kafka broker (T-1).
         guard let topic = image.topics[TopicName.transactionState] else { throw .notCoordinator }
-        let index = Self.partition(of: transactionalID, count: Int32(topic.partitions.count))
+        let index = Self.partition(of: transactionalID, count: Int32(topic.allPartitions.count))
         guard let found = partitions[index] else { throw .notCoordinator }
         return found
     }

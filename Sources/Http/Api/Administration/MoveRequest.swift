@@ -16,7 +16,7 @@ struct MoveRequest {
         guard call.showsAllTopics || goal == "replicate" || goal == "place" else {
             throw ApiError(403, because: .hiddenTopics)
         }
-        try call.hold(rows: call.broker.image.topics.all.reduce(0) { $0 + $1.partitions.count })
+        try call.hold(rows: call.broker.image.topics.all.reduce(0) { $0 + $1.allPartitions.count })
         guard goal != "rebalance" else {
             _ = try body.object(["goal"])
             return try MovePlan.balancing(by: call.client, or: { try .present(by: call.client) })

@@ -56,7 +56,7 @@ struct SettingPreview {
     private func losses(by poll: BrokerPoll) -> [RecordLoss: Set<PartitionName>] {
         let image = call.broker.image
         let topics = image.topics.all.filter { topic == nil || $0.name == topic }
-        let holders = Set(topics.flatMap { $0.partitions.flatMap(\.replicas) })
+        let holders = Set(topics.flatMap { $0.allPartitions.flatMap(\.replicas) })
         var found: [RecordLoss: Set<PartitionName>] = [:]
         for id in holders where broker == nil || id == broker {
             let old = image.layers(ofBroker: id, given: fileSettings(of: id, by: poll))
@@ -74,8 +74,8 @@ struct SettingPreview {
                         to: TopicConfiguration(
                             overrides: topic == nil ? own : changed(own), broker: new))
                 known[own] = losses
-                for index in each.partitions.indices
-                where each.partitions[index].replicas.contains(id) {
+                for index in each.allPartitions.indices
+                where each.allPartitions[index].replicas.contains(id) {
                     for loss in losses {
                         found[loss, default: []].insert(PartitionName(each.name, Int32(index)))
                     }

@@ -86,7 +86,7 @@ extension OpenTable {
 
     /// Returns empty notes for the keys of a partition.
     func newNotes(_ partition: Int32) -> KeyNotes {
-        topic.newNotes(partition) ?? KeyNotes(partition: partition, of: topic.shownCount)
+        topic.newNotes(partition) ?? KeyNotes(partition: partition, of: topic.partitions.count)
     }
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.

@@ -59,13 +59,13 @@ final class OpenTable {
         plan = TablePlan(nil, query)
         let image: MetadataImage = call.broker.image
         metadataOffset = image.offset
-        guard let topic = image.topics[name]?.shown else { throw ClientError.noSuchTopic(name) }
+        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         overrides = image.overrides(of: .topic(name))
         configuration = call.broker.configuration(of: topic)
         settings = cache.settings(of: topic.id, overrides)
         modes = try ColumnModes(key: settings.key, value: settings.value)
         isKeyed = configuration.isKeyed
-guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
+        guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
         self.keyed = keyed
         lakeTable = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
@@ -78,17 +78,19 @@ guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.st
     }
 
     /// What a reader sends back as `topicId`; it has the number of partitions once that has changed by a rescaling.
-    var planID: String { "\(topic.id)" + (topic.isRescaled ? ".\(topic.shownCount)" : "") }
+    var planID: String { "\(topic.id)" + (topic.isRescaled ? ".\(topic.partitions.count)" : "") }
 
     /// Refuses a reader of partitions whose plan lacks children; it would miss the keys that have moved there.
     private func require(planID text: String) throws {
         let halves: [Substring] = text.split(separator: ".", maxSplits: 1)
         try require(id: halves.first.flatMap { Uuid(String($0)) })
         let count: Int = halves.dropFirst().first.flatMap { Int($0) } ?? 0
-        guard count <= topic.shownCount else { throw rescaling }
-        guard topic.isRescaled, count < topic.shownCount, call.parameters.count > 1 else { return }
+        guard count <= topic.partitions.count else { throw rescaling }
+        guard topic.isRescaled, count < topic.partitions.count, call.parameters.count > 1 else {
+            return
+        }
         throw ApiError(
-            410, "topic \(topic.name) was rescaled to \(topic.shownCount) partitions",
+            410, "topic \(topic.name) was rescaled to \(topic.partitions.count) partitions",
             advice:
                 "Read it again. A reader that knows `rescalings` in the table's description goes on in the new partitions."
         )
@@ -96,7 +98,7 @@ guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.st
 
     /// Refuses to combine what this broker knows of a rescaling with the answer of one that is ahead or behind.
     func requirePartitions(count: Int) throws {
-        if topic.scaling != nil, count != topic.shownCount { throw rescaling }
+        if topic.scaling != nil, count != topic.partitions.count { throw rescaling }
     }
 
     /// The error while this broker and another one disagree about the number of partitions.

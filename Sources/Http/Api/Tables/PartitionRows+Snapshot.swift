@@ -68,7 +68,7 @@ extension PartitionRows {
     >? {
         let numbers: [Int64] = [
             Int64(partition), range.upperBound.rawValue,
-            Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.shownCount),
+            Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.partitions.count),
         ]
         let user: String = table.call.request.user
         return try table.keyed.workspace.scans.use(

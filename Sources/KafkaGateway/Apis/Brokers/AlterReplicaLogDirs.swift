@@ -53,7 +53,7 @@ package enum AlterReplicaLogDirs: Api {
         guard context.loop.configuration.dataDirectories.contains(path) else {
             return .logDirNotFound
         }
-        guard let image = context.image.topics[topic], image.partition(partition) != nil else {
+        guard let image = context.image.topics[topic], image.anyPartition(partition) != nil else {
             return .unknownTopicOrPartition
         }
         guard

@@ -51,7 +51,7 @@ package enum OffsetCommit: Api {
             let known =
                 context.version >= 10
                 ? context.image.topics[topic.topicId] : context.image.topics[topic.name]
-            guard let known = known?.shown else { return [] }
+            guard let known = known else { return [] }
             return topic.partitions.enumerated().compactMap { index, partition in
                 guard known.partition(partition.partitionIndex) != nil else { return nil }
                 return Row(

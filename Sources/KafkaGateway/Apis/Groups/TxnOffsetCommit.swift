@@ -101,7 +101,7 @@ extension TxnOffsetCommit {
                 client: TransactionProtocol(txnOffsetCommitVersion: context.version))
             let now = context.loop.wallTime
             rows = request.topics.enumerated().flatMap { topicIndex, topic -> [Row] in
-                guard let known = context.image.topics[topic.name]?.shown else { return [] }
+                guard let known = context.image.topics[topic.name] else { return [] }
                 return topic.partitions.enumerated().compactMap { index, asked in
                     guard known.partition(asked.partitionIndex) != nil else { return nil }
                     var committed = CommittedOffset(

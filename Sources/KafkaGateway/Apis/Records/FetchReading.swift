@@ -68,7 +68,8 @@ struct FetchReading {
 
         /// Whether ``catchUpBytes`` applies to a partition.
         fileprivate func throttles(_ topic: TopicImage, _ partition: Int32) -> Bool {
-            catchUpBytes < .max && topic.partitions.isr(of: partition)?.contains(replicaID) == false
+            catchUpBytes < .max
+                && topic.allPartitions.isr(of: partition)?.contains(replicaID) == false
         }
     }
 

@@ -40,7 +40,8 @@ struct KafkaFollowerFetch: Prerequisite {
         topics.contains { topic in
             let known = image.topics[topic.topicId]
             return topic.partitions.contains {
-                $0.currentLeaderEpoch > known?.partition($0.partition)?.leaderEpoch.rawValue ?? .max
+                $0.currentLeaderEpoch > known?.anyPartition($0.partition)?.leaderEpoch.rawValue
+                    ?? .max
             }
         }
     }

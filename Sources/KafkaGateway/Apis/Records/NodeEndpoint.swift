@@ -50,7 +50,7 @@ extension RequestContext {
         -> (id: Int32, epoch: LeaderEpoch)?
     {
         // With a hint, librdkafka would not ask for the metadata that has the new partitions.
-        guard topic.scaling == nil, let image = topic.partition(partition) else { return nil }
+        guard topic.scaling == nil, let image = topic.anyPartition(partition) else { return nil }
         // A replica learns of a new leader before the loops get the image.
         let successor = broker.replica(of: topic.id, partition)?.successor
         if let successor, successor.epoch > image.leaderEpoch { return successor }

@@ -36,7 +36,7 @@ extension LoopContext {
     func route(
         _ topic: TopicImage?, _ partition: Int32, allowsFollower: Bool = false
     ) -> Route {
-        guard let topic, let leader = topic.partitions.leader(of: partition) else {
+        guard let topic, let leader = topic.allPartitions.leader(of: partition) else {
             return .refused(.unknownTopicOrPartition)
         }
         guard !isStale, leader == broker.nodeID || allowsFollower,
@@ -52,7 +52,7 @@ extension LoopContext {
     /// Only ISR members are chosen, because they have all committed records.
     func preferredReplica(of topic: TopicImage, _ partition: Int32, in rack: String) -> Int32? {
         guard !rack.isEmpty, configuration.replication.prefersSameRack,
-            let partition = topic.partition(partition), partition.leader == broker.nodeID,
+            let partition = topic.anyPartition(partition), partition.leader == broker.nodeID,
             image.brokers[broker.nodeID]?.rack != rack
         else { return nil }
         return partition.isr.first { id in

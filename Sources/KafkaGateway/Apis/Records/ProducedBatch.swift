@@ -50,8 +50,8 @@ enum ProducedBatch {
         }
         var rules: BatchRules = admission.rules
         if let partitioner = admission.partitioner,
-            let count = admission.scaling?.shownCount.map(Int.init)
-                ?? context.image.topics[replica.topicID]?.shownCount
+            let count = admission.scaling?.visibleCount.map(Int.init)
+                ?? context.image.topics[replica.topicID]?.partitions.count
         {
             rules.placement = KeyPlacement(
                 partitioner, partition: replica.partition.partition.rawValue, of: count)

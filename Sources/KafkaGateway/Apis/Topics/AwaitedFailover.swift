@@ -67,7 +67,7 @@ struct AwaitedFailover: Waiting {
                 let topic = image.topics[asked.topicId] ?? asked.name.flatMap({ image.topics[$0] }),
                 topics.insert(topic.name).inserted
             else { continue }
-            for partition in topic.partitions { leaders.insert(partition.leader) }
+            for partition in topic.allPartitions { leaders.insert(partition.leader) }
         }
         return leaders.sorted().compactMap { leader in
             image.brokers[leader].flatMap { loop.broker.liveness.probe($0, at: loop.now) }

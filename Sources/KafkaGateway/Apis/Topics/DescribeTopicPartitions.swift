@@ -62,7 +62,7 @@ package enum DescribeTopicPartitions: Api {
                 response.nextCursor = cursor(name, first)
                 break
             }
-            guard let topic = context.image.topics[name]?.shown else {
+            guard let topic = context.image.topics[name] else {
                 response.topics.append(unknown(name))
                 continue
             }

@@ -34,7 +34,7 @@ package enum ListPartitionReassignments: Api {
         var entry = Entry()
         entry.name = topic.name
         entry.partitions = Set(indexes).sorted().compactMap { index in
-            guard let partition = topic.partition(index)?.showingHandover, partition.isMoving
+            guard let partition = topic.anyPartition(index)?.showingHandover, partition.isMoving
             else { return nil }
             var result = Entry.Partitions()
             result.partitionIndex = index
@@ -48,5 +48,5 @@ package enum ListPartitionReassignments: Api {
 }
 
 extension TopicImage {
-    fileprivate var partitionIndexes: [Int32] { partitions.indices.map(Int32.init) }
+    fileprivate var partitionIndexes: [Int32] { allPartitions.indices.map(Int32.init) }
 }

@@ -86,7 +86,7 @@ package enum Metadata: Api {
             entries[index].partitioner =
                 image.overrides(of: .topic(topic.name))[TopicSettings.partitionerName] ?? ""
             entries[index].isRescaled = topic.isRescaled
-            for (number, partition) in topic.shown.partitions.enumerated() {
+            for (number, partition) in topic.partitions.enumerated() {
                 entries[index].partitions[number].lossCount = partition.lossCount
             }
         }
@@ -199,7 +199,7 @@ extension Metadata {
         entry.name = topic.name
         entry.topicId = topic.id
         entry.isInternal = topic.isInternal
-        entry.partitions = topic.shown.partitions.enumerated().map { index, partition in
+        entry.partitions = topic.partitions.enumerated().map { index, partition in
             self.partition(Int32(index), partition, reach)
         }
         return entry

@@ -131,7 +131,7 @@ extension Additions {
     /// Where a partition does not exist, nothing is attempted.
     private mutating func refuseUnknown(_ image: MetadataImage) -> Bool {
         func isKnown(_ topic: Topic, _ index: Int32) -> Bool {
-            0..<(image.topics[topic.name]?.shownCount ?? 0) ~= Int(index)
+            0..<(image.topics[topic.name]?.partitions.count ?? 0) ~= Int(index)
         }
         let isComplete = topics.allSatisfy { topic in
             topic.partitions.allSatisfy { isKnown(topic, $0.index) }

@@ -83,7 +83,8 @@ final class TableControl: Sendable {
         case .cancel:
             guard topic.scaling?.attempt != nil else {
                 throw .invalidRequest(
-                    "The topic is not being rescaled; it has \(topic.shownCount) partition(s).")
+                    "The topic is not being rescaled; it has \(topic.partitions.count) partition(s)."
+                )
             }
             draft.cancelRescaling(of: topic)
             progress = TableProgress()

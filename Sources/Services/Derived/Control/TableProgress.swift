@@ -127,7 +127,7 @@ struct TableProgress: Sendable {
     /// Lists all children of a rescaling, or the partitions of a merged table that do not advance.
     func description(of id: Uuid, in image: MetadataImage, now: Instant) -> ControlTableResponse {
         var response: ControlTableResponse = ControlTableResponse()
-        response.partitionCount = Int32(image.topics[id]?.shownCount ?? 0)
+        response.partitionCount = Int32(image.topics[id]?.partitions.count ?? 0)
         response.isRescaled = image.topics[id]?.isRescaled ?? false
         guard let derivation = Derivation(id, in: image) else { return response }
         response.targetCount = derivation.attempt?.children.upperBound ?? 0

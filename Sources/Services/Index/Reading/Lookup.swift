@@ -96,7 +96,7 @@ struct Lookup {
         _ view: IndexStore.View, _ context: IndexContext?, on broker: BrokerCore, mayBlock: Bool
     ) throws(Stop) {
         let image = broker.image
-        guard let topic = image.topics[request.topic]?.shown else {
+        guard let topic = image.topics[request.topic] else {
             throw .refused(.unknownTopicOrPartition, "it does not exist")
         }
         try check(partitionCount: topic.partitions.count)

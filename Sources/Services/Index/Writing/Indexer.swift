@@ -102,8 +102,8 @@ final class Indexer {
         var planned: [String: TopicIndexer] = [:]
         for topic in image.topics.all {
             guard let wanted = topic.definition.index else { continue }
-let hosted = (0..<Int32(topic.partitions.count)).filter {
-                topic.partition($0)?.replicas.contains(broker.nodeID) == true
+            let hosted = (0..<Int32(topic.allPartitions.count)).filter {
+                topic.anyPartition($0)?.replicas.contains(broker.nodeID) == true
             }
             guard !hosted.isEmpty else { continue }
             let indexer = try indexer(of: topic, wanted)
@@ -135,4 +135,3 @@ let hosted = (0..<Int32(topic.partitions.count)).filter {
         return TopicIndexer(topic, TopicMarks(wanted), context)
     }
 }
-

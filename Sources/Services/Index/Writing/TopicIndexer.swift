@@ -45,7 +45,7 @@ final class TopicIndexer {
     /// Takes the hosted partitions from a new image.
     func host(_ partitions: [Int32]) {
         hosted = partitions
-for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(partition) }
+        for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(partition) }
     }
 
     /// Lets compaction go on without the index.
@@ -308,7 +308,7 @@ for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(pa
     ) throws(ReadError) -> Offset {
         var lacksSchema = false
         let image: TopicImage? = broker.image.topics[topic]
-        let partitionCount: Int = image?.shownCount ?? 0
+        let partitionCount: Int = image?.partitions.count ?? 0
         let next = try page.read { record, header, offset in
             schemas.position = (mark.run, offset)
             let terms = try? finder.terms(of: record)

@@ -91,7 +91,9 @@ final class Inspection {
             of: topic, table.history == nil ? metadata : try lake.store.load(base).metadata)
         scaling = found
         guard
-            (0..<Int32(topic.shownCount)).contains(where: { found.lacksRows($0, at: table.pointer) }
+            (0..<Int32(topic.partitions.count)).contains(where: {
+                found.lacksRows($0, at: table.pointer)
+            }
             )
         else { return }
         throw LakeError.permanent(
@@ -148,7 +150,7 @@ final class Inspection {
             var asked = PartitionRequest(partition, of: topic, from: start, to: offsets.upperBound)
             if table.pointer.shape.isUpsert, table.history == nil {
                 // Its rows are where their keys are now.
-                asked.placedAmong = scaling == nil ? 0 : Int32(topic.shownCount)
+                asked.placedAmong = scaling == nil ? 0 : Int32(topic.partitions.count)
             } else {
                 scaling?.complete(&asked)
             }

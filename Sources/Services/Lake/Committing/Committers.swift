@@ -28,13 +28,13 @@ struct LedTable: Sendable {
         clusterVersion = image.clusterVersion
         if isResting, let table, image.isResting(table), image.committer(of: table) == broker.nodeID
         {
-            topic = image.topic(of: table).shown
+            topic = image.topic(of: table)
             shape = table.pointer.shape
             settings = .resting(shape.isUpsert && !topic.partitions.isEmpty ? overrides : nil)
             epoch = .none
             return
         }
-        guard !isResting, let topic = image.topics[topicID]?.shown,
+        guard !isResting, let topic = image.topics[topicID],
             let settings = topic.definition.lake,
             let first = topic.partition(0), first.leader == broker.nodeID
         else { throw .transient("broker \(broker.nodeID) does not commit the table") }

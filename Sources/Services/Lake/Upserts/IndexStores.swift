@@ -113,7 +113,7 @@ final class IndexStores: Sendable {
         var unused = Set(((try? context.disk.list(Self.folder)) ?? []).map { $0.name })
         for table in image.lakeTables.all where table.state == .active {
             guard
-                image.topics[table.topicID]?.partitions.contains(where: {
+                image.topics[table.topicID]?.allPartitions.contains(where: {
                     $0.replicas.contains(node)
                 }) == true
             else { continue }

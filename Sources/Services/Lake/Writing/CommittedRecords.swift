@@ -68,7 +68,7 @@ struct CommittedRecords {
             let steps: Int = scaling.steps.count { $0.children.upperBound <= request.placedAmong }
             return scaling.placement(of: request.index, afterSteps: steps)
         }
-        guard max(request.index + 1, request.placedAmong) <= image?.shownCount ?? .max else {
+        guard max(request.index + 1, request.placedAmong) <= image?.partitions.count ?? .max else {
             throw .transient("its leader has not seen its rescaling")
         }
         findings = PartitionReport(of: request)

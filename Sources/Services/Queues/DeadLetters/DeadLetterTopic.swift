@@ -48,7 +48,7 @@ struct DeadLetterTopic: Sendable {
         self.topic = topic
         self.broker = broker
         maxBytes = settings.maxMessageBytes
-        index = partition % Int32(topic.shownCount)
+        index = partition % Int32(topic.partitions.count)
     }
 
     /// Writes a batch as with acks=all; `done` is called once, on any thread.

@@ -199,7 +199,8 @@ package struct ClusterRestorer {
             partitionEpoch: 0,
             directories: [image.directoryOfNewReplica(on: nodeID)])
         if image.countsLosses {
-            new.lossCount = (old.image.topics[topic]?.partition(index.rawValue)?.lossCount ?? 0) + 1
+            new.lossCount =
+                (old.image.topics[topic]?.anyPartition(index.rawValue)?.lossCount ?? 0) + 1
         }
         if old.staysDiskless(partition.name.topic) {
             new.leader = -1

@@ -138,7 +138,7 @@ final class HistoryCheck: Sendable {
     /// of a diskless partition writes.
     private func follow(_ image: MetadataImage) {
         guard state.withLock({ $0.offset != image.offset }) else { return }
-        let epochs: Int64 = image.disklessTopics.lazy.flatMap(\.partitions).reduce(0) {
+        let epochs: Int64 = image.disklessTopics.lazy.flatMap(\.allPartitions).reduce(0) {
             $0 + Int64($1.leaderEpoch.rawValue)
         }
         let landmarks: [Int64] = [image.topicsVersion, epochs]

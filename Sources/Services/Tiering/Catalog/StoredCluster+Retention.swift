@@ -34,7 +34,7 @@ extension StoredCluster {
 
     /// Returns the merged defaults of the brokers that had the topic, or of all brokers if none of those wrote a page.
     private func defaults(of topic: TopicImage) -> RetentionDefaults? {
-        let nodes = Set(topic.partitions.flatMap(\.replicas))
+        let nodes = Set(topic.allPartitions.flatMap(\.replicas))
         let own = retention.filter { nodes.contains($0.node) }
         let all = (own.isEmpty ? retention : own).map(\.defaults)
         return all.first.map { all.reduce($0) { $0.merged(with: $1) } }

@@ -166,7 +166,7 @@ package struct StoredCluster: Sendable {
         let known = Dictionary(rows.map { ($0.partition, (start: $0.start, end: $0.end)) }) {
             (max($0.start, $1.start), max($0.end, $1.end))
         }
-        for (number, partition) in topic.partitions.enumerated() {
+        for (number, partition) in topic.allPartitions.enumerated() {
             let index = PartitionIndex(rawValue: Int32(number))
             let objects = TierObjects(
                 in: TierFolder(cluster: name, topicID: topic.id, partition: index),
@@ -195,7 +195,8 @@ package struct StoredCluster: Sendable {
             image.topics[$0.key.topic]?.isDiskless == true
         }
         guard !diskless.isEmpty else { return }
-        let named: [Uuid] = image.topics.all.flatMap(\.partitions).compactMap(\.diskless).flatMap {
+        let named: [Uuid] = image.topics.all.flatMap(\.allPartitions).compactMap(\.diskless).flatMap
+        {
             [$0.wal] + $0.spans.map(\.wal)
         }
         wals = try StoredWals(

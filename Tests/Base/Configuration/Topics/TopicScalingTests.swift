@@ -8,7 +8,7 @@ import Testing
                 "strom.rescaling.epoch": "3", "strom.rescaled.12": "1 2000 70 71 72 73",
                 "strom.rescaled.4": "0 1000 10 11", TopicState.attemptName: "12 24 draining 9 0",
             ]))
-        #expect(scaling.shownCount == 12)
+        #expect(scaling.visibleCount == 12)
         #expect([1, 3, 7, 12].map { scaling.origin(of: $0)?.copiedEnd } == [nil, 11, 73, nil])
         #expect(scaling.children(of: 1) == [3, 5, 9])
         #expect([1, 3, 7, 12].map(scaling.firstEpoch) == [nil, 0, 1, 3])

@@ -23,7 +23,7 @@ extension ClusterWorld {
     var partitions: [Partition] {
         guard let image = newestImage else { return [] }
         return image.topics.all.sorted { $0.name < $1.name }.flatMap { topic in
-            topic.partitions.enumerated().map { index, state in
+            topic.allPartitions.enumerated().map { index, state in
                 Partition(
                     name: TopicPartition(topic.name, Int32(index)), topicID: topic.id, state: state)
             }

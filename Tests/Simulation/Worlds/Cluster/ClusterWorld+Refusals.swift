@@ -54,7 +54,7 @@ extension ClusterWorld {
             let topic = replica.topicID
             let index = replica.partition.partition.rawValue
             guard !replica.status.isOnline,
-                let partition = broker.image.topics[topic]?.partition(index),
+                let partition = broker.image.topics[topic]?.anyPartition(index),
                 partition.leader == broker.nodeID
             else { return false }
             return partition.isr.contains { id in

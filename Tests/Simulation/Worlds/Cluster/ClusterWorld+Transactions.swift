@@ -131,7 +131,7 @@ extension ClusterWorld {
     /// Who coordinates transactions, in a line.
     private var coordinators: String {
         let topic = images.first?.topics[TopicName.transactionState]
-        return (topic?.partitions ?? []).map { partition in
+        return (topic?.allPartitions ?? []).map { partition in
             "leader \(partition.leader), in sync \(partition.isr) of \(partition.replicas)"
         }.joined(separator: "; ")
     }

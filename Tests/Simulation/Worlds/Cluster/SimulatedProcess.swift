@@ -61,7 +61,7 @@ final class SimulatedProcess: @unchecked Sendable {
     /// The replica of a partition that this broker leads.
     func ledReplica(of topic: Uuid, _ partition: Int32) -> Replica? {
         guard broker.isServing,
-            broker.image.topics[topic]?.partition(partition)?.leader == broker.nodeID
+            broker.image.topics[topic]?.anyPartition(partition)?.leader == broker.nodeID
         else { return nil }
         return broker.replica(of: topic, partition)
     }

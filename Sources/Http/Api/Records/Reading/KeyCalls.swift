@@ -84,7 +84,7 @@ final class KeyCalls {
                 $0.errorCode == 0 ? $0 : nil
             }
         }
-        let topic: TopicImage? = image.topics[request.topic]?.shown
+        let topic: TopicImage? = image.topics[request.topic]
         let leadsAll: Bool = topic?.partitions.allSatisfy { $0.leader == broker.nodeID } ?? false
         if let topic, leadsAll {
             var own: LookUpKeysRequest = request

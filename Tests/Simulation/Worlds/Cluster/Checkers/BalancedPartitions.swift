@@ -8,7 +8,7 @@ struct BalancedPartitions {
     mutating func check(_ image: MetadataImage) throws(Breach) {
         let own = BalancerMoves(in: image)
         for topic in image.topics.all where !topic.isInternal {
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
                 let count = Set(partition.staying).count
                 let before = copies.updateValue(count, forKey: key) ?? count

@@ -27,7 +27,7 @@ extension MetadataImage {
             }
             + topics.sortedNames.compactMap { topics[$0] }.map { topic in
                 "\(topic.name) \(topic.id) "
-                    + topic.partitions.map { "\($0.leader) \($0.leaderEpoch.rawValue)" }.joined()
+                    + topic.allPartitions.map { "\($0.leader) \($0.leaderEpoch.rawValue)" }.joined()
             }
     }
 }

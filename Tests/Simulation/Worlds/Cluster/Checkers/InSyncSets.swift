@@ -14,7 +14,7 @@ struct InSyncSets {
             begins[broker.epoch] = min(begins[broker.epoch] ?? image.offset, image.offset)
         }
         for topic in image.topics.all {
-            for (index, partition) in topic.partitions.enumerated() {
+            for (index, partition) in topic.allPartitions.enumerated() {
                 let name = "\(topic.name)-\(index) at \(image.offset)"
                 try hold(
                     "RP4", !partition.hasLeader || partition.isr.contains(partition.leader),

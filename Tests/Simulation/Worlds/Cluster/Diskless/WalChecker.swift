@@ -78,7 +78,7 @@ final class WalChecker {
         try hold("ZD4", store.misuse == nil, store.misuse ?? "")
         for (key, known) in committed where !isGivenUp(key, in: known.epoch) {
             guard let topic = image.topics[key.topic],
-                let partition = topic.partition(key.partition)
+                let partition = topic.anyPartition(key.partition)
             else { continue }
             let stored = position(of: key, partition, in: indexes)
             try hold(

@@ -45,7 +45,7 @@ package final class DerivedWorld: SeededWorld {
                 engine: world.random.pick(MergeModel.engines),
                 ignoresDeletes: world.random.happens(0.3))
         keys = HashedKeys(partitionCount: 2) { [unowned world] in
-            world.newestImage?.topics[Self.name]?.shownCount
+            world.newestImage?.topics[Self.name]?.partitions.count
         }
     }
 
@@ -73,7 +73,7 @@ package final class DerivedWorld: SeededWorld {
         if let model {
             own += [
                 ("strom.merge", model.engine),
-                ("strom.deletes", model.definition.deletes == .ignore ? "ignore" : "allow"),
+                ("strom.deletes", model.ignoresDeletes ? "ignore" : "allow"),
             ]
             // The model reads all changes.
             own += [("retention.ms", "-1")]
@@ -123,9 +123,10 @@ package final class DerivedWorld: SeededWorld {
             counts["cancellations", default: 0] += 1
             return ask(.cancel)
         }
-        guard topic.shownCount < 8, world.random.happens(0.3) else { return }
+        guard topic.partitions.count < 8, world.random.happens(0.3) else { return }
         wantedCount = Int32(
-            topic.shownCount * (topic.shownCount == 2 ? world.random.number(in: 2..<4) : 2))
+            topic.partitions.count
+                * (topic.partitions.count == 2 ? world.random.number(in: 2..<4) : 2))
         ask(.rescale)
         if world.diskless == nil, world.random.happens(0.4) { try stallChildren() }
     }
@@ -141,7 +142,7 @@ package final class DerivedWorld: SeededWorld {
     private func stallChildren() throws {
         for _ in 0..<20 where topic?.scaling?.attempt == nil { try world.pass(5) }
         guard let children = topic?.scaling?.attempt?.children,
-            let node = topic?.partition(children.lowerBound).flatMap({
+            let node = topic?.anyPartition(children.lowerBound).flatMap({
                 world.node(withID: $0.leader)
             })
         else { return }
@@ -169,10 +170,10 @@ package final class DerivedWorld: SeededWorld {
         try world.recover()
         // Only in a calm cluster does the lake follow soon enough for tombstones to be purged.
         if model == nil, world.diskless == nil, let topic, topic.scaling?.attempt == nil,
-            topic.shownCount < 8, world.random.happens(0.5)
+            topic.partitions.count < 8, world.random.happens(0.5)
         {
             try world.pass(1000)
-            wantedCount = 2 * Int32(topic.shownCount)
+            wantedCount = 2 * Int32(topic.partitions.count)
             ask(.rescale)
             try stallChildren()
             try world.recover()
@@ -182,7 +183,8 @@ package final class DerivedWorld: SeededWorld {
         try world.wait("the rescaling does not end", breaking: "RS3") {
             guard let topic, topic.scaling?.attempt == nil else { return false }
             // An earlier request may have arrived late.
-            guard topic.shownCount < wantedCount, Int(wantedCount).isMultiple(of: topic.shownCount)
+            guard topic.partitions.count < wantedCount,
+                Int(wantedCount).isMultiple(of: topic.partitions.count)
             else { return true }
             if round.isMultiple(of: 10) { ask(.rescale) }
             round += 1
@@ -210,7 +212,7 @@ package final class DerivedWorld: SeededWorld {
 
     private func leaders(of name: String) -> [Replica] {
         guard let topic = world.newestImage?.topics[name] else { return [] }
-        return zip(Int32(0)..., topic.partitions).compactMap { index, partition in
+        return zip(Int32(0)..., topic.allPartitions).compactMap { index, partition in
             world.node(withID: partition.leader)?.broker?.replica(of: topic.id, index)
         }.filter { $0.leaderEnds?.isSettled == true }
     }
@@ -224,12 +226,12 @@ package final class DerivedWorld: SeededWorld {
             let ends = { self.leaders(of: $0).map(\.status.endOffset) }
             let isQuiet: Bool =
                 writers.allSatisfy(\.isDone) && topic.scaling?.attempt == nil
-                && ends(name).count == topic.shownCount
+                && ends(name).count == topic.partitions.count
                 && (model == nil || ends(Self.name) == ends(Self.name + MergeInput.suffix))
             quietRounds = isQuiet ? quietRounds + 1 : 0
             guard quietRounds > 2 else { return false }
             found = (topic, leaders(of: name).compactMap { try? NewestRecords(of: $0) })
-            return found?.1.count == topic.shownCount
+            return found?.1.count == topic.partitions.count
         }
         guard let found else { throw Breach("MG2", "\(name) was not read") }
         return found
@@ -309,7 +311,7 @@ package final class DerivedWorld: SeededWorld {
             "a leader answers no look-up: \(answer?.errorMessage ?? "")", breaking: "IX2"
         ) {
             guard answer?.errorCode != 0 else { return true }
-            guard let leader = topic?.partition(request.partitions[0])?.leader,
+            guard let leader = topic?.anyPartition(request.partitions[0])?.leader,
                 let node = world.node(withID: leader), let life = node.life,
                 !state.withLock({ exchange(&$0.isAsked, with: true) })
             else { return false }

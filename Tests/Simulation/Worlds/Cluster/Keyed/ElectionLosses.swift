@@ -39,7 +39,7 @@ final class ElectionLosses {
     func watch(_ life: SimulatedProcess) {
         guard let replica = life.broker.replica(of: topic, partition) else { return }
         for aborted in replica.state.withLock({ $0.recovery.aborted }) { note(aborted) }
-        guard let image = life.broker.image.topics[topic]?.partition(partition),
+        guard let image = life.broker.image.topics[topic]?.anyPartition(partition),
             image.leaderEpoch > epochs.latest?.epoch ?? .none,
             case let status = replica.status, status.isOnline, status.isLeader,
             status.leaderEpoch == image.leaderEpoch
@@ -53,7 +53,7 @@ final class ElectionLosses {
     /// R10: a leader whose log ends before committed records has a higher count of losses.
     func checkCount(at life: SimulatedProcess) throws(Breach) {
         guard life.broker.image.countsLosses,
-            let image = life.broker.image.topics[topic]?.partition(partition),
+            let image = life.broker.image.topics[topic]?.anyPartition(partition),
             let status = life.broker.replica(of: topic, partition)?.status, status.isOnline,
             status.isLeader, status.leaderEpoch == image.leaderEpoch,
             image.leaderEpoch >= committed.epoch

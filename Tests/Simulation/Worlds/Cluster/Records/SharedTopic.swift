@@ -26,7 +26,7 @@ struct SharedTopic: Sendable {
         guard let topic = image.topics[name] else { preconditionFailure("there is no \(name)") }
         self.name = name
         id = topic.id
-        partitionCount = Int32(topic.partitions.count)
+        partitionCount = Int32(topic.allPartitions.count)
         self.minInsyncReplicas = minInsyncReplicas
         self.producers = producers
         metadataRequest = PartitionRoute.request(for: topic.id)

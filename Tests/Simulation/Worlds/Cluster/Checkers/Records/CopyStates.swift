@@ -86,7 +86,7 @@ struct CopyStates {
         let copy = Copy(status, of: life.broker.nodeID)
         // A broker that is not in sync may begin its copy anew: after a move, or if the old one is lost.
         if status.isOnline, copy.end == .zero, end(of: partition, at: life) ?? .zero > .zero,
-            newest.topic?.partition(partition)?.isr.contains(copy.nodeID) == false
+            newest.topic?.anyPartition(partition)?.isr.contains(copy.nodeID) == false
         {
             forget(partition, on: life.node)
         }
@@ -99,7 +99,7 @@ struct CopyStates {
         copies[partition, default: [:]][life.node] = copy
         return Change(
             partition: partition, node: life.node, before: before, now: copy,
-            copies: copies[partition] ?? [:], image: newest.topic?.partition(partition),
+            copies: copies[partition] ?? [:], image: newest.topic?.anyPartition(partition),
             minInsyncReplicas: topic.minInsyncReplicas)
     }
 }

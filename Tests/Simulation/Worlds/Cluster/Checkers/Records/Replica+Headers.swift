@@ -42,7 +42,7 @@ extension Replica {
         in image: MetadataImage, _ store: SimulatedStore?
     ) throws(Breach) -> [RecordBatchHeader] {
         guard let objects = store?.objects, let name = image.tierName,
-            let pointer = image.topics[topicID]?.partition(partition.partition.rawValue)?.tier
+            let pointer = image.topics[topicID]?.anyPartition(partition.partition.rawValue)?.tier
         else { return [] }
         let folder = TierFolder(cluster: name, topicID: topicID, partition: partition.partition)
         guard let bytes = objects[folder.key(ofManifest: pointer.manifest)],
