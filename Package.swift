@@ -193,7 +193,7 @@ let table: [Row] = [
     .tests("RelayingTests", in: "Services/Relay", imports: "Relaying"),
     .tests("SchemaServiceTests", in: "Services/Registry", imports: "Syscalls Telemetry SchemaRegistry ClusterMetadata ClusterBroker SchemaService ClusterFixtures ServiceFixtures"),
     .tests("TieringTests", in: "Services/Tiering", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterGroups ClusterBroker Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
-    .tests("ServiceToolkitTests", in: "Services/Toolkit", imports: "Syscalls Scheduling KafkaProtocol ClusterReplication ClusterBroker ServiceToolkit StorageSimulation ClusterFixtures ServiceFixtures"),
+    .tests("ServiceToolkitTests", in: "Services/Toolkit", imports: "Syscalls Scheduling KafkaProtocol ClusterReplication ClusterBroker ServiceToolkit StorageSimulation ClusterFixtures ServiceFixtures LogEngine"),
     .tests("BalancingTests", in: "Services/Balancer/Planner", imports: "Balancing ClusterMetadata Configuration LogEngine KafkaProtocol"),
     .tests("SimulationTests", in: "Simulation/Tests", imports: "Simulation SimulationCore StorageSimulation QuorumSimulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
     .tests("SpoolingTests", in: "Stores/Spooling", imports: "Spooling StorageSimulation"),

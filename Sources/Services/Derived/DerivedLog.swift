@@ -72,25 +72,9 @@ struct SourcePage {
     func read(_ take: (borrowing Record, RecordBatchHeader, Offset) -> Bool) throws(ReadError)
         -> Offset
     {
-        let start: Offset = log.end
-        let bytes: [UInt8] = answer.batches
-        var rest: RawSpan = unsafe bytes.span.bytes
-        var stop: Offset?
-        do throws(RecordBatchError) {
-            while stop == nil, rest.byteCount > 0 {
-                let batch: RecordBatch = try RecordBatch(atFrontOf: rest)
-                let header: RecordBatchHeader = batch.header
-                try batch.forEachRecord { record in
-                    let offset: Offset = header.baseOffset.advanced(by: record.offsetDelta)
-                    if offset >= start, !take(record, header, offset) { stop = offset }
-                    return stop == nil
-                }
-                rest = rest.extracting(droppingFirst: header.byteCount)
-            }
-        } catch {
-            throw .damaged(at: start, error)
-        }
-        return stop ?? Offset(rawValue: answer.nextOffset)
+        let page: CommittedPage = CommittedPage(batches: answer.batches, isValidated: true)
+        let (next, isWhole) = try page.forEachRecord(from: log.end, take)
+        return isWhole ? Offset(rawValue: answer.nextOffset) : next
     }
 
     /// Returns the batches with the records whose keys belong in a child.

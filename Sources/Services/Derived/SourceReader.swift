@@ -103,17 +103,10 @@ struct SourceReader {
     }
 
     private func add(_ result: ReadResult, to answer: inout Answer) throws(ReadError) {
-        if case .log(.outOfRange)? = result.error { throw .transient("its start has moved") }
-        if let error = result.error { throw ReadError(error) }
+        let page: CommittedPage = try CommittedPage(result)
         answer.purgeEnd = result.purge.end.rawValue
         answer.purgeDigest = result.purge.digest
-        guard let slice = result.slice else {
-            if !result.awaitsTier, !result.hasMore { answer.nextOffset = answer.stableEnd }
-            return
-        }
-        let page: CommittedPage
-        do throws(Errno) { page = try CommittedPage(result) } catch { throw .unreadable(error) }
-        guard page.bytes.count == slice.count else { throw .transient("its log has changed") }
+        if page.isAtEnd { answer.nextOffset = answer.stableEnd }
         var position: Int = 0
         do throws(RecordBatchError) {
             try page.forEachBatch { batch, isVisible in

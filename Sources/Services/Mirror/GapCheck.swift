@@ -137,7 +137,8 @@ struct GapCheck {
                     return keys.count < Self.maxKeys
                 }
             } catch {
-                throw copy.refusal(.kafkaStorageError, "The copy cannot be read: \(error).")
+                let reason: String = (error as? ReadError)?.cause ?? "\(error)"
+                throw copy.refusal(.kafkaStorageError, "The copy cannot be read: \(reason).")
             }
             guard keys.count < Self.maxKeys else { return nil }
         }

@@ -100,10 +100,10 @@ struct SchemasLog {
         page.startOffset = result.logStartOffset.rawValue
         page.purgeEnd = purged.rawValue
         page.committedEnd = result.highWatermark.rawValue
-        do throws(Errno) {
+        do throws(ReadError) {
             page.batches = try CommittedPage(result).bytes
         } catch {
-            throw .transient(.storeFailed("The log of _schemas cannot be read: \(error)"))
+            throw .transient(.storeFailed("The topic _schemas gives no records: \(error.cause)"))
         }
         return page
     }

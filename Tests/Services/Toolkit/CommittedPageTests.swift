@@ -1,3 +1,4 @@
+import LogEngine
 import ClusterReplication
 import KafkaProtocol
 import ServiceToolkit
@@ -24,5 +25,35 @@ import Testing
             return true
         }
         #expect(visibility == [false, false, true])
+    }
+
+    @Test func `a reader goes on at the record that it has refused`() throws {
+        let broker = try LakeBroker(["strom.lake": ""])
+        try broker.append([[1], [2], [3]])
+        let page = try CommittedPage(readAll(of: broker))
+        var offsets: [Int64] = []
+        let (next, isWhole) = try page.forEachRecord(from: Offset(rawValue: 1)) { _, _, offset in
+            offsets.append(offset.rawValue)
+            return offset.rawValue < 2
+        }
+        #expect(offsets == [1, 2])
+        #expect(next.rawValue == 2)
+        #expect(!isWhole)
+    }
+
+    @Test func `a short read is a transient error`() throws {
+        let broker = try LakeBroker(["strom.lake": ""])
+        try broker.append([[1]])
+        var result = try readAll(of: broker)
+        let slice = try #require(result.slice)
+        result.slice = FileSlice(
+            file: slice.file, offset: slice.offset, count: slice.count + (4 << 20))
+        let error = #expect(throws: ReadError.self) { try CommittedPage(result) }
+        #expect(error?.isRetriable == true)
+    }
+
+    private func readAll(of broker: LakeBroker) throws -> ReadResult {
+        let replica = try broker.world.replica("t")
+        return replica.readCommitted(at: .zero, in: replica.status.leaderEpoch, maxBytes: 1 << 20)
     }
 }

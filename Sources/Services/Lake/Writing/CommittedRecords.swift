@@ -130,10 +130,10 @@ struct CommittedRecords {
         guard next < end else { return .end }
         let result = replica.readCommitted(at: next, in: epoch, maxBytes: Self.pageBytes)
         if result.logStartOffset > next { return try skip(to: result.logStartOffset) }
-        if let error = result.error { throw LakeError(ReadError(error)) }
-        if result.awaitsTier { return .loading }
-        guard let slice = result.slice else { return .end }
-        hold(slice.count)
+        if let slice = result.slice { hold(slice.count) }
+        let page: CommittedPage
+        do throws(ReadError) { page = try CommittedPage(result) } catch { throw LakeError(error) }
+        guard !page.bytes.isEmpty else { return result.awaitsTier ? .loading : .end }
         let whole = replica.uncompactedStarts
         var limit: Offset = needsOnlyLatest ? whole.tombstones : whole.records
         // A derived log has offsets without records even where compaction has not been.
@@ -142,15 +142,11 @@ struct CommittedRecords {
         }
         owed = owed.lowerBound..<max(limit.rawValue, owed.lowerBound)
         let before = next
-        let page: CommittedPage
-        do throws(Errno) { page = try CommittedPage(result) } catch {
-            throw LakeError(ReadError.unreadable(error))
-        }
         var isWhole = true
         do throws(RecordBatchError) {
             try page.forEachBatch { (batch, isVisible) throws(RecordBatchError) in
                 isWhole = try read(
-                    batch, isVisible: isVisible, expanding: { hold(slice.count + $0) }, take)
+                    batch, isVisible: isVisible, expanding: { hold(page.bytes.count + $0) }, take)
                 return isWhole && next < end
             }
         } catch {

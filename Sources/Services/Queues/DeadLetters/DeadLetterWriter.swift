@@ -125,8 +125,7 @@ final class DeadLetterWriter: Sendable {
             letters.addWithoutRecords(upTo: result.logStartOffset.rawValue)
             return
         }
-        guard result.slice != nil, let bytes = try? CommittedPage(result).bytes
-        else {
+        guard let bytes = try? CommittedPage(result).bytes, !bytes.isEmpty else {
             throw DeadLetterError(
                 "offset \(letters.end) of \(partition.replica.partition) cannot be read")
         }
