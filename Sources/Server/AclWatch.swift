@@ -46,13 +46,7 @@ final class AclWatch: Sendable {
         guard hasChanged else { return }
         let alerts: [NodeAlert] =
             Self.alerts(in: image) + alertsOfGroups(in: image, missesGroups: missesGroups)
-        for old in broker.alerts.all(of: .ineffectiveAcl)
-        where !alerts.contains(where: { $0.subject == old.subject }) {
-            broker.alerts.clear(.ineffectiveAcl, subject: old.subject)
-        }
-        for alert in alerts where broker.alerts.raise(alert) {
-            log.warning("\(alert.problem). \(alert.advice)")
-        }
+        broker.alerts.set(alerts, of: .ineffectiveAcl, log: log)
     }
 
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {

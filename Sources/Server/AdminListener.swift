@@ -162,9 +162,7 @@ struct AdminListener {
                 "It combines each listed cipher with each listed key exchange and version. Set "
                 + "listener.name.https.ssl.cipher.suites to a list whose combinations you all accept."
         )
-        if logins.broker.alerts.raise(alert) {
-            logins.log.warning("\(alert.problem). \(alert.advice)")
-        }
+        logins.broker.alerts.raise(alert, log: logins.log)
         return priorities
     }
 

@@ -88,16 +88,12 @@ struct SecurityChanges: Sendable {
         logins.take(
             brokers: wanted.logins[started.brokerListenerName]?.own,
             controllers: wanted.logins[started.quorumListenerName]?.own)
-        let subject = "strom config set"
-        guard let problem else {
-            alerts.clear(.unusedSetting, subject: subject)
-            return
-        }
-        let alert = NodeAlert(
-            .unusedSetting, subject: subject,
-            problem: "a setting that was changed with strom config set is not in force: \(problem)",
-            advice: "Correct it, or remove it with strom config delete.")
-        if alerts.raise(alert) { log.warning(alert.problem) }
+        alerts.set(
+            .unusedSetting, subject: "strom config set",
+            problem: problem.map {
+                "a setting that was changed with strom config set is not in force: \($0)"
+            },
+            advice: "Correct it, or remove it with strom config delete.", log: log)
     }
 
     /// Tells the operator whether a listener's new certificates are in force.

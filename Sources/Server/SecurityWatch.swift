@@ -90,19 +90,14 @@ final class SecurityWatch: Sendable {
     ///
     /// They stay trusted, because clients may depend on them.
     private func checkTrust(of context: TLSContext, at listener: String) {
-        guard context.skippedByJava > 0 else {
-            broker.alerts.clear(.looseTrust, subject: listener)
-            return
-        }
-        let alert = NodeAlert(
-            .looseTrust, subject: listener,
-            problem:
-                "the listener \(listener) trusts certificates of its PKCS#12 trust store that Kafka "
-                + "would skip: \(context.skippedByJava)",
+        let problem: String =
+            "the listener \(listener) trusts certificates of its PKCS#12 trust store that Kafka "
+            + "would skip: \(context.skippedByJava)"
+        broker.alerts.set(
+            .looseTrust, subject: listener, problem: context.skippedByJava > 0 ? problem : nil,
             advice:
-                "Put only those that are meant into a trust store, as PEM or with `keytool -importcert`."
-        )
-        if broker.alerts.raise(alert) { log.warning("\(alert.problem). \(alert.advice)") }
+                "Put only those that are meant into a trust store, as PEM or with `keytool -importcert`.",
+            log: log)
     }
 
     private func checkKeys(now: Instant) {
@@ -121,11 +116,8 @@ final class SecurityWatch: Sendable {
     }
 
     private func report(_ problem: String?, about subject: String, advice: String) {
-        guard let problem else {
-            broker.alerts.clear(.refusedClients, subject: subject)
-            return
-        }
-        let alert = NodeAlert(.refusedClients, subject: subject, problem: problem, advice: advice)
-        if broker.alerts.raise(alert) { log.error(problem) }
+        broker.alerts.set(
+            .refusedClients, subject: subject, problem: problem, advice: advice, log: log,
+            isError: true)
     }
 }

@@ -14,13 +14,6 @@ package struct BrokerLog: Sendable {
 
     /// Makes these the only alerts of their kind, and logs the new ones.
     package func keepAlerts(_ found: [NodeAlert], of kind: NodeAlert.Kind) {
-        let known = alerts.all(of: kind)
-        for alert in known where !found.contains(where: { $0.subject == alert.subject }) {
-            alerts.clear(kind, subject: alert.subject)
-        }
-        for alert in found where !known.contains(alert) {
-            alerts.raise(alert)
-            log.warning("\(alert.problem). \(alert.advice)")
-        }
+        alerts.set(found, of: kind, log: log)
     }
 }

@@ -99,6 +99,8 @@ package struct NodeAlert: Sendable, Equatable {
         self.advice = advice
         self.stopsWrites = stopsWrites
     }
+
+    fileprivate var line: String { "\(problem). \(advice)" }
 }
 
 extension NodeAlert.Kind {
@@ -113,20 +115,73 @@ extension NodeAlert.Kind {
 
 /// The alerts of a node; `strom cluster status` asks each node for them.
 ///
+/// An owner states its current alerts with `set`, as often as it likes, and need not remember the earlier ones. An owner
+/// has one subject, a whole kind, or whatever it has stated. `raise` and `clear` are for alerts that one event begins and
+/// another ends. With a `log`, an alert is logged when it begins, as a warning unless `isError`.
+///
 /// Any thread may call it, also with other locks held.
 package final class NodeAlerts: Sendable {
-    private let alerts = Lock<[NodeAlert.Kind: [String: NodeAlert]]>([:])
+    private typealias Entry = (alert: NodeAlert, owner: ObjectIdentifier?)
+
+    private let alerts = Lock<[NodeAlert.Kind: [String: Entry]]>([:])
 
     package init() {}
 
+    /// States the problem of one subject; nil for none.
+    ///
+    /// - Returns: whether the alert has begun or ended.
+    @discardableResult
+    package func set(
+        _ kind: NodeAlert.Kind, subject: String, problem: String?,
+        advice: @autoclosure () -> String,
+        stopsWrites: Bool = false, log: Log? = nil, isError: Bool = false
+    ) -> Bool {
+        guard let problem else { return clear(kind, subject: subject) }
+        let alert: NodeAlert = NodeAlert(
+            kind, subject: subject, problem: problem, advice: advice(), stopsWrites: stopsWrites)
+        return raise(alert, log: log, isError: isError)
+    }
+
+    /// States all alerts of a kind.
+    package func set(_ current: [NodeAlert], of kind: NodeAlert.Kind, log: Log? = nil) {
+        assert(current.allSatisfy { $0.kind == kind })
+        replace(by: current, of: nil, log) { $0.alert.kind == kind }
+    }
+
+    /// States all alerts of an object that shares their kinds with others; its `deinit` states an empty list.
+    package func set(_ current: [NodeAlert], owner: AnyObject, log: Log? = nil) {
+        let id: ObjectIdentifier = ObjectIdentifier(owner)
+        replace(by: current, of: id, log) { $0.owner == id }
+    }
+
+    private func replace(
+        by current: [NodeAlert], of owner: ObjectIdentifier?, _ log: Log?,
+        where isOwned: (Entry) -> Bool
+    ) {
+        let begun: [NodeAlert] = alerts.withLock { alerts in
+            let before: [NodeAlert.Kind: [String: Entry]] = alerts
+            for entry in before.values.lazy.flatMap(\.values) where isOwned(entry) {
+                alerts[entry.alert.kind]?[entry.alert.subject] = nil
+            }
+            for alert in current {
+                alerts[alert.kind, default: [:]][alert.subject] = (alert, owner)
+            }
+            return current.filter { before[$0.kind]?[$0.subject] == nil }
+        }
+        for alert in begun { log?.warning(alert.line) }
+    }
+
     /// Adds an alert, or replaces the one of its kind and subject.
     ///
-    /// - Returns: whether there was none, so that the caller logs the problem once.
+    /// - Returns: whether there was none.
     @discardableResult
-    package func raise(_ alert: NodeAlert) -> Bool {
-        alerts.withLock {
-            $0[alert.kind, default: [:]].updateValue(alert, forKey: alert.subject) == nil
+    package func raise(_ alert: NodeAlert, log: Log? = nil, isError: Bool = false) -> Bool {
+        let hasBegun: Bool = alerts.withLock {
+            $0[alert.kind, default: [:]].updateValue((alert, nil), forKey: alert.subject) == nil
         }
+        guard hasBegun else { return false }
+        if isError { log?.error(alert.line) } else { log?.warning(alert.line) }
+        return true
     }
 
     /// Removes an alert.
@@ -139,6 +194,6 @@ package final class NodeAlerts: Sendable {
 
     /// The alerts of a kind, by subject.
     package func all(of kind: NodeAlert.Kind) -> [NodeAlert] {
-        alerts.withLock { $0[kind] ?? [:] }.values.sorted { $0.subject < $1.subject }
+        alerts.withLock { $0[kind] ?? [:] }.values.map(\.alert).sorted { $0.subject < $1.subject }
     }
 }

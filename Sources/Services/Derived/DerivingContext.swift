@@ -14,8 +14,7 @@ final class DerivingContext: Sendable {
     let control: TableControl
     let log: Log
     let memory: ServiceAccount
-    private let alerts: NodeAlerts
-    private let controlAlerts: Lock<[NodeAlert]> = Lock([])
+    let alerts: NodeAlerts
     private let figures: Lock<Figures> = Lock(Figures())
 
     init(_ context: ServiceContext) {
@@ -27,8 +26,7 @@ final class DerivingContext: Sendable {
 
     /// Does the controller's periodic work.
     func proceed(on broker: BrokerCore) {
-        let raised: [NodeAlert] = control.proceed(on: broker)
-        replace(controlAlerts.withLock { exchange(&$0, with: raised) }, by: raised)
+        alerts.set(control.proceed(on: broker), owner: self, log: log)
     }
 
     func count(changes: Int, skipped: Int) {
@@ -41,16 +39,6 @@ final class DerivingContext: Sendable {
     /// Notes how many offsets of their sources the partitions of a link lack; nil when the link has ended.
     func note(lag: (topic: String, offsets: Int64)?, of link: SourceLink) {
         figures.withLock { $0.lags[link] = lag }
-    }
-
-    /// Raises the `new` alerts, and clears those of the `old` ones that are not among them.
-    func replace(_ old: [NodeAlert], by new: [NodeAlert]) {
-        for alert in old where !new.contains(where: { $0.subject == alert.subject }) {
-            alerts.clear(alert.kind, subject: alert.subject)
-        }
-        for alert in new where alerts.raise(alert) {
-            log.warning("\(alert.problem). \(alert.advice)")
-        }
     }
 
     func writeMetrics(to page: inout MetricsPage) {

@@ -35,7 +35,6 @@ final class SourceFollower {
     private var logs: [Int32: DerivedLog] = [:]
     /// What each source has said last.
     private var sourceEnds: [Int32: Int64] = [:]
-    private var alerts: [NodeAlert] = []
     private var enteredBytes: Int = 0
     private var roundCount: Int = 0
     private var reportedAt: Instant?
@@ -59,7 +58,7 @@ final class SourceFollower {
     }
 
     deinit {
-        context.replace(alerts, by: [])
+        context.alerts.set([], owner: self)
         context.note(lag: nil, of: link)
         context.memory.enter(-enteredBytes)
     }
@@ -250,7 +249,7 @@ final class SourceFollower {
         let troubled: [Turn] = turns.filter { $0.report.problem != nil }
         let raised: [NodeAlert] =
             troubled.compactMap { $0.report.alert(of: derivation) } + merger.alerts(of: topic)
-        context.replace(exchange(&alerts, with: raised), by: raised)
+        context.alerts.set(raised, owner: self, log: context.log)
         if derivation.attempt != nil {
             let isIndexed: Bool =
                 runner.broker.service(IndexService.self)?.isReady(

@@ -58,8 +58,7 @@ final class ConfirmedEnds: Sendable {
                 advice:
                     "New records reuse their offsets. Find out what deletes objects in the bucket. A restart of this node ends the alert."
             )
-            context.alerts.raise(alert)
-            context.log.error(alert.problem)
+            context.alerts.raise(alert, log: context.log, isError: true)
         }
         state.withLock { [unsealed] in $0.unsealed = unsealed }
     }

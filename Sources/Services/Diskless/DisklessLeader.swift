@@ -151,13 +151,14 @@ final class DisklessLeader: @unchecked Sendable {
         context.alerts.set(
             .offlineLogs, subject: "replays",
             problem: Self.names(slow).map { "the write-ahead log of \($0) is being replayed" },
-            advice: "Clients wait until the new leader has read it from the object store.")
+            advice: "Clients wait until the new leader has read it from the object store.",
+            stopsWrites: true)
         context.alerts.set(
             .offlineLogs, subject: Self.subject,
             problem: hasBadDisk ? "the caches of diskless partitions keep failing" : nil,
             advice:
-                "Other brokers take over if they can. Check the free space of log.dirs, and this node's log."
-        )
+                "Other brokers take over if they can. Check the free space of log.dirs, and this node's log.",
+            stopsWrites: true)
         let stopped: [String] = (writer?.partitions.values.map(\.self) ?? []).filter {
             now.milliseconds(since: $0.fullSince ?? now) >= WalSealer.maxQuietMs
         }.map { "\($0.replica.partition)" }
@@ -167,8 +168,8 @@ final class DisklessLeader: @unchecked Sendable {
                 "an open transaction keeps too many records of \($0) in the cache, so producers wait"
             },
             advice:
-                "End the transaction, which `strom txn list` shows, or give the broker a larger disk."
-        )
+                "End the transaction, which `strom txn list` shows, or give the broker a larger disk.",
+            stopsWrites: true)
         context.report(
             failure ?? replayFailure, as: Self.subject,
             "diskless topics cannot use the object store")

@@ -102,6 +102,6 @@ final class LostObjectWatch: @unchecked Sendable {
                 "Put it back; the partitions then return by themselves. `strom topic elect TOPIC --unclean` gives up its records and others, as the manual explains.",
             stopsWrites: true)
         reported.insert(loss.name)
-        if context.alerts.raise(alert) { context.log.error(alert.problem) }
+        context.alerts.raise(alert, log: context.log, isError: true)
     }
 }

@@ -141,8 +141,8 @@ final class WalContext: Sendable {
         let hasChanged: Bool = alerts.set(
             .failingStore, subject: subject, problem: outage.map { "\(effect): \($0.reason)" },
             advice:
-                "Clients of diskless topics wait meanwhile. Run `strom tier test` with this node's settings."
-        )
+                "Clients of diskless topics wait meanwhile. Run `strom tier test` with this node's settings.",
+            stopsWrites: true)
         guard hasChanged else { return }
         if let outage {
             log.error(effect, ["reason": outage.reason])
@@ -154,16 +154,6 @@ final class WalContext: Sendable {
     func stop() {
         runner.stop()
         for queue in [calls, replays] { queue.stop(waitingMs: 200) }
-    }
-}
-
-extension NodeAlerts {
-    /// Raises an alert that stops writes, or clears it if there is no problem; returns whether it has come or gone.
-    @discardableResult
-    func set(_ kind: NodeAlert.Kind, subject: String, problem: String?, advice: String) -> Bool {
-        guard let problem else { return clear(kind, subject: subject) }
-        return raise(
-            NodeAlert(kind, subject: subject, problem: problem, advice: advice, stopsWrites: true))
     }
 }
 

@@ -36,23 +36,14 @@ final class IndexContext: Sendable {
 
     /// Raises the alert for a partition or for the store's folder; nil clears it.
     func note(_ reason: String?, of subject: String) {
-        guard let reason else {
-            if alerts.clear(.failingIndex, subject: subject) {
-                problems.withLock { $0[subject] = nil }
-                log.info("an index no longer fails", ["of": subject])
-            }
-            return
-        }
-        let alert = NodeAlert(
-            .failingIndex, subject: subject,
-            problem: "the index of keys fails for \(subject): \(reason)",
+        let problem: String? = reason.map { "the index of keys fails for \(subject): \($0)" }
+        let hasChanged: Bool = alerts.set(
+            .failingIndex, subject: subject, problem: problem,
             advice:
-                "Look-ups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on."
-        )
-        problems.withLock { $0[subject] = alert.problem }
-        if alerts.raise(alert) {
-            log.error("cannot write an index; trying again", ["of": subject, "reason": reason])
-        }
+                "Look-ups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on.",
+            log: log, isError: true)
+        if hasChanged || problem != nil { problems.withLock { $0[subject] = problem } }
+        if hasChanged, problem == nil { log.info("an index no longer fails", ["of": subject]) }
     }
 
     func problem(of subject: String) -> String? { problems.withLock { $0[subject] } }

@@ -149,9 +149,7 @@ package final class KeyWatch: Sendable {
             {
                 alert = proceed(topic, known, on: broker)
             }
-            if let alert, broker.alerts.raise(alert) {
-                log.warning("the keys of a table have diverged", ["problem": alert.problem])
-            }
+            if let alert { broker.alerts.raise(alert, log: log) }
             if let old = known.alertSubject, alert == nil {
                 broker.alerts.clear(.divergedTable, subject: old)
             }

@@ -151,10 +151,9 @@ package final class LakeService: Service {
             dropped.proceed(in: lake)
             if broker.image.hasUpserts { lake.indexes.tidy() }
         } catch {
-            broker.alerts.raise(
-                NodeAlert(
-                    .failingLake, subject: "", problem: "no table can be written: \(error.reason)",
-                    advice: "Make the folder writable, or set strom.lake.store."))
+            broker.alerts.set(
+                .failingLake, subject: "", problem: "no table can be written: \(error.reason)",
+                advice: "Make the folder writable, or set strom.lake.store.")
         }
     }
 

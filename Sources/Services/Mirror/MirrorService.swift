@@ -122,13 +122,7 @@ package final class MirrorService: Service {
             PeriodicTask(everyMs: 2000) { [self] round in
                 guard let found = measureLags(on: broker, at: round.now)?.alerts(at: round.now)
                 else { return }
-                let topics: Set<String> = Set(found.map(\.subject))
-                for alert in alerts.all(of: .staleCopy) where !topics.contains(alert.subject) {
-                    alerts.clear(.staleCopy, subject: alert.subject)
-                }
-                for alert in found where alerts.raise(alert) {
-                    log.warning("\(alert.problem). \(alert.advice)")
-                }
+                alerts.set(found, of: .staleCopy, log: log)
             }
         ]
     }

@@ -4,7 +4,7 @@ import Telemetry
 
 /// Collects the alerts for share groups that cannot go on.
 struct QueueAlerts: Sendable {
-    private var alerts: [String: NodeAlert] = [:]
+    private(set) var byGroup: [String: NodeAlert] = [:]
 
     /// Failures raise an alert only after this time, because a failover takes less.
     private static let alertDelayMs: Int64 = 5000
@@ -13,7 +13,7 @@ struct QueueAlerts: Sendable {
         if let callFailure = state.callFailure,
             now.milliseconds(since: callFailure.since) >= Self.alertDelayMs
         {
-            alerts[group] = NodeAlert(
+            byGroup[group] = NodeAlert(
                 .failingQueue, subject: group,
                 problem:
                     "share group \(group) gets no records: its state cannot be stored (\(callFailure.code))",
@@ -21,7 +21,7 @@ struct QueueAlerts: Sendable {
         } else if let callFailure = state.letterFailure,
             now.milliseconds(since: callFailure.since) >= Self.alertDelayMs
         {
-            alerts[group] = NodeAlert(
+            byGroup[group] = NodeAlert(
                 .failingQueue, subject: group,
                 problem:
                     "share group \(group) cannot write to its dead-letter topic: \(callFailure.fault.reason)",
@@ -42,14 +42,4 @@ struct QueueAlerts: Sendable {
         }
     }
 
-    /// Replaces the node's alerts about share groups.
-    func publish(to node: NodeAlerts, _ log: Log) {
-        for old in node.all(of: .failingQueue) where alerts[old.subject] == nil {
-            node.clear(.failingQueue, subject: old.subject)
-        }
-        for alert in alerts.values where node.raise(alert) {
-            log.warning(
-                "a share group cannot go on", ["problem": alert.problem, "advice": alert.advice])
-        }
-    }
 }

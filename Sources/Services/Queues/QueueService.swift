@@ -191,7 +191,7 @@ package final class QueueService: Service {
                 if hasLetters { context.deadLetters.add(partition, on: broker) }
             }
         }
-        alerts.publish(to: broker.alerts, context.log)
+        broker.alerts.set(Array(alerts.byGroup.values), of: .failingQueue, log: context.log)
     }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {

@@ -32,7 +32,7 @@ final class RegistryAlerts: Sendable {
     func note(_ answer: RegistryResponse, at now: Instant) {
         guard answer.status >= 500 else { return }
         failures.withLock { $0 = ($0.count + 1, now) }
-        raise(
+        set(
             "requests", "the schema registry has failed a request within the last minute",
             because: answer)
     }
@@ -40,7 +40,7 @@ final class RegistryAlerts: Sendable {
     /// Notes that another program has written a schema to the topic between two changes of this registry.
     func noteOtherWriter(at now: Instant) {
         otherWrite.withLock { $0 = now }
-        raise(
+        set(
             "writer",
             "another program has written schemas to _schemas within the last hour, between changes of this registry",
             because: .storeFailed(
@@ -59,11 +59,7 @@ final class RegistryAlerts: Sendable {
 
     /// Ends the alerts whose cause is gone; `topicProblem` says why `_schemas` cannot take changes.
     func review(at now: Instant, topicProblem: RegistryFailure?) {
-        if let topicProblem {
-            raise("topic", "the schema registry takes no changes", because: topicProblem.cause)
-        } else {
-            alerts.clear(.failingRegistry, subject: "topic")
-        }
+        set("topic", "the schema registry takes no changes", because: topicProblem?.cause)
         if let last = otherWrite.withLock({ $0 }),
             now.milliseconds(since: last) >= Self.otherWriterMs
         {
@@ -75,9 +71,10 @@ final class RegistryAlerts: Sendable {
         alerts.clear(.failingRegistry, subject: "requests")
     }
 
-    private func raise(_ subject: String, _ problem: String, because answer: RegistryResponse) {
-        let alert = NodeAlert(
-            .failingRegistry, subject: subject, problem: problem, advice: answer.message + ".")
-        if alerts.raise(alert) { log.warning("\(problem)", ["reason": answer.message]) }
+    /// Ends the alert if there is no `answer`.
+    private func set(_ subject: String, _ problem: String, because answer: RegistryResponse?) {
+        alerts.set(
+            .failingRegistry, subject: subject, problem: answer == nil ? nil : problem,
+            advice: (answer?.message ?? "") + ".", log: log)
     }
 }

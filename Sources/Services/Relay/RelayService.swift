@@ -147,17 +147,11 @@ package final class RelayService: Service {
                     advice: "Run `strom cluster upgrade` when all nodes have the new version.")
             ]
         }
-        for alert in context.alerts.all(of: .crossingZones).dropFirst(crossing.count) {
-            context.alerts.clear(.crossingZones, subject: alert.subject)
-        }
-        for alert in crossing { context.alerts.raise(alert) }
-        guard let (problem, advice) = flaw(in: image) else {
-            context.alerts.clear(.unfitRelay, subject: RelayPorts.setting)
-            return
-        }
-        let alert: NodeAlert = NodeAlert(
-            .unfitRelay, subject: RelayPorts.setting, problem: problem, advice: advice)
-        if context.alerts.raise(alert) { context.log.warning(problem, ["advice": advice]) }
+        context.alerts.set(crossing, of: .crossingZones)
+        let flaw: (problem: String, advice: String)? = flaw(in: image)
+        context.alerts.set(
+            .unfitRelay, subject: RelayPorts.setting, problem: flaw?.problem,
+            advice: flaw?.advice ?? "", log: context.log)
     }
 
     /// Why this broker's ports do not serve for every broker in another zone.

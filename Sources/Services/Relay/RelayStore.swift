@@ -65,11 +65,11 @@ package final class RelayStore: Sendable {
         failure.withLock {
             $0 = $0 ?? Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs))
         }
-        let effect: String = "relayed records cross zones, because the object store fails"
-        let alert: NodeAlert = NodeAlert(
-            .failingStore, subject: Self.subject, problem: "\(effect): \(reason)",
-            advice: "Clients go on meanwhile. Run `strom tier test` with this node's settings.")
-        if alerts.raise(alert) { log.warning(effect, ["reason": reason]) }
+        alerts.set(
+            .failingStore, subject: Self.subject,
+            problem: "relayed records cross zones, because the object store fails: \(reason)",
+            advice: "Clients go on meanwhile. Run `strom tier test` with this node's settings.",
+            log: log)
     }
 
     /// Runs `body` on the calling thread, which may wait.

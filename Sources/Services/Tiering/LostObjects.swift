@@ -70,17 +70,16 @@ final class LostObjects: Sendable {
                 continue
             }
             state.withLock { $0.findings[key] = finding }
-            guard let owner, case .lost(let listed)? = finding else {
-                alerts.clear(.lostObjects, subject: key)
-                continue
+            var problem: String?
+            if let owner, case .lost(let listed)? = finding {
+                problem =
+                    "the object \(key) of \(owner.topic):\(owner.folder.partition) is "
+                    + (listed == nil ? "missing" : "damaged")
             }
-            alerts.raise(
-                NodeAlert(
-                    .lostObjects, subject: key,
-                    problem: "the object \(key) of \(owner.topic):\(owner.folder.partition) is "
-                        + (listed == nil ? "missing" : "damaged"),
-                    advice: "Put it back from a backup, or give up its records. "
-                        + "`strom tier verify` names all lost objects and their offsets."))
+            alerts.set(
+                .lostObjects, subject: key, problem: problem,
+                advice: "Put it back from a backup, or give up its records. "
+                    + "`strom tier verify` names all lost objects and their offsets.")
         }
     }
 

@@ -9,17 +9,13 @@ final class MissingStore: Service {
     func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask(everyMs: 2000, first: 0) { _ in
-                guard broker.image.hasTieredPartitions else {
-                    broker.alerts.clear(.failingStore, subject: Self.subject)
-                    return
-                }
-                broker.alerts.raise(
-                    NodeAlert(
-                        .failingStore, subject: Self.subject,
-                        problem: "the cluster keeps records in an object store, "
-                            + "and this node has no strom.tier",
-                        advice: "As a leader it cannot serve them, and as the controller it writes "
-                            + "no catalog for a restore. Restart it with the setting."))
+                let problem: String =
+                    "the cluster keeps records in an object store, and this node has no strom.tier"
+                broker.alerts.set(
+                    .failingStore, subject: Self.subject,
+                    problem: broker.image.hasTieredPartitions ? problem : nil,
+                    advice: "As a leader it cannot serve them, and as the controller it writes "
+                        + "no catalog for a restore. Restart it with the setting.")
             }
         ]
     }

@@ -22,15 +22,12 @@ extension MonitoredStore {
                 case .read: ("reads from", "Consumers wait for old records.")
                 case .list: ("lists of", "The catalog and the sweep may stand still.")
                 }
-            guard let reason = persistentFailure(of: call) else {
-                alerts.clear(.failingStore, subject: subject)
-                continue
-            }
-            alerts.raise(
-                NodeAlert(
-                    .failingStore, subject: subject,
-                    problem: "\(subject) the object store fail: \(reason)",
-                    advice: "\(effect) Run `strom tier test` with this node's settings."))
+            alerts.set(
+                .failingStore, subject: subject,
+                problem: persistentFailure(of: call).map {
+                    "\(subject) the object store fail: \($0)"
+                },
+                advice: "\(effect) Run `strom tier test` with this node's settings.")
         }
     }
 }

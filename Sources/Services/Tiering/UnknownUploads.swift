@@ -72,18 +72,14 @@ final class UnknownUploads {
                 "some uploads stay, because their partitions have not uploaded these offsets again",
                 ["partitions": Self.list(undecided)])
         }
-        guard !diverged.isEmpty else {
-            alerts.clear(.unknownUploads, subject: cluster)
-            return
-        }
-        let alert = NodeAlert(
+        alerts.set(
             .unknownUploads, subject: cluster,
-            problem:
-                "the object store has records of \(Self.list(diverged)) that this cluster has lost",
+            problem: diverged.isEmpty
+                ? nil
+                : "the object store has records of \(Self.list(diverged)) that this cluster has lost",
             advice: "Its disks may come from a snapshot. The objects stay until their offsets have "
                 + "expired. To delete them earlier, start the controllers with "
-                + "strom.tier.inherited.clusters=\(cluster)@uploads.")
-        if alerts.raise(alert) { log.error(alert.problem, ["advice": alert.advice]) }
+                + "strom.tier.inherited.clusters=\(cluster)@uploads.", log: log, isError: true)
     }
 
     private static func list(_ names: Set<String>) -> String {

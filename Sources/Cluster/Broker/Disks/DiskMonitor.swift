@@ -83,7 +83,6 @@ package final class DiskMonitor: Sendable {
     /// The metadata still names a leader for them, so no other node knows that they are offline.
     private func reportOfflineLogs() {
         let image = core.image
-        let alerts = core.brokerLog.alerts
         let offline = core.replicas.faulty.filter { replica in
             guard let failure = replica.failure, failure != .disk(.inProgress),
                 core.storage.directory(of: replica)?.isOnline == true,
@@ -92,18 +91,13 @@ package final class DiskMonitor: Sendable {
             let index = Int(replica.partition.partition.rawValue)
             return index < partitions.count && partitions[index].leader == core.nodeID
         }
-        guard let first = offline.first else {
-            alerts.clear(.offlineLogs, subject: "")
-            return
-        }
         let more = offline.count > 1 ? " and \(offline.count - 1) more" : ""
-        alerts.raise(
-            NodeAlert(
-                .offlineLogs, subject: "",
-                problem: "cannot use the log of \(first.partition)\(more)",
-                advice:
-                    "The broker's log says why. After a shortage of room or descriptors, logs return by themselves.",
-                stopsWrites: true))
+        core.brokerLog.alerts.set(
+            .offlineLogs, subject: "",
+            problem: offline.first.map { "cannot use the log of \($0.partition)\(more)" },
+            advice:
+                "The broker's log says why. After a shortage of room or descriptors, logs return by themselves.",
+            stopsWrites: true)
     }
 
     /// Schedules a sync of all replicas in use after a journal has failed to sync a segment.

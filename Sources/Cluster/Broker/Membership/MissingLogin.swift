@@ -14,9 +14,7 @@ enum MissingLogin {
             broker.alerts.clear(.missingLogin, subject: "\(broker.nodeID)")
             return
         }
-        if broker.alerts.raise(alert) {
-            broker.brokerLog.log.error("\(alert.problem). \(alert.advice)")
-        }
+        broker.alerts.raise(alert, log: broker.brokerLog.log, isError: true)
     }
 }
 

@@ -185,17 +185,12 @@ package final class MetadataUploader: Sendable {
             let isLong: Bool = now.milliseconds(since: state.stall?.since ?? now) >= Self.maxStallMs
             return isLong ? state.error ?? "it does not answer in time" : nil
         }
-        guard let reason else {
-            alerts.clear(.failingStore, subject: Self.subject)
-            return
-        }
-        alerts.raise(
-            NodeAlert(
-                .failingStore, subject: Self.subject,
-                problem: "the metadata cannot be written to the object store: \(reason)",
-                advice:
-                    "No topic can be changed, and no partition fails over. Run `strom tier test` with this node's settings."
-            ))
+        alerts.set(
+            .failingStore, subject: Self.subject,
+            problem: reason.map { "the metadata cannot be written to the object store: \($0)" },
+            advice:
+                "No topic can be changed, and no partition fails over. Run `strom tier test` with this node's settings."
+        )
     }
 
     /// Ends the threads; the next start may or may not find a batch that is being uploaded.

@@ -69,7 +69,7 @@ extension ApiCall {
                     + "so a new schema with that id could lift their mask",
                 advice: "Import the producers' schemas through a broker without masks, "
                     + "or leave registry out of strom.admin.services.")
-            if broker.alerts.raise(alert) { log.warning("\(alert.problem). \(alert.advice)") }
+            broker.alerts.raise(alert, log: log)
         }
         return registry.catalog
     }

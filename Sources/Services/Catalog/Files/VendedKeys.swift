@@ -142,7 +142,7 @@ final class VendedKeys: Sendable {
             advice:
                 "Check strom.lake.reader.role and strom.lake.reader.sts.endpoint. Then load a table, which ends this alert."
         )
-        if broker.alerts.raise(alert) { log.warning(alert.problem) }
+        broker.alerts.raise(alert, log: log)
         guard let older = state.withLock({ $0.known[wanted]?.keys }),
             older.end.rawValue - Timestamp.now().rawValue > Self.minRemainingMs
         else { return .failure(CatalogError(503, alert.problem)) }

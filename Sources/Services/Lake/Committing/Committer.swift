@@ -227,14 +227,13 @@ final class Committer: Sendable {
             alerts.clear(.divergedTable, subject: topicName)
             return
         }
-        if alerts.raise(alert) { lake.context.log.warning("\(alert.problem). \(alert.advice)") }
+        alerts.raise(alert, log: lake.context.log)
     }
 
     private func note(
         _ fault: LakeError?, in kind: any WritableKeyPath<State, FailureStreak> & Sendable
     ) {
         let now = lake.now
-        let alerts = lake.broker.alerts
         if fault != nil {
             counts.withLock { $0.failures += 1 }
             lake.forgetObjects(of: topicID)
@@ -252,17 +251,15 @@ final class Committer: Sendable {
             return (permanent.first, state.isRetired)
         }
         guard !isRetired else { return }
-        guard let permanent, notes.withLock({ !$0.isResting || $0.purge != nil }) else {
-            guard alerts.clear(.failingLake, subject: topicName) else { return }
-            return lake.context.log.info("a table is written again", ["topic": topicName])
-        }
-        let alert = NodeAlert(
+        let isWritten: Bool = notes.withLock { !$0.isResting || $0.purge != nil }
+        let reason: String? = isWritten ? permanent?.reason : nil
+        let hasChanged: Bool = lake.broker.alerts.set(
             .failingLake, subject: topicName,
-            problem: "the table of \(topicName) cannot be written: \(permanent.reason)",
+            problem: reason.map { "the table of \(topicName) cannot be written: \($0)" },
             advice: "Producers go on, and retention waits for the table while the disk has room. "
-                + "Run `\(commandLine("lake status", topicName))`.")
-        guard alerts.raise(alert) else { return }
-        lake.context.log.error(
-            "cannot write a table; trying again", ["topic": topicName, "reason": permanent.reason])
+                + "Run `\(commandLine("lake status", topicName))`.", log: lake.context.log,
+            isError: true)
+        guard hasChanged, reason == nil else { return }
+        lake.context.log.info("a table is written again", ["topic": topicName])
     }
 }

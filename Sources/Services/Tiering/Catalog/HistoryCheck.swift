@@ -260,8 +260,7 @@ final class HistoryCheck: Sendable {
                 + "When the other cluster is gone for good, start the controllers with "
                 + "strom.tier.inherited.clusters=\(labels.joined(separator: ",")); "
                 + "the objects that only it needs are then deleted.")
-        guard broker.alerts.raise(alert) else { return }
-        log.error(alert.problem, ["advice": alert.advice])
+        broker.alerts.raise(alert, log: log, isError: true)
     }
 }
 
