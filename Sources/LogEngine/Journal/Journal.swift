@@ -11,7 +11,7 @@ package import Telemetry
 /// background while the other file takes new entries. Only a start after a crash reads the entries.
 ///
 /// The journal turns itself on when several logs need many small syncs. Whatever it cannot take is synced in its
-/// segment.
+/// segment. ``JournalState`` keeps the books, and ``JournalWriter`` the files.
 package final class Journal: Sendable {
     /// When a journal is used, and how much it holds.
     package struct Limits: Sendable {
@@ -42,56 +42,6 @@ package final class Journal: Sendable {
         package var failedSegments = 0
     }
 
-    private enum Mode {
-        case waiting, on
-        /// The disk has refused it, or it was closed.
-        case off
-    }
-
-    private struct State {
-        var mode = Mode.waiting
-        var random: any RandomNumberGenerator & Sendable
-        var hasFiles = false
-        var lap = JournalLap()
-        var full = FullJournalFiles()
-        var free = FreeJournalFiles()
-        /// What the start has replayed, until its log is opened, and the segments that cannot be synced.
-        var others: [JournalKey: JournaledSegment] = [:]
-        /// What the disk has refused at the start, and since.
-        var unreplayed: [JournalKey: JournalReplay] = [:]
-        /// Whether the next start needs the files, whatever is synced until then.
-        var hasFailed = false
-        /// Whether ``tick(now:)`` has not been called yet.
-        var isStarting = true
-        /// Whether there is background work for the queue.
-        var isDue = false
-        var demand = JournalDemand()
-        var counts = Counts()
-
-        /// Whether no entry may be given up.
-        var keepsFiles: Bool { hasFailed || !unreplayed.isEmpty }
-
-        var isOn: Bool { mode == .on && !keepsFiles }
-
-        var endsLap: Bool { lap.endsEarly(at: demand) }
-
-        /// How many segments keep a descriptor for this lap, and for any.
-        var openCounts: (own: Int, all: Int) { (lap.open.count, lap.open.count + full.openCount) }
-
-        var confirms: Bool { lap.needsEndMark(at: demand) }
-
-        var clears: Bool { !keepsFiles && free.needsClearing }
-    }
-
-    /// What belongs to the thread that writes; it waits for the disk with this lock.
-    private struct Writer: ~Copyable {
-        var file: JournalFile?
-        var buffer = ByteBuffer()
-        /// The names that have no file yet.
-        var names: [String]
-        var hasRaisedFormat = false
-    }
-
     /// What the start has found damaged.
     package let damage: JournalDamage?
     /// Whether the start could not read the files, or not make them durable.
@@ -108,8 +58,8 @@ package final class Journal: Sendable {
     let disk: any Disk
     private let limits: Limits
     private let log: Log
-    private let state: Lock<State>
-    private let writer: Lock<Writer>
+    private let state: Lock<JournalState>
+    private let writer: Lock<JournalWriter>
     /// How many segments have entries in this lap or had in the last, whichever is more.
     private let busySegments: PublishedNumber = PublishedNumber(0)
 
@@ -131,7 +81,7 @@ package final class Journal: Sendable {
         var limits = limits
         limits.fileBytes = min(limits.fileBytes, disk.maxFileBytes)
         limits.maxEntryBytes = min(limits.maxEntryBytes, limits.fileBytes / 4)
-        var state = State(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
+        var state = JournalState(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
         var found = JournalRecovery()
         var isUnreadable: Bool = false
         do throws(Errno) {
@@ -160,7 +110,8 @@ package final class Journal: Sendable {
         replayedFolders = Set(found.replayed.values.filter { $0.size > 0 }.map(\.directory))
         moved = found.moved
         doubtedBytes = found.doubtedBytes
-        writer = Lock(Writer(names: found.freeNames))
+        writer = Lock(
+            JournalWriter(on: disk, fileBytes: limits.fileBytes, freeNames: found.freeNames))
         self.disk = disk
         self.limits = limits
         self.log = log
@@ -273,18 +224,8 @@ package final class Journal: Sendable {
 
     var isOn: Bool { state.withLock { $0.isOn } }
 
-    /// Advances the journal's clock; an idle journal has its segments synced.
-    func tick(now: Instant) {
-        state.withLock { state in
-            state.demand.tick(now: now, writes: state.counts.syncs)
-            state.isStarting = false
-            if state.demand.isIdle { state.free.isBusy = false }
-            state.lap.tick(now: now)
-            state.isDue =
-                !state.full.isEmpty || state.endsLap || !state.unreplayed.isEmpty || state.confirms
-                || state.clears
-        }
-    }
+    /// Advances the journal's clock.
+    func tick(now: Instant) { state.withLock { $0.tick(now: now) } }
 
     /// Whether it has got background work since the last call.
     func takeIsDue() -> Bool {
@@ -319,76 +260,44 @@ package final class Journal: Sendable {
     // MARK: Writing
 
     /// - Returns: false if no file can take the entry now.
-    private func makeRoom(for growth: SegmentGrowth, _ writer: inout Writer) throws(Errno) -> Bool {
+    private func makeRoom(for growth: SegmentGrowth, _ writer: inout JournalWriter) throws(Errno)
+        -> Bool
+    {
         guard isOn else { return false }
-        let start = writer.file?.position ?? 0
-        let end = start + JournalEntry.byteCount(for: growth) + JournalEntry.headerBytes
-        if end > limits.fileBytes {
+        if !writer.hasRoom(for: growth) {
             try confirm(&writer)
             seal(&writer, isFull: true)
         }
-        if writer.file == nil { writer.file = try nextFile(&writer) }
-        return writer.file != nil
+        if !writer.hasFile { try beginLap(&writer) }
+        return writer.hasFile
     }
 
-    private func nextFile(_ writer: inout Writer) throws(Errno) -> JournalFile? {
-        if !writer.hasRaisedFormat {
-            try checkSpace()
-            try MetaProperties.note(
-                journalFileBytes: limits.fileBytes,
-                hasSecondFile: !writer.names.contains(JournalFile.names[1]), on: disk)
-            writer.hasRaisedFormat = true
-        }
+    private func beginLap(_ writer: inout JournalWriter) throws(Errno) {
+        try writer.raiseFormat()
         var file = state.withLock { $0.free.takeCleared() }
-        if file == nil, let name = writer.names.first {
+        if file == nil, !writer.freeNames.isEmpty {
             state.withLock { $0.hasFiles = true }
-            file = try JournalFile(
-                creating: name, lap: state.withLock { $0.random.next() }, on: disk)
-            if name == JournalFile.names[1] {
-                try MetaProperties.note(
-                    journalFileBytes: limits.fileBytes, hasSecondFile: true, on: disk)
-            }
-            writer.names.removeFirst()
+            file = try writer.createFile(lap: state.withLock { $0.random.next() })
         }
-        file?.begin(lap: state.withLock { $0.random.next() })
-        return file
+        if let file { writer.begin(lap: state.withLock { $0.random.next() }, in: file) }
     }
 
-    /// Writes and syncs as many entries as fit into one write.
+    /// Makes some of the entries durable, and tells their segments.
     ///
     /// - Returns: how many; none if the first segment cannot be read.
     private func write(
-        _ growths: ArraySlice<SegmentGrowth>, maxOpen: Int, _ writer: inout Writer
+        _ growths: ArraySlice<SegmentGrowth>, maxOpen: Int, _ writer: inout JournalWriter
     ) throws(Errno) -> Int {
-        guard var file = writer.file else { return 0 }
-        let room = file.prepare(&writer.buffer, limit: limits.fileBytes)
-        var entryEnd = writer.buffer.count
-        var count = 0
-        for growth in growths {
-            guard writer.buffer.count + JournalEntry.byteCount(for: growth) <= room,
-                (try? JournalEntry.append(for: growth, lap: file.lap, to: &writer.buffer)) != nil
-            else { break }
-            count += 1
-        }
-        guard count > 0 else { return 0 }
-        if file.grows(with: writer.buffer.count) { try checkSpace() }
-        let start = file.position
-        if start == 0 {
-            try file.extend(to: limits.fileBytes)
-            try sync(file)
-        }
-        try file.write(&writer.buffer, limit: limits.fileBytes)
-        try sync(file)
-        let byteCount = file.position - start
-        writer.file = file
+        guard let written = try writer.write(growths) else { return 0 }
+        var entryEnd: Int = written.start
         let maxShared: Int = limits.sharedSegments()
         var open: (own: Int, all: Int) = state.withLock { $0.openCounts }
-        for growth in growths.prefix(count) {
+        for growth in growths.prefix(written.entryCount) {
             entryEnd += JournalEntry.byteCount(for: growth)
             let keepsFile = open.own < maxOpen || open.all < maxShared
             let isFirst = growth.segment.noteEntry(
                 writer.buffer.bytes.extracting(entryEnd - growth.range.count..<entryEnd),
-                at: growth.range.lowerBound, in: growth.file, lap: file.lap,
+                at: growth.range.lowerBound, in: growth.file, lap: written.lap,
                 keepsFile: keepsFile)
             guard isFirst else { continue }
             open = state.withLock { state in
@@ -398,56 +307,28 @@ package final class Journal: Sendable {
                 return state.openCounts
             }
         }
-        state.withLock { state in
-            state.lap.isUnconfirmed = true
-            // The margin keeps a few new connections from ending each lap.
-            if state.lap.open.count > max(maxOpen, maxShared) * 5 / 4 {
-                state.lap.release()
-                state.isDue = true
-            }
-            state.counts.syncs += 1
-            state.counts.bytes += Int64(byteCount)
-        }
-        return count
+        state.withLock { $0.noteWrite(of: written.byteCount, maxOpen: max(maxOpen, maxShared)) }
+        return written.entryCount
     }
 
     /// Writes an end mark alone, so that a start does not take damage in the last entries for a torn write (ST9).
-    private func confirm(_ writer: inout Writer) throws(Errno) {
-        guard var file = writer.file, state.withLock({ $0.lap.isUnconfirmed }) else { return }
-        _ = file.prepare(&writer.buffer, limit: limits.fileBytes)
-        try file.write(&writer.buffer, limit: limits.fileBytes)
-        try sync(file)
+    private func confirm(_ writer: inout JournalWriter) throws(Errno) {
+        guard writer.hasFile, state.withLock({ $0.lap.isUnconfirmed }) else { return }
+        try writer.writeEndMark()
         state.withLock { $0.lap.isUnconfirmed = false }
     }
 
-    /// After a failed sync the file's pages look clean and may be on no disk, so it is never used again (ST3).
-    private func sync(_ file: JournalFile) throws(Errno) {
-        do throws(Errno) {
-            try file.file.syncWithoutTimeout()
-        } catch {
-            throw error == .inProgress ? error : .inputOutput
-        }
-    }
-
-    /// The journal must not take the last room from the logs.
-    private func checkSpace() throws(Errno) {
-        guard try disk.space().available >= 4 * limits.fileBytes else { throw .noSpace }
-    }
-
     /// Ends the file's lap.
-    private func seal(_ writer: inout Writer, isFull: Bool = false) {
-        guard let file = writer.file.take() else { return }
+    private func seal(_ writer: inout JournalWriter, isFull: Bool = false) {
+        guard let file = writer.takeFile() else { return }
         state.withLock { state in
-            state.full.add(file, with: state.lap.segments, open: state.lap.open)
             busySegments.publish(state.lap.segments.count)
-            state.lap = JournalLap()
-            state.free.isBusy = isFull
-            state.isDue = true
+            state.endLap(in: file, isFull: isFull)
         }
     }
 
     /// After a shortage the journal begins again when the logs need it; after another error it does not.
-    private func pause(because error: Errno, _ writer: inout Writer) {
+    private func pause(because error: Errno, _ writer: inout JournalWriter) {
         seal(&writer)
         let passes = error.passes || error.isFullDisk
         state.withLock { state in
@@ -489,14 +370,7 @@ extension Journal: Syncable {
         guard !result.isPostponed else { return }
         guard let failure = result.failure else { return endSync() }
         let failed = state.withLock { $0.full }.pending.filter(\.hasFailed)
-        state.withLock { state in
-            state.full.remove(failed)
-            state.counts.failedSegments += failed.count
-            for segment in failed { state.others[segment.key] = segment }
-            state.mode = .off
-            state.hasFailed = true
-            state.isDue = true
-        }
+        state.withLock { $0.fail(failed) }
         for segment in failed {
             log.error(
                 "cannot sync a segment; the journal keeps its records for the next start",
@@ -524,7 +398,7 @@ extension Journal: Syncable {
             state.withLock { [file] in $0.free.add(file) }
         } catch {
             // The next lap makes the file anew.
-            writer.withLock { [file] in $0.names.append(file.name) }
+            writer.withLock { [file] in $0.freeNames.append(file.name) }
         }
         return true
     }
