@@ -28,6 +28,7 @@ package struct StoredCluster: Sendable {
     package struct Partition: Sendable {
         package let name: TopicPartition
         package let objects: TierObjects
+        let isDiskless: Bool
         /// Nil if the object store has nothing of it.
         package fileprivate(set) var pointer: TierPointer?
         /// Where the partition began and ended when its brokers last wrote to the catalog.
@@ -57,6 +58,9 @@ package struct StoredCluster: Sendable {
         /// Whether write-ahead logs have records of it that the tier lacks.
         package var hasTail: Bool { tail != nil }
 
+        /// Whether it is diskless, and has acknowledged records that the write-ahead logs, once read, do not give.
+        package var hasLostRecords: Bool { isDiskless && !missing.isEmpty }
+
         /// Whether only the catalog has some of its records.
         var needsCatalog: Bool { cataloged > max(pointer?.endOffset ?? .zero, tail?.end ?? .zero) }
 
@@ -84,10 +88,11 @@ package struct StoredCluster: Sendable {
     /// The keys of damaged pages, in whose place older ones were read.
     package let damagedPages: [String]
 
-    private(set) var wals: StoredWals = StoredWals()
+    /// Empty until ``readWals(in:)``.
+    package private(set) var wals: StoredWals = StoredWals()
 
     /// Whether a backup or copy has used the name too.
-    private let isShared: Bool
+    let isShared: Bool
 
     /// A manifest becomes valid within this time, unless the controller is away.
     private static let proposalMs: Int64 = 3_600_000
@@ -180,6 +185,7 @@ package struct StoredCluster: Sendable {
             partitions.append(
                 Partition(
                     name: TopicPartition(topic: topic.name, partition: index), objects: objects,
+                    isDiskless: topic.isDiskless,
                     pointer: pointer?.moved(to: offsets.start), known: offsets,
                     cataloged: schemas.flatMap {
                         $0.topicID == topic.id && number == 0 ? $0.end : nil
@@ -188,56 +194,15 @@ package struct StoredCluster: Sendable {
     }
 
     /// Adds the records of diskless topics that only write-ahead logs have.
-    ///
-    /// If another history has written there too, only the WALs count that the catalog names.
     package mutating func readWals(in store: any ObjectStore) throws(ObjectStoreError) {
-        let diskless: [Partition] = partitions.filter {
-            image.topics[$0.key.topic]?.isDiskless == true
-        }
-        guard !diskless.isEmpty else { return }
-        let named: [Uuid] = image.topics.all.flatMap(\.allPartitions).compactMap(\.diskless).flatMap
-        {
-            [$0.wal] + $0.spans.map(\.wal)
-        }
-        wals = try StoredWals(
-            of: name, only: isShared ? Set(named) : nil,
-            behind: Dictionary(uniqueKeysWithValues: diskless.map { ($0.key, $0.pointer) }),
-            in: RecheckingStore(store))
+        wals = try StoredWals(of: self, in: RecheckingStore(store))
         for index in partitions.indices {
             partitions[index].tail = wals.tails[partitions[index].key]
         }
     }
 
-    /// The objects of write-ahead logs whose indexes are damaged, once those were read.
-    package var damagedWalObjects: [String] { wals.damaged }
-
-    /// Finds what the write-ahead logs have lost of some partitions; `wholly` also checks their batches.
-    package func walLosses(of chosen: [Partition], wholly: Bool, in store: any ObjectStore)
-        throws(ObjectStoreError) -> [TopicPartition: [Loss]]
-    {
-        let damaged: [PartitionKey: [Loss]] = try wals.damagedEntries(
-            of: wholly ? Set(chosen.map(\.key)) : [], in: RecheckingStore(store))
-        var found: [TopicPartition: [Loss]] = [:]
-        for partition in chosen {
-            var losses: [Loss] = damaged[partition.key] ?? []
-            if hasLostRecords(partition) {
-                losses.append(wals.loss(of: partition.missing, in: partition.key))
-            }
-            if !losses.isEmpty { found[partition.name] = losses }
-        }
-        return found
-    }
-
-    /// Whether a diskless partition has acknowledged records that the write-ahead logs, once read, do not give.
-    package func hasLostRecords(_ partition: Partition) -> Bool {
-        image.topics[partition.key.topic]?.isDiskless == true && !partition.missing.isEmpty
-    }
-
     /// Whether it has diskless topics.
     package var usesWals: Bool { image.topics.all.contains(where: \.isDiskless) }
-
-    /// The key of the object by which nodes recognize their store, if the write-ahead logs were read and lack it.
-    package var missingWalHome: String? { wals.missingHome }
 
     /// Whether the offsets of groups were in a diskless topic.
     package var hadDisklessOffsets: Bool {

@@ -1,9 +1,9 @@
 import Bytes
 import ClusterMetadata
 import KafkaProtocol
-import LogEngine
+package import LogEngine
 import LogTier
-import ObjectStorage
+package import ObjectStorage
 import Scheduling
 import Syscalls
 
@@ -11,12 +11,12 @@ import Syscalls
 ///
 /// It copies the objects that have a ``WalTail``, and gives the partitions spans of them. The first start then replays
 /// these as after any failover. Calls wait for the object store.
-struct StoredWals: Sendable {
+package struct StoredWals: Sendable {
     private(set) var tails: [PartitionKey: WalTail] = [:]
     /// The keys of the objects whose indexes are damaged.
-    private(set) var damaged: [String] = []
+    package private(set) var damaged: [String] = []
     /// The key of the object by which nodes recognize the store, if that is missing.
-    private(set) var missingHome: String?
+    package private(set) var missingHome: String?
     private var folder: WalFolder = WalFolder(of: "")
     /// The size of each object that was listed, by its key.
     private var sizes: [String: Int] = [:]
@@ -39,12 +39,21 @@ struct StoredWals: Sendable {
 
     init() {}
 
-    /// Reads the index of every object, or of those in the WALs `chosen`, and keeps the entries behind these ends of the tier.
-    init(
-        of cluster: String, only chosen: Set<Uuid>?, behind pointers: [PartitionKey: TierPointer?],
-        in store: any ObjectStore
-    ) throws(ObjectStoreError) {
-        let folder: WalFolder = WalFolder(of: cluster)
+    /// Reads the index of every object, and keeps the entries that continue the tier of a diskless partition.
+    ///
+    /// If another history has written there too, only the WALs count that the catalog names.
+    init(of cluster: StoredCluster, in store: any ObjectStore) throws(ObjectStoreError) {
+        let pointers: [PartitionKey: TierPointer?] = Dictionary(
+            uniqueKeysWithValues: cluster.partitions.filter(\.isDiskless).map {
+                ($0.key, $0.pointer)
+            })
+        guard !pointers.isEmpty else { return }
+        let named: [Uuid] = cluster.image.topics.all.flatMap(\.allPartitions).compactMap(\.diskless)
+            .flatMap {
+                [$0.wal] + $0.spans.map(\.wal)
+            }
+        let chosen: Set<Uuid>? = cluster.isShared ? Set(named) : nil
+        let folder: WalFolder = WalFolder(of: cluster.name)
         self.folder = folder
         // One list may lag.
         let listed: [StoredObject] = try store.listAll(folder.path) + store.listAll(folder.path)
@@ -89,8 +98,27 @@ struct StoredWals: Sendable {
         return end
     }
 
+    /// Finds what they have lost of some partitions; `wholly` also checks their batches.
+    package func losses(
+        of chosen: [StoredCluster.Partition], wholly: Bool, in store: any ObjectStore
+    )
+        throws(ObjectStoreError) -> [TopicPartition: [StoredCluster.Loss]]
+    {
+        let broken: [PartitionKey: [StoredCluster.Loss]] = try damagedEntries(
+            of: wholly ? Set(chosen.map(\.key)) : [], in: RecheckingStore(store))
+        var found: [TopicPartition: [StoredCluster.Loss]] = [:]
+        for partition in chosen {
+            var losses: [StoredCluster.Loss] = broken[partition.key] ?? []
+            if partition.hasLostRecords {
+                losses.append(loss(of: partition.missing, in: partition.key))
+            }
+            if !losses.isEmpty { found[partition.name] = losses }
+        }
+        return found
+    }
+
     /// Names the object that a partition lacks behind its tail, or else the folder of all WALs.
-    func loss(of offsets: Range<Offset>, in key: PartitionKey) -> StoredCluster.Loss {
+    private func loss(of offsets: Range<Offset>, in key: PartitionKey) -> StoredCluster.Loss {
         guard let next = tails[key]?.behindGap.first,
             tails[key]?.links.last?.wal ?? next.wal == next.wal,
             let object = (0..<next.number).reversed().lazy.map({ folder.key($0, of: next.wal) })
@@ -101,7 +129,7 @@ struct StoredWals: Sendable {
     }
 
     /// Finds the entries of these partitions whose batches are damaged.
-    func damagedEntries(of keys: Set<PartitionKey>, in store: any ObjectStore)
+    private func damagedEntries(of keys: Set<PartitionKey>, in store: any ObjectStore)
         throws(ObjectStoreError) -> [PartitionKey: [StoredCluster.Loss]]
     {
         let links: [WalTail.Link] = keys.flatMap { tails[$0]?.links ?? [] }

@@ -63,7 +63,7 @@ struct ClusterRestore: ParsableCommand {
         do throws(ObjectStoreError) {
             damaged += try cluster.replaceLostManifests().map { "the manifest of \($0)" }
             try cluster.readWals(in: store)
-            damaged += cluster.damagedWalObjects
+            damaged += cluster.wals.damaged
         } catch {
             throw Failure(to: "read the manifests and write-ahead logs", error)
         }

@@ -54,7 +54,7 @@ struct RestoreReport {
 
     private var disklessLines: [String] {
         var lines: [String] = []
-        let lost: [String] = cluster.partitions.filter(cluster.hasLostRecords).map { "\($0.name)" }
+        let lost: [String] = cluster.partitions.filter(\.hasLostRecords).map { "\($0.name)" }
         if !lost.isEmpty {
             lines += [
                 "The write-ahead logs lack acknowledged records of \(lost.joined(separator: ", ")).",

@@ -85,8 +85,8 @@ struct TierVerify: ParsableCommand {
             throw Failure(to: "read the object store", error)
         }
         let others: [String] =
-            (cluster.damagedPages + cluster.damagedWalObjects).map { "\($0) is damaged" }
-            + [cluster.missingWalHome.map { "\($0) is missing" }, metadata.problem].compactMap(
+            (cluster.damagedPages + cluster.wals.damaged).map { "\($0) is damaged" }
+            + [cluster.wals.missingHome.map { "\($0) is missing" }, metadata.problem].compactMap(
                 \.self)
         if options.json {
             try Output.print(json(findings, cluster, metadata))
@@ -99,7 +99,7 @@ struct TierVerify: ParsableCommand {
             )
         }
         let keys: Set<String> = Set(findings.flatMap(\.losses).map(\.key))
-        let count: Int = keys.subtracting(cluster.damagedWalObjects).count + others.count
+        let count: Int = keys.subtracting(cluster.wals.damaged).count + others.count
         guard count > 0 else { return }
         throw Failure(
             "\(Count.of(count, "object")) cannot be read",
@@ -118,7 +118,7 @@ struct TierVerify: ParsableCommand {
         try cluster.readWals(in: store)
         return (
             cluster,
-            try cluster.walLosses(of: chosen(of: cluster), wholly: !quick, in: store)
+            try cluster.wals.losses(of: chosen(of: cluster), wholly: !quick, in: store)
         )
     }
 
@@ -129,7 +129,7 @@ struct TierVerify: ParsableCommand {
             let found = all.filter { selection.contains($0.name.topic, $0.name.partition.rawValue) }
             guard
                 found.contains(where: {
-                    $0.pointer != nil || $0.hasTail || cluster.hasLostRecords($0)
+                    $0.pointer != nil || $0.hasTail || $0.hasLostRecords
                 })
             else {
                 throw Failure("the object store has no such partition of \(selection.topic)")
@@ -211,8 +211,8 @@ struct TierVerify: ParsableCommand {
         return .object([
             ("cluster", .string(cluster.name)), ("partitions", .array(partitions)),
             ("damagedPages", .array(cluster.damagedPages.map(JSON.string))),
-            ("damagedWalObjects", .array(cluster.damagedWalObjects.map(JSON.string))),
-            ("missingWalHome", cluster.missingWalHome.map(JSON.string) ?? .null),
+            ("damagedWalObjects", .array(cluster.wals.damaged.map(JSON.string))),
+            ("missingWalHome", cluster.wals.missingHome.map(JSON.string) ?? .null),
             ("hasMetadata", .bool(metadata.isInStore)),
             ("metadataProblem", metadata.problem.map(JSON.string) ?? .null),
         ])
