@@ -40,7 +40,7 @@ package final class DisklessService: Service {
     private let inbox: WalInbox
     private let ends: ConfirmedEnds
     private let parts: Lock<Parts?> = Lock(nil)
-    private let nextTrim: Lock<Instant?> = Lock(nil)
+    private let trimmer: CacheTrimmer
 
     /// The service of a node with this store; a broker without one reports that it cannot lead.
     package static func factory(_ store: (any ObjectStore)?, limits: WalLimits = WalLimits())
@@ -54,6 +54,7 @@ package final class DisklessService: Service {
         self.limits = limits
         self.context = context
         inbox = WalInbox(room)
+        trimmer = CacheTrimmer(room, limits)
         ends = ConfirmedEnds(on: context.files.disk)
     }
 
@@ -65,7 +66,11 @@ package final class DisklessService: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask { [self] _ in proceed(on: broker) },
-            PeriodicTask(everyMs: 1000) { [self] round in trimCache(on: broker, round) },
+            PeriodicTask(everyMs: 1000) { [self] round in
+                guard broker.image.usesWals else { return }
+                places.expire(at: round.now)
+                trimmer.trim(on: broker, round)
+            },
             PeriodicTask(everyMs: 5000) { [ends] _ in ends.store() },
         ]
     }
@@ -99,55 +104,9 @@ package final class DisklessService: Service {
     /// The next start seals this WAL, and replays it. The caller waits for the store.
     package func uploadCaches(of broker: BrokerCore) throws(ClusterError) {
         precondition(!isServing, "a WAL has two writers")
-        let image: MetadataImage = broker.image
-        guard let store, let name = image.tierName, let wal = image.openWal(of: broker.nodeID)?.id
-        else { return }
-        let now: Instant = context.clock()
-        var queue: [LedPartition] = broker.replicas.all.compactMap { replica in
-            let key: PartitionKey = PartitionKey(replica)
-            return image.topics[key.topic]?.anyPartition(key.partition).flatMap {
-                $0.diskless?.wal == wal ? LedPartition(replica, $0, at: now) : nil
-            }
-        }
-        var number: Int64 = 0
-        while let object = WalObject(
-            number, of: wal, confirmedEnd: number, from: &queue,
-            maxBytes: context.configuration.diskless.maxBufferBytes, at: now)
-        {
-            do throws(ObjectStoreError) {
-                try store.putAndCheck(WalFolder(of: name).key(number, of: wal), object.bytes)
-            } catch {
-                throw .storage("the write-ahead log cannot be stored: \(error.reason)")
-            }
-            number += 1
-        }
-        guard let broken = broker.replicas.all.first(where: \.hasBrokenCache) else { return }
-        throw .storage("the log of \(broken.partition) cannot be read")
-    }
-
-    /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
-    private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
-        guard broker.image.usesWals else { return }
-        places.expire(at: round.now)
-        // A cordoned directory gets no new cache, so it counts only if there is no other.
-        let measured = broker.partitionSpaces.filter { $0.total > 0 }
-        let open = measured.filter { !$0.isCordoned }
-        let space: (total: Int, available: Int)? = (open.isEmpty ? measured : open).map {
-            (Int($0.total), Int($0.available))
-        }.min { $0.1 < $1.1 }
-        room.note(space)
-        let free: Int? = space?.available
-        let isDue: Bool = nextTrim.withLock { next in
-            guard next ?? round.now <= round.now || free ?? .max < 4 * limits.maxOpenBytes else {
-                return false
-            }
-            next = round.now.advanced(byMilliseconds: 10_000)
-            return true
-        }
-        guard isDue else { return }
-        for replica in broker.replicas.inUse where !broker.isStopping {
-            replica.trimCache(now: round.trustedTime)
-        }
+        guard let store else { return }
+        var upload: CacheUpload? = CacheUpload(of: broker, at: context.clock())
+        try upload?.run(to: store, maxBytes: context.configuration.diskless.maxBufferBytes)
     }
 
     private func proceed(on broker: BrokerCore) {
