@@ -61,6 +61,7 @@ struct DerivedBatches: ~Copyable {
 
     /// Makes an empty log begin just before an offset.
     mutating func begin(before offset: Offset) {
+        precondition(next == start && byteCount == 0, "a log begins behind its first batch")
         next = offset.advanced(by: -1)
         end(at: offset)
     }
@@ -85,6 +86,7 @@ struct DerivedBatches: ~Copyable {
     mutating func append(to replica: Replica, in epoch: LeaderEpoch, now: Timestamp)
         throws(ReplicaError) -> Bool
     {
+        precondition(openBytes == 0, "the last batch has not ended")
         let start: Offset = start
         var bytes: MutableRawSpan = finished.mutableBytes
         return try replica.append(derived: &bytes, at: start, in: epoch, now: now)

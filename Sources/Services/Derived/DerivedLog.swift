@@ -50,6 +50,8 @@ final class DerivedLog {
         throws(ReplicaError) -> Bool
     {
         var batches: DerivedBatches = batches
+        precondition(batches.start == end, "the batches do not continue the log")
+        assert(rows.values.allSatisfy { $0.offset >= end }, "a row is older than its batches")
         guard batches.next > end, try batches.append(to: replica, in: epoch, now: now) else {
             return false
         }

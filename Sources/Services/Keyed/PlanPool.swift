@@ -40,7 +40,10 @@ package final class PlanPool: Sendable {
         guard byteCount <= limit else { return }
         let entry: Entry = Entry(topic: topic, plan: plan, byteCount: byteCount)
         workspace.account.enter(byteCount)
-        entries.withLock { $0.append(entry) }
+        entries.withLock { entries in
+            assert(!entries.contains { $0.plan === entry.plan }, "two calls could take one plan")
+            entries.append(entry)
+        }
         drop { $0.count > Self.maxCount || $0.reduce(0) { $0 + $1.byteCount } > limit }
     }
 

@@ -75,7 +75,11 @@ package final class ScanCache: Sendable {
 
     private func keep(_ entry: Entry?, as name: Name) {
         account.enter(entry?.byteCount ?? 0)
-        entries.withLock { $0[name] = entry }
+        entries.withLock { entries in
+            precondition(
+                entries[name].map { $0.scan == nil } == true, "two calls have had one scan")
+            entries[name] = entry
+        }
         entries.wakeAll()
         while dropOne(among: surplus) {}
     }

@@ -19,7 +19,13 @@ final class TemporaryFiles: Sendable {
             self.user = user
         }
 
-        deinit { files.budget.withLock { [byteCount, user] in $0.giveBack(byteCount, of: user) } }
+        deinit {
+            files.budget.withLock { [byteCount, user] budget in
+                precondition(
+                    budget.amount(of: user) >= byteCount, "a spool gives back more than it took")
+                budget.giveBack(byteCount, of: user)
+            }
+        }
 
         func grow(by more: Int) throws(SpoolError) {
             try files.take(more, for: user)

@@ -83,6 +83,9 @@ package final class ExtentCache: Sendable {
         let now: Instant = store.clock()
         defer { expire(at: now) }
         return state.withLock { state in
+            precondition(
+                state.waiters[name] != nil && state.bytes[name] == nil,
+                "an extent is downloaded twice")
             if let bytes {
                 state.bytes[name] = bytes
                 state.order.append((name, now))
@@ -97,6 +100,7 @@ package final class ExtentCache: Sendable {
     func expire(at now: Instant) {
         let limit: Int = min(Self.maxBytes, ledger.ceiling / 4)
         state.withLock { state in
+            precondition(state.order.count == state.bytes.count, "an extent would never expire")
             while let (name, time) = state.order.first,
                 state.byteCount > limit || now.milliseconds(since: time) > Self.keptMs
             {

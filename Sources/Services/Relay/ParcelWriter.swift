@@ -106,6 +106,7 @@ package final class ParcelWriter: Sendable {
                 if !exchange(&state.hasTimer, with: true) { waitMs = leftMs }
                 return nil
             }
+            assert(state.byteCount == state.items.reduce(0) { $0 + $1.content.byteCount })
             let key: String = "\(store.parcels)\(state.nextNumber)"
             state.nextNumber += 1
             state.stored.append((key, now))
@@ -186,6 +187,9 @@ package final class ParcelWriter: Sendable {
             // What the store refuses is left to the sweep, which reports it.
             let isOpen: Bool = if case .failure(.unavailable) = outcome { true } else { false }
             state.withLock { state in
+                precondition(state.isDeleting, "two deletions were under way")
+                assert(
+                    state.stored.lazy.map(\.key).starts(with: keys), "other parcels are forgotten")
                 state.isDeleting = false
                 if !isOpen { state.stored.removeFirst(keys.count) }
             }

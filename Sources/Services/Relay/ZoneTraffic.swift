@@ -70,6 +70,9 @@ package final class ZoneTraffic: Sendable {
                 client = Client(name: "other", zone: "", way: way)
             }
             state.clients[client, default: Use()].byteCount += byteCount
+            precondition(
+                state.clients.count <= Self.maxClients + Way.allCases.count,
+                "clients can fill the memory")
         }
     }
 

@@ -57,6 +57,7 @@ final class AvroLayout {
         throws(DataError)
         -> [UInt8]
     {
+        precondition(change != nil || row != nil, "nothing is merged")
         let isNamed: [Bool]? = try names.map { names throws(DataError) in try flags(for: names) }
         let new: [ArraySlice<UInt8>?]? = try values(of: change)
         let old: [ArraySlice<UInt8>?]? = try values(of: row)
@@ -115,6 +116,7 @@ final class AvroLayout {
     private func values(of row: AvroRow?) throws(DataError) -> [ArraySlice<UInt8>?]? {
         guard let row else { return nil }
         let other: AvroLayout = row.layout
+        precondition(row.values.count == other.fields.count, "the row only stands for its schema")
         guard other !== self else { return row.values }
         let known: [Int?] =
             places[ObjectIdentifier(other)]

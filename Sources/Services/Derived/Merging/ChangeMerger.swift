@@ -112,6 +112,8 @@ final class ChangeMerger {
         _ page: SourcePage, by rule: MergeRule, _ old: OldRows, _ batches: inout DerivedBatches,
         _ merged: inout MergedPage
     ) throws(ReadError) -> Bool {
+        precondition(
+            batches.next == page.log.end && merged.changeCount == 0, "a page is merged twice")
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
@@ -142,6 +144,8 @@ final class ChangeMerger {
 
     /// Counts the changes of a page whose rows were appended.
     func noteAppend(of page: MergedPage, to partition: TopicPartition) {
+        precondition(
+            (page.skipped == nil) == (page.skippedCount == 0), "a skipped change has no reason")
         context.count(changes: page.changeCount, skipped: page.skippedCount)
         guard let (offset, reason) = page.skipped else { return }
         let index: Int32 = partition.partition.rawValue

@@ -30,6 +30,7 @@ enum Quantity {
 
     /// As a number of JSON.
     var number: String {
+        if case .text = self { preconditionFailure("a text is written as a number") }
         guard case .exact(let digits, let scale) = self else { return "\(double ?? 0)" }
         let text: String = String(digits.magnitude)
         let padded: String = String(repeating: "0", count: max(0, scale + 1 - text.count)) + text
