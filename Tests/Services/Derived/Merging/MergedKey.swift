@@ -1,0 +1,106 @@
+import Bytes
+import Configuration
+import Encoding
+import KafkaProtocol
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+import SchemaRegistry
+import Testing
+
+@testable import Deriving
+
+/// One key of the merged table `t`, to which a rule applies changes.
+final class MergedKey {
+    typealias Headers = [(name: String, value: [UInt8]?)]
+
+    let rule: MergeRule
+    private(set) var row = MergedRow()
+
+    /// The registry has the Avro records with the fields `n` and `s` (id 1), and with `n`, `s` and `x` (id 2).
+    init(_ engine: String, _ others: [String: String] = [:]) throws {
+        rule = try Self.rule(others.merging(["strom.merge": engine]) { $1 })
+        var registry = Registry(clusterID: "cluster")
+        var offset: Int64 = 0
+        let fields = [("n", "long"), ("s", "string"), ("x", "long")].map { name, type in
+            #"{"name":"\#(name)","type":["null","\#(type)"],"default":null}"#
+        }
+        for count in [2, 3] {
+            let list = fields.prefix(count).joined(separator: ",")
+            let schema = JSON.string(#"{"type":"record","name":"R","fields":[\#(list)]}"#)
+            let request = RegistryRequest(
+                method: "POST", segments: ["subjects", "t-value", "versions"], query: [],
+                body: Array(#"{"schema":\#(schema.text)}"#.utf8))
+            for record in registry.decide(request, allowing: { _ in true }).batches.joined() {
+                _ = registry.apply(record, at: offset)
+                offset += 1
+            }
+        }
+        rule.use(RecordSchemas(SchemaCache()) { [registry] in $0(registry) })
+    }
+
+    private static func rule(_ settings: [String: String]) throws -> MergeRule {
+        try #require(MergeRule(of: "t", settings, TopicConfiguration(overrides: settings)))
+    }
+
+    /// The row as text.
+    var json: String? { row.value.map { String(decoding: $0, as: UTF8.self) } }
+
+    /// Applies a change in JSON, or a delete for nil, and returns whether the table gets a record.
+    @discardableResult
+    func apply(_ json: String?, _ headers: [String: String] = [:]) throws -> Bool {
+        try apply(bytes: json.map { Array($0.utf8) }, headers)
+    }
+
+    @discardableResult
+    func apply(bytes: [UInt8]?, _ headers: [String: String] = [:]) throws -> Bool {
+        var builder = RecordBatchBuilder()
+        let list: Headers = headers.map { (name: $0.key, value: Array($0.value.utf8)) }
+        builder.append(timestamp: 1, key: Array("k".utf8), value: bytes, headers: list)
+        let buffer = builder.finish()
+        let batch = try RecordBatch(atFrontOf: buffer.bytes)
+        var batches = DerivedBatches(from: .zero)
+        var outcome: Result<MergedRow?, any Error> = .success(nil)
+        try batch.forEachRecord { change in
+            do {
+                outcome = .success(
+                    try rule.apply(change, to: row, at: .zero, timestamp: 1, into: &batches))
+            } catch {
+                outcome = .failure(error)
+            }
+            return true
+        }
+        let hasRecord = batches.next > .zero
+        let new = try outcome.get()
+        #expect(hasRecord == (new != nil))
+        row = new ?? row
+        return hasRecord
+    }
+
+    /// Applies changes in turn, and returns for each whether the table gets a record.
+    func apply(all changes: [String?]) throws -> [Bool] { try changes.map { try apply($0) } }
+
+    /// Returns why a change is skipped; nil if it is not.
+    func flaw(of bytes: [UInt8], _ headers: [String: String] = [:]) throws -> MergeFlaw? {
+        do {
+            try apply(bytes: bytes, headers)
+            return nil
+        } catch let error as DataError {
+            return error.flaw
+        }
+    }
+}
+
+/// A value with the schema 1, or with the schema 2 if it has `x`; numbers must be below 64.
+func avro(n: UInt8? = nil, s: String? = nil, x: UInt8? = nil) -> [UInt8] {
+    var bytes: [UInt8] = [0, 0, 0, 0, x == nil ? 1 : 2]
+    if let n { bytes += [2, 2 * n] } else { bytes.append(0) }
+    if let s {
+        bytes += [2, UInt8(2 * s.utf8.count)]
+        bytes += s.utf8
+    } else {
+        bytes.append(0)
+    }
+    if let x { bytes += [2, 2 * x] }
+    return bytes
+}
