@@ -192,6 +192,11 @@ package final class NodeAlerts: Sendable {
         alerts.withLock { $0[kind]?.removeValue(forKey: subject) != nil }
     }
 
+    /// The problem of a subject, if it has an alert.
+    package func problem(_ kind: NodeAlert.Kind, subject: String) -> String? {
+        alerts.withLock { $0[kind]?[subject]?.alert.problem }
+    }
+
     /// The alerts of a kind, by subject.
     package func all(of kind: NodeAlert.Kind) -> [NodeAlert] {
         alerts.withLock { $0[kind] ?? [:] }.values.map(\.alert).sorted { $0.subject < $1.subject }

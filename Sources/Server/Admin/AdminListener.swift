@@ -153,16 +153,15 @@ struct AdminListener {
     {
         let priorities: TLSPriorities = TLSPriorities(tls)
         guard !priorities.unlistedSuites.isEmpty else { return priorities }
-        let alert: NodeAlert = NodeAlert(
+        logins.broker.alerts.set(
             .unlistedSuites, subject: "HTTPS",
             problem:
                 "the admin listener also accepts cipher suites that \(tls.cipherSetting) does not list: "
                 + priorities.unlistedSuites.joined(separator: ", "),
             advice:
                 "It combines each listed cipher with each listed key exchange and version. Set "
-                + "listener.name.https.ssl.cipher.suites to a list whose combinations you all accept."
-        )
-        logins.broker.alerts.raise(alert, log: logins.log)
+                + "listener.name.https.ssl.cipher.suites to a list whose combinations you all accept.",
+            log: logins.log)
         return priorities
     }
 

@@ -100,37 +100,31 @@ struct SecurityChanges: Sendable {
     static func report(
         _ error: TLSError?, at listener: String, _ alerts: NodeAlerts, _ log: Log
     ) {
-        guard let error else {
-            alerts.clear(.unusedSetting, subject: listener)
-            return log.info("read new certificates", ["listener": listener])
-        }
+        alerts.set(
+            .unusedSetting, subject: listener,
+            problem: error.map {
+                "the listener \(listener) cannot use its new certificates: \($0.sentence)"
+            },
+            advice: "Correct the file or the setting. The next connection has it read again.")
+        guard let error else { return log.info("read new certificates", ["listener": listener]) }
         log.error(
             "the new certificates cannot be used; the old ones stay",
             ["listener": listener, "reason": error.sentence])
-        alerts.raise(
-            NodeAlert(
-                .unusedSetting, subject: listener,
-                problem:
-                    "the listener \(listener) cannot use its new certificates: \(error.sentence)",
-                advice: "Correct the file or the setting. The next connection has it read again."))
     }
 
     private static func report(
         _ error: TLSError?, toPeersAt listener: String, _ alerts: NodeAlerts, _ log: Log
     ) {
         let subject = "connections to \(listener)"
-        guard let error else {
-            alerts.clear(.unusedSetting, subject: subject)
-            return
-        }
+        alerts.set(
+            .unusedSetting, subject: subject,
+            problem: error.map {
+                "\(subject) of other nodes cannot use the new certificates: \($0.sentence)"
+            },
+            advice: "Correct the file or the setting.")
+        guard let error else { return }
         log.error(
             "the new certificates cannot be used for connections to other nodes",
             ["listener": listener, "reason": error.sentence])
-        alerts.raise(
-            NodeAlert(
-                .unusedSetting, subject: subject,
-                problem:
-                    "\(subject) of other nodes cannot use the new certificates: \(error.sentence)",
-                advice: "Correct the file or the setting."))
     }
 }

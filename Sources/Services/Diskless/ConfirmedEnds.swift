@@ -51,14 +51,13 @@ final class ConfirmedEnds: Sendable {
             unsealed[wal] = nil
             guard seal < end else { continue }
             let key: String = context.folder.key(seal, of: wal)
-            let alert: NodeAlert = NodeAlert(
+            context.alerts.set(
                 .lostObjects, subject: key,
                 problem:
                     "the objects from \(key) on were missing at a failover, so acknowledged records are lost",
                 advice:
-                    "New records reuse their offsets. Find out what deletes objects in the bucket. A restart of this node ends the alert."
-            )
-            context.alerts.raise(alert, log: context.log, isError: true)
+                    "New records reuse their offsets. Find out what deletes objects in the bucket. A restart of this node ends the alert.",
+                log: context.log, isError: true)
         }
         state.withLock { [unsealed] in $0.unsealed = unsealed }
     }

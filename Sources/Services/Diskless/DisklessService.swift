@@ -91,7 +91,7 @@ package final class DisklessService: Service {
 
     /// A broker whose caches keep failing can lead no diskless partition.
     package var whyNotReady: String? {
-        context.alerts.all(of: .offlineLogs).first { $0.subject == DisklessLeader.subject }?.problem
+        context.alerts.problem(.offlineLogs, subject: DisklessLeader.subject)
     }
 
     package func stop() {

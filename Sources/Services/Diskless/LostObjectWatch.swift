@@ -93,15 +93,14 @@ final class LostObjectWatch: @unchecked Sendable {
                 "a lost object may be back, so it is read again", ["object": prefix])
         }
         let (first, count) = (loss.partitions[0], loss.partitions.count)
-        let alert: NodeAlert = NodeAlert(
+        context.alerts.set(
             .lostObjects, subject: loss.name,
             problem:
                 "the object \(loss.name) is missing or damaged, so \(first.topic):\(first.partition)"
                 + (count > 1 ? " and \(count - 1) more have" : " has") + " no leader",
             advice:
                 "Put it back; the partitions then return by themselves. `strom topic elect TOPIC --unclean` gives up its records and others, as the manual explains.",
-            stopsWrites: true)
+            stopsWrites: true, log: context.log, isError: true)
         reported.insert(loss.name)
-        context.alerts.raise(alert, log: context.log, isError: true)
     }
 }

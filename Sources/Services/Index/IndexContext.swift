@@ -20,8 +20,6 @@ final class IndexContext: Sendable {
     let followerHolds: FollowerHolds = FollowerHolds()
     let log: Log
     private let alerts: NodeAlerts
-    /// The problems of the raised alerts, by subject; a look-up checks them for each partition that lags.
-    private let problems: Lock<[String: String]> = Lock([:])
     private let counts: Lock<[Int64]> = Lock(Counter.allCases.map { _ in 0 })
 
     init(_ kind: any KeyStore.Type, _ context: ServiceContext) {
@@ -42,11 +40,10 @@ final class IndexContext: Sendable {
             advice:
                 "Look-ups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on.",
             log: log, isError: true)
-        if hasChanged || problem != nil { problems.withLock { $0[subject] = problem } }
         if hasChanged, problem == nil { log.info("an index no longer fails", ["of": subject]) }
     }
 
-    func problem(of subject: String) -> String? { problems.withLock { $0[subject] } }
+    func problem(of subject: String) -> String? { alerts.problem(.failingIndex, subject: subject) }
 
     /// Returns the topics in which a look-up could fail if this broker led its replicas.
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {

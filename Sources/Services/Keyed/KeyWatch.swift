@@ -138,30 +138,25 @@ package final class KeyWatch: Sendable {
 
     // MARK: The census
 
-    /// Begins each census that is due, and raises and clears the alerts.
+    /// Begins each census that is due, and states the alerts.
     func proceed(on broker: BrokerCore) {
+        var alerts: [NodeAlert] = []
         for (id, known) in state.withLock({ $0.topics }) {
-            var alert: NodeAlert?
-            let topic: TopicImage? = broker.image.topics[id]
-            if let topic,
-                !known.forms.isUniform() || known.census?.diverged.isEmpty == false
-                    || !topic.definition.state.divergedKeys.isEmpty
-            {
-                alert = proceed(topic, known, on: broker)
-            }
-            if let alert { broker.alerts.raise(alert, log: log) }
-            if let old = known.alertSubject, alert == nil {
-                broker.alerts.clear(.divergedTable, subject: old)
-            }
-            guard topic == nil || known.alertSubject != alert?.subject else { continue }
-            state.withLock { state in
-                state.topics[id]?.alertSubject = alert?.subject
-                state.topics[id]?.wasMissing = topic == nil
-                if topic == nil, known.wasMissing {
-                    (state.topics[id], state.readers[id]) = (nil, nil)
+            guard let topic = broker.image.topics[id] else {
+                state.withLock { state in
+                    state.topics[id]?.wasMissing = true
+                    if known.wasMissing { (state.topics[id], state.readers[id]) = (nil, nil) }
                 }
+                continue
+            }
+            if !known.forms.isUniform() || known.census?.diverged.isEmpty == false
+                || !topic.definition.state.divergedKeys.isEmpty,
+                let alert = proceed(topic, known, on: broker)
+            {
+                alerts.append(alert)
             }
         }
+        broker.alerts.set(alerts, owner: self, log: log)
     }
 
     private func proceed(_ topic: TopicImage, _ known: WatchedTopic, on broker: BrokerCore)

@@ -22,8 +22,6 @@ struct WatchedTopic: Sendable {
     private var news: KeyForms = KeyForms()
     private var examined: KeyForms = KeyForms()
     var sampledAt: Instant?
-    /// The subject of the alert that this broker has raised.
-    var alertSubject: String?
     /// Whether the metadata has lacked the topic once; replicas learn of a new image before it is in force.
     var wasMissing: Bool = false
     private var partitionCount: Int = 0

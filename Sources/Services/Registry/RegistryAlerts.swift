@@ -65,10 +65,11 @@ final class RegistryAlerts: Sendable {
         {
             alerts.clear(.failingRegistry, subject: "writer")
         }
-        guard let last = failures.withLock({ $0.last }),
+        if let last = failures.withLock({ $0.last }),
             now.milliseconds(since: last) >= Self.reportedMs
-        else { return }
-        alerts.clear(.failingRegistry, subject: "requests")
+        {
+            alerts.clear(.failingRegistry, subject: "requests")
+        }
     }
 
     /// Ends the alert if there is no `answer`.

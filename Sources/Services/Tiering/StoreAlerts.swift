@@ -7,13 +7,12 @@ extension MonitoredStore {
     /// Raises an alert for each kind of call that keeps failing, and clears the others.
     func report(to alerts: NodeAlerts) {
         if traffic.hasUnsortedLists {
-            alerts.raise(
-                NodeAlert(
-                    .unsortedLists, subject: "store",
-                    problem: "the object store does not list its keys in order",
-                    advice:
-                        "A long list may leave objects out, so a failover, a start or a restore can fail. "
-                        + "Use a bucket that passes `strom tier test`."))
+            alerts.set(
+                .unsortedLists, subject: "store",
+                problem: "the object store does not list its keys in order",
+                advice:
+                    "A long list may leave objects out, so a failover, a start or a restore can fail. "
+                    + "Use a bucket that passes `strom tier test`.")
         }
         for call in Call.allCases {
             let (subject, effect) =
@@ -54,11 +53,10 @@ struct CatalogWatch: Sendable {
         guard (now.milliseconds(since: since) - MonitoredStore.outageMs) / 2 >= intervalMs else {
             return
         }
-        alerts.raise(
-            NodeAlert(
-                .failingStore, subject: Self.subject,
-                problem: "this node's object store lacks the controller's part of the catalog",
-                advice: "The cluster cannot be restored from it. "
-                    + "Give all nodes, also the controllers, the same strom.tier."))
+        alerts.set(
+            .failingStore, subject: Self.subject,
+            problem: "this node's object store lacks the controller's part of the catalog",
+            advice: "The cluster cannot be restored from it. "
+                + "Give all nodes, also the controllers, the same strom.tier.")
     }
 }

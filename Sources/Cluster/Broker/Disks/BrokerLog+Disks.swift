@@ -26,11 +26,10 @@ extension BrokerLog {
     ) {
         let (problem, advice) = Self.words(
             for: fault, failedLog: directory.isOnline ? failedLog : nil)
-        alerts.raise(
-            NodeAlert(
-                .disk, subject: directory.path,
-                problem: "the data directory \(directory.path) \(problem)", advice: advice,
-                stopsWrites: stopsWrites))
+        alerts.set(
+            .disk, subject: directory.path,
+            problem: "the data directory \(directory.path) \(problem)", advice: advice,
+            stopsWrites: stopsWrites)
     }
 
     private static func words(

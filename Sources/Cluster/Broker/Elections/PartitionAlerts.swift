@@ -53,10 +53,8 @@ struct PartitionAlerts {
         func tell(_ alerts: NodeAlerts, _ log: Log) {
             for subject in cleared { alerts.clear(kind, subject: subject) }
             for (subject, problem, advice) in raised {
-                alerts.raise(
-                    NodeAlert(
-                        kind, subject: subject, problem: problem, advice: advice, stopsWrites: true)
-                )
+                alerts.set(
+                    kind, subject: subject, problem: problem, advice: advice, stopsWrites: true)
                 log.warning(problem, ["partitions": subject, "advice": advice])
             }
         }

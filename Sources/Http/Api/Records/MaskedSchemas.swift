@@ -63,13 +63,12 @@ extension ApiCall {
         let registry = OwnRegistry(self)
         guard settings.services.contains(.registry) else { return registry.catalog }
         registry.onUnknownID = { [broker, log] in
-            let alert = NodeAlert(
+            broker.alerts.set(
                 .maskedTables, subject: "topic \(topic)",
                 problem: "topic \(topic) has records with an unknown schema id, "
                     + "so a new schema with that id could lift their mask",
                 advice: "Import the producers' schemas through a broker without masks, "
-                    + "or leave registry out of strom.admin.services.")
-            broker.alerts.raise(alert, log: log)
+                    + "or leave registry out of strom.admin.services.", log: log)
         }
         return registry.catalog
     }

@@ -248,7 +248,7 @@ final class HistoryCheck: Sendable {
 
     private func report(_ labels: [String], of name: String, isBehind: Bool, to broker: BrokerCore)
     {
-        let alert = NodeAlert(
+        broker.alerts.set(
             .otherHistory, subject: name,
             problem: isBehind
                 ? "the object store has a history of \(name) that these disks lack, "
@@ -259,8 +259,7 @@ final class HistoryCheck: Sendable {
                 ? "If they are a backup, `strom cluster restore` may save newer records. " : "")
                 + "When the other cluster is gone for good, start the controllers with "
                 + "strom.tier.inherited.clusters=\(labels.joined(separator: ",")); "
-                + "the objects that only it needs are then deleted.")
-        broker.alerts.raise(alert, log: log, isError: true)
+                + "the objects that only it needs are then deleted.", log: log, isError: true)
     }
 }
 
