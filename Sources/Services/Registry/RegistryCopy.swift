@@ -181,7 +181,7 @@ final class RegistryCopy: Sendable {
         contents.position.nextOffset = offset.rawValue + 1
         noted.withLock { $0.revision += 1 }
         let copied = RegistryRecord(
-            key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value), timestamp: timestamp
+            key: record.key?.array ?? [], value: record.value?.array, timestamp: timestamp
         )
         if copied.value != nil, copied.key.starts(with: #"{"keytype":"SCHEMA""#.utf8) {
             noted.withLock { $0.lastSchemaOffset = offset.rawValue }
@@ -195,8 +195,4 @@ final class RegistryCopy: Sendable {
         log.warning("skipping a record of _schemas", ["offset": "\(offset)", "reason": reason])
     }
 
-    private static func bytes(_ span: RawSpan?) -> [UInt8]? {
-        guard let span else { return nil }
-        return unsafe span.withUnsafeBytes { unsafe Array($0) }
-    }
 }

@@ -46,7 +46,7 @@ struct SchemasPage: Sendable {
                 try batch.replay { record in
                     let entry = Entry(
                         offset: header.baseOffset.advanced(by: record.offsetDelta),
-                        key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value))
+                        key: record.key?.array ?? [], value: record.value?.array)
                     byteCount +=
                         entry.byteCount
                         - (newest.updateValue(entry, forKey: entry.key)?.byteCount ?? 0)
@@ -69,8 +69,8 @@ struct SchemasPage: Sendable {
             let offset = Offset(rawValue: reader.read())
             let keyCount = Int(reader.read(Int32.self))
             let valueCount = Int(reader.read(Int32.self))
-            let key = Self.bytes(reader.readBytes(keyCount)) ?? []
-            let value = valueCount < 0 ? nil : Self.bytes(reader.readBytes(valueCount))
+            let key = reader.readBytes(keyCount).array
+            let value = valueCount < 0 ? nil : reader.readBytes(valueCount).array
             guard offset > entries.last?.offset ?? .none else { return nil }
             entries.append(Entry(offset: offset, key: key, value: value))
         }
@@ -123,10 +123,6 @@ struct SchemasPage: Sendable {
         }
     }
 
-    private static func bytes(_ span: RawSpan?) -> [UInt8]? {
-        guard let span else { return nil }
-        return unsafe span.withUnsafeBytes { unsafe Array($0) }
-    }
 }
 
 extension SchemasPage.Entry {
