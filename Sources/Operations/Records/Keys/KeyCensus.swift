@@ -10,29 +10,29 @@ import ServiceMessages
 package import Spooling
 import Syscalls
 
-/// Reads all keys of a topic, and counts those that have a live record in more than one place.
+/// Audits a topic's keys: counts those that have live records in several partitions or in several encodings.
 ///
-/// It first finds the last record of each place in a partition, and then brings the places of each identity together.
-/// Each step is a `KeyComparison`, so its memory is bounded. Below the log's start, the rows of the topic's upsert table
-/// stand for the records.
+/// The audit first finds the last record for each key's bytes in each partition, and then groups these records by decoded key.
+/// Each step is a `KeyComparison`, so its memory is bounded. Below the log start offset, the audit reads the rows of the topic's
+/// upsert table in the lake instead of records.
 package final class KeyCensus {
     package private(set) var diverged: DivergedKeys = DivergedKeys()
     /// The live records that are not in the partition which the topic's declared hash gives.
     package private(set) var misplacedCount: Int = 0
-    /// The forms of the live records, so a repaired topic has one even before it is compacted.
+    /// The key encodings of the live records only, so a repaired topic has a single encoding even before it is compacted.
     package var forms: KeyForms { families.values.reduce(KeyForms()) { $0.adding($1) } }
-    /// The same by their families; nil stands for keys beyond the limit of forms.
+    /// The key encodings of the live records, by family; nil stands for the keys that exceed the limit on encodings.
     private(set) var families: [KeyFamily?: KeyForms] = [:]
-    /// The offsets that it reads of each partition.
+    /// The range of offsets that the audit reads in each partition.
     package let ranges: [Range<Offset>]
-    /// Whether the topic's table may have rows that its log lacks.
+    /// Whether the topic's lake table may have rows that the log no longer has.
     package let readsTable: Bool
     let leaders: TopicLeaders
     let keys: TopicKeys
     let memory: ReservedMemory
     /// The mean size of a record's key and value.
     var recordBytes: Int { totals.bytes / max(1, totals.records) }
-    /// Whether it has taken less than about half a second of a processor.
+    /// Whether the audit has read so little that it took less than about half a second of CPU time.
     package var isSmall: Bool { totals.records < 100_000 && totals.bytes < 64 << 20 }
     private let keepsPartitionsApart: Bool
     private let declared: KeyPartitioner?
@@ -46,7 +46,7 @@ package final class KeyCensus {
     /// A partition that gives nothing for so long fails the census.
     private static let maxStallMs: Int64 = 30_000
 
-    /// Fixes the offsets; the comparisons take `maxBytes` of memory together.
+    /// Determines the offsets to read; the comparisons take at most `maxBytes` of memory together.
     package init(
         of leaders: TopicLeaders, _ configuration: TopicConfiguration,
         _ schemas: KeySchemas, maxBytes: Int, _ memory: ReservedMemory,
@@ -66,7 +66,7 @@ package final class KeyCensus {
     /// Counts the keys.
     package func run() throws { try run { _ in } }
 
-    /// The same; `take` gets each identity, after ``forms`` is complete.
+    /// Counts the keys, and passes the locations of each decoded key to `take` once ``forms`` is complete.
     func run(_ take: (IdentityPlaces) throws -> Void) throws {
         let identities: KeyComparison<IdentityPlaces> = comparison()
         for partition in leaders.partitions {
@@ -84,7 +84,7 @@ package final class KeyCensus {
                     }
                 try memory.need(places.byteCount + identities.byteCount, for: .key)
             }
-            // A partition's last record competes with other partitions, whatever the times of its earlier ones are.
+            // Only a partition's last record of a key competes with other partitions, whatever the timestamps of earlier ones.
             let own: KeyComparison<IdentityPlaces> = comparison()
             while !places.isDone {
                 try proceed()
@@ -118,23 +118,23 @@ package final class KeyCensus {
         }
     }
 
-    /// Nil if the topic has too many forms to tell.
+    /// Returns the encoding of the key at a location; nil if the topic has too many encodings to track.
     func form(of place: KeyPlace) -> KeyForm? {
         numberedForms.dropFirst(Int(place.form)).first?.form
     }
 
-    /// Nil in the same case.
+    /// Returns the encoding family of the key at a location; nil if the topic has too many encodings to track.
     func family(of place: KeyPlace) -> KeyFamily? {
         numberedForms.dropFirst(Int(place.form)).first?.family
     }
 
-    /// Shows the records of one fetch, and returns where the next begins.
+    /// Passes the records of one fetch to `take`, and returns the offset at which the next fetch begins.
     func read(
         _ partition: Int32, from start: Offset,
         _ take: (RecordPlace, borrowing Record) throws -> Void
     ) throws -> Offset {
         let begun: Instant = .now()
-        // A rescaled topic's other records are leftovers.
+        // Skips the keys that a rescaling has moved to another partition.
         let placement: KeyPlacement? = declared.flatMap {
             leaders.isRescaled ? KeyPlacement($0, partition: partition, of: ranges.count) : nil
         }
@@ -154,12 +154,12 @@ package final class KeyCensus {
             "partition \(partition) of \(leaders.name) gives no record at offset \(start)")
     }
 
-    /// Whether only the topic's table has the row of a place.
+    /// Whether a location is below the log start offset, so that only the lake table has its row.
     func isRetired(_ place: KeyPlace) -> Bool {
         place.offset < ranges[Int(place.partition)].lowerBound.rawValue
     }
 
-    /// Shows one page of the keys below the log's start, and returns where the next begins.
+    /// Passes one page of the keys of lake-only rows to `take`, and returns the offset at which the next page begins.
     func readTable(_ partition: Int32, from start: Offset, _ take: (RetiredKey) throws -> Void)
         throws -> Offset
     {

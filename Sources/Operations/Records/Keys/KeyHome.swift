@@ -3,9 +3,9 @@ import Fields
 import KafkaProtocol
 import SchemaCore
 
-/// A way to serialize keys.
+/// A family of key encodings, such as plain JSON or the schema registry's wire format.
 ///
-/// Consumers can read all forms of one family, so a repair never takes a key out of its own.
+/// A consumer can read every encoding of one family, so a repair never converts a key to another family.
 enum KeyFamily {
     case bytes, json, connect, framed, framedByHeader
 
@@ -21,14 +21,14 @@ enum KeyFamily {
     }
 }
 
-/// Where producers now send the keys of one family: the form of its newest key, and the hash that is known to place that.
+/// The canonical encoding and partitioner of a key family: the encoding of its newest key, and the hash that partitions it.
 struct KeyHome {
     let form: KeyForm?
     let partitioner: KeyPartitioner
     /// Nil if the keys are only bytes.
     private let writer: KeyWriter?
 
-    /// Nil if no hash is declared, and none explains the keys of the newest form.
+    /// Returns nil if the topic declares no partitioner, and none can be inferred from the keys in the newest encoding.
     init?(of forms: KeyForms, declared: KeyPartitioner?, _ schemas: KeySchemas) throws {
         guard let use = forms.newest,
             let partitioner = declared ?? forms.certainPartitioner(of: use)
@@ -38,7 +38,7 @@ struct KeyHome {
         writer = try use.form.flatMap { try schemas.writer(of: $0, escapesText: use.escapesText) }
     }
 
-    /// Returns a key in this form; nil if that cannot hold it.
+    /// Re-encodes a key in the canonical encoding; nil if that encoding cannot represent the key.
     func spelling(of key: SpelledKey, by keys: TopicKeys) throws -> SpelledKey? {
         guard let writer else { return nil }
         let identity: [UInt8] = try keys.identity(of: key.bytes, header: key.header) ?? key.bytes

@@ -1,14 +1,14 @@
 import Fields
 import Spooling
 
-/// The last record of some bytes in a partition; compaction keeps one for each such *place* of a key.
+/// The location of the last record with given key bytes in one partition, which is the record that compaction keeps.
 struct KeyPlace {
     let partition: Int32
     let offset: Int64
     let timeMs: Int64
     /// Whether it is no tombstone.
     let isLive: Bool
-    /// The number that the census has given to the form of its key.
+    /// The number that the key audit has assigned to the encoding of the record's key.
     let form: UInt8
     let traits: KeyTraits
 
@@ -37,7 +37,7 @@ extension KeyPlace {
     }
 }
 
-/// A place with the identity of its key.
+/// A key's location, with the hash of the decoded key.
 struct IdentifiedPlace: SpooledFacts {
     static let width: Int = 2 + KeyPlace.width
 
@@ -56,14 +56,14 @@ extension IdentifiedPlace {
     }
 }
 
-/// What all places of one identity have together.
+/// A summary of all locations of one decoded key, across partitions and encodings.
 struct IdentityPlaces: SpooledFacts {
     static let width: Int = 2 * KeyPlace.width + 1
 
     private(set) var newest: KeyPlace
-    /// One of the older places that still have a live record.
+    /// One of the older locations that still have a live record.
     private(set) var stale: KeyPlace?
-    /// Whether such a place is in another partition than a newer one, and whether one is in the same.
+    /// Whether an older live record is in another partition than a newer one (split), or in the same one with other key bytes.
     private(set) var isSplit: Bool = false
     private(set) var isRespelled: Bool = false
 

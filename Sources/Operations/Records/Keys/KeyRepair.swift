@@ -10,17 +10,17 @@ import ServiceMessages
 package import Spooling
 import Syscalls
 
-/// Leaves each key of a topic one place: in the newest form, and in the partition to which its producers send that.
+/// Rewrites a topic's keys so that each has one live record: in the newest encoding, in the partition that its producers use.
 ///
-/// A key gets tombstones for its other places, and then a copy of its newest record. The tombstones alone would delete
-/// the row, so both are in one transaction. A key with more than two places needs more than one repair.
+/// A key gets tombstones at its other locations, and then a copy of its newest record. The tombstones alone would delete
+/// the row, so both are in one transaction. A key with more than two locations needs more than one repair.
 ///
-/// Between partitions, the timestamp decides which record counts. So the tombstones get the oldest that the topic allows,
-/// and cannot hide a later record of a producer that sends the times of past events.
+/// Between partitions, the record with the later timestamp wins. The tombstones therefore get the oldest timestamp that the
+/// topic allows, so that they cannot hide a later record from a producer that uses event times in the past.
 package final class KeyRepair {
     /// The keys that were written, or would be.
     package private(set) var keyCount: Int = 0
-    /// The keys that it leaves as they are, because a copy of their record would lose a value of the topic's table.
+    /// The number of keys left unrepaired, because copying their record would lose a column value in the lake table.
     package private(set) var skippedCount: Int = 0
     private let census: KeyCensus
     private let configuration: TopicConfiguration
@@ -28,7 +28,7 @@ package final class KeyRepair {
     private let declared: KeyPartitioner?
     private var due: NumberPiles
     private let startMs: Int64 = Timestamp.now().rawValue
-    /// It is known once the census has seen all forms.
+    /// The canonical encoding and partitioner of each key family; nil until the audit has seen all encodings.
     private var homes: [KeyFamily?: KeyHome]?
 
     /// The oldest timestamp that the topic will still take when a transaction is written.
@@ -50,7 +50,7 @@ package final class KeyRepair {
     private static let maxKeys: Int = 50_000
     private static let maxBytes: Int = 64 << 20
 
-    /// Returns those of tables, without the length of a text, and the first one as Base64 and as lists of numbers.
+    /// Returns the byte patterns of Debezium's placeholders for unavailable values, also in Base64 and as lists of numbers.
     private static func placeholders(of configuration: TopicConfiguration) -> [[UInt8]] {
         var columns: TableColumns = TableColumns()
         columns.placeholder = configuration.definition.lake?.placeholder
@@ -81,7 +81,7 @@ package final class KeyRepair {
         }
     }
 
-    /// Whether the partitions of the keys were left as they are, because no hash is known to be that of the producers.
+    /// Whether some keys were left in their partitions, because the producers' partitioner is unknown.
     package var lacksPartitioner: Bool {
         mayMove && homes.map { $0.count < census.families.count } ?? false
     }
@@ -164,7 +164,7 @@ package final class KeyRepair {
         RecordID(partition: place.partition, offset: place.offset)
     }
 
-    /// The tombstones of a key, and then its record; empty if it is where it belongs.
+    /// Returns the records that repair a key: its tombstones, and then a copy of its newest record; empty if none is needed.
     private func moves(of places: IdentityPlaces, _ records: [RecordID: Move])
         throws
         -> [Move]
@@ -172,7 +172,7 @@ package final class KeyRepair {
         guard let newest = records[Self.id(of: places.newest)] else {
             throw RepairWriter.changed(census.leaders.name)
         }
-        // A row that only the table has cannot be copied, so no tombstone may go to its partition.
+        // A lake-only row cannot be copied, so no tombstone may be written to its partition.
         guard !census.isRetired(places.newest) else {
             guard let stale = places.stale, stale.partition != newest.partition else { return [] }
             // A tombstone with a later time would win against that row, and the next round would delete it.
@@ -210,11 +210,11 @@ package final class KeyRepair {
             skippedCount += 1
             return []
         }
-        // In another partition, it could lose against a tombstone of the same time.
+        // A copy in another partition needs a later timestamp, or it could lose against a tombstone with the same one.
         let isMoved: Bool = copy.partition != newest.partition
         copy.timeMs = max(newest.timeMs + (isMoved ? 1 : 0), earliestMs + 1)
         guard copy.value == nil else { return old.map(tombstone) + [copy] }
-        // The last record of the delete's partition must go on winning against other partitions.
+        // The key is deleted, and the tombstone in the delete's partition must stay newer than the records in other partitions.
         return old.map { record in
             var move: Move = tombstone(for: record)
             if record.partition == newest.partition { move.timeMs = copy.timeMs }

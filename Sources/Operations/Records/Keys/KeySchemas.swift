@@ -4,13 +4,13 @@ package import SchemaClient
 import SchemaCore
 package import SchemaFormats
 
-/// The schemas of a topic's keys; it turns to the registry only when a key needs one.
+/// The schemas of a topic's keys; the registry is contacted only when a key needs a schema.
 package final class KeySchemas: SchemaSupplier {
     private let connect: () throws -> PartSchemas
     private let hasNone: Bool
     private var connected: PartSchemas?
 
-    /// With `hasNone`, a number that looks like a frame needs no registry either.
+    /// With `hasNone`, the registry is never asked, even for a numeric key whose bytes look like a schema id.
     package init(hasNone: Bool = false, connect: @escaping () throws -> PartSchemas) {
         self.hasNone = hasNone
         self.connect = connect
@@ -39,7 +39,7 @@ package final class KeySchemas: SchemaSupplier {
 }
 
 extension KeySchemas {
-    /// Prepares the writing of keys in a form; nil for keys that are only bytes.
+    /// Returns a serializer for keys in the given encoding; nil for keys that are raw bytes.
     package func writer(of form: KeyForm, escapesText: Bool) throws -> KeyWriter? {
         guard let identifier = unsafe SchemaIdentifier(atFrontOf: form.frame.span.bytes) else {
             return form.isJSON ? KeyWriter(form, nil, message: [], escapesText: escapesText) : nil

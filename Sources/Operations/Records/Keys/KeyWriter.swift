@@ -15,7 +15,7 @@ package struct SpelledKey: Equatable {
     }
 }
 
-/// Spells keys in one `KeyForm`, as its producers would.
+/// Serializes keys in one `KeyForm`, as the topic's producers would.
 package struct KeyWriter {
     private let form: KeyForm
     private let schema: CompiledSchema?
@@ -40,9 +40,9 @@ package struct KeyWriter {
             ?? form.connect.map { KeyConverter($0.schema, like: $0.sample) }
     }
 
-    /// Spells a key, whose dates, times and decimals may be given by their meaning.
+    /// Serializes a key; dates, times and decimals may be given as logical values instead of their stored representation.
     ///
-    /// - Throws: a `DataError` if the form cannot hold the key.
+    /// - Throws: a `DataError` if the encoding cannot represent the key.
     package func spell(_ key: JSON) throws -> SpelledKey {
         let payload: [UInt8] = try payload(of: jsonSchema.map(key.withoutNulls) ?? key)
         return form.isInHeader

@@ -24,7 +24,7 @@ package struct RepairWriter {
     private let hasAppendTimes: Bool
 
     private static let batchBytes: Int = 16 << 10
-    /// It waits so long for a leader whose clock is behind, well within the timeout of its transaction.
+    /// The longest wait for a leader whose clock is behind; it is well within the transaction timeout.
     private static let maxSkewMs: Int64 = 60_000
 
     init(_ leaders: TopicLeaders, ends: [Offset], hasAppendTimes: Bool) {
@@ -94,7 +94,7 @@ package struct RepairWriter {
         try awaitMarkers()
     }
 
-    /// For the partitions of some moves, the times of the records at these offsets; none unless the leaders choose them.
+    /// Returns the log append time at the given offset in each partition of `moves`; empty if the topic uses create times.
     private func times(of moves: [Move], at offsets: [Offset]) throws -> [Int32: Int64] {
         var found: [Int32: Int64] = [:]
         for partition in Set(moves.map(\.partition)) where hasAppendTimes {
@@ -153,7 +153,7 @@ package struct RepairWriter {
         }
     }
 
-    /// The next census must see the transaction.
+    /// Waits until the last stable offsets have passed the commit markers, so that the next audit sees the transaction.
     private func awaitMarkers() throws {
         for _ in 0..<1000 {
             if zip(try leaders.stableRanges(), ends).allSatisfy({ $0.upperBound >= $1 }) {
