@@ -85,7 +85,7 @@ struct ColumnDialect: FilterParser {
         return .integer(found.value, isExact: found.isExact)
     }
 
-    /// Reads a time as a count of so many nanoseconds.
+    /// Reads a quoted time as a count of units, each `unit` nanoseconds long.
     private mutating func time(unit: Int128) throws -> ColumnFilter.Literal? {
         guard let text = try reader.quoted(by: "'"),
             let time = unsafe TimeText.instant(text.span.bytes)

@@ -23,7 +23,7 @@ package indirect enum ColumnFilter: FilterTree {
 
     /// A literal in the type of its column.
     package enum Literal {
-        /// The digits of a number, a day or a microsecond; unless it is exact, the literal lies a little above them.
+        /// An unscaled number, or a count of days or microseconds; if it is not exact, the literal was rounded down to it.
         case integer(Int128, isExact: Bool)
         case floating(Double)
         case bytes([UInt8])
@@ -46,7 +46,7 @@ package indirect enum ColumnFilter: FilterTree {
         }
     }
 
-    /// The values of which a field must have one in every row that passes; nil if the filter does not list them.
+    /// Returns the values to which the filter restricts a field by `=` or `in`; nil if it does not restrict the field to a list.
     package func fixedValues(ofField id: Int) -> [Literal]? {
         switch self {
         case .all(let parts): return parts.lazy.compactMap { $0.fixedValues(ofField: id) }.first

@@ -1,4 +1,4 @@
-/// The name of a column as a call gives it: steps with dots between them, each of which leads into a struct.
+/// A column name in a request: a path of field names separated by dots, each of which leads into a struct.
 ///
 /// A step in double quotes may have any character, and a doubled quote there stands for itself. Names are read as
 /// bytes, because as characters a comma or a dot would merge with an accent behind it.
@@ -10,7 +10,7 @@ package struct ColumnName: Hashable, CustomStringConvertible {
     private static let quote: UInt8 = UInt8(ascii: "\"")
     private static let dot: UInt8 = UInt8(ascii: ".")
 
-    /// The name with these steps.
+    /// Creates a name from the field names of its path.
     package init(steps: [String]) { self.steps = steps }
 
     /// Reads one name, in which a comma needs no quotes.
@@ -19,7 +19,7 @@ package struct ColumnName: Hashable, CustomStringConvertible {
         self.init(atFrontOf: &rest, before: nil)
     }
 
-    /// Whether both have the same bytes; `String` would take an accent for the same, however it is encoded.
+    /// Compares names by their bytes, because `String` treats composed and decomposed accents as equal.
     package static func == (one: Self, other: Self) -> Bool {
         one.isStar == other.isStar
             && one.steps.elementsEqual(other.steps) { $0.utf8.elementsEqual($1.utf8) }
@@ -53,7 +53,7 @@ package struct ColumnName: Hashable, CustomStringConvertible {
         isStar = isPlain && steps == ["*"]
     }
 
-    /// Takes the text between two quotes; it takes nothing if there are no two.
+    /// Consumes a quoted text and returns its content; consumes nothing if the opening or the closing quote is missing.
     private static func quoted(atFrontOf text: inout ArraySlice<UInt8>) -> [UInt8] {
         var rest: ArraySlice<UInt8> = text
         guard rest.popFirst() == quote else { return [] }
@@ -72,7 +72,7 @@ package struct ColumnName: Hashable, CustomStringConvertible {
     /// The name without quotes, which its column has in an answer.
     package var description: String { steps.joined(separator: ".") }
 
-    /// The paths that it may mean, the likeliest first: a dot can lead into a struct, or be a part of a field's name.
+    /// The paths that the name may mean, the likeliest first: a dot can lead into a struct, or be part of a field's name.
     package var readings: [[String]] {
         let pieces: [String] = description.utf8.split(
             separator: Self.dot, omittingEmptySubsequences: false

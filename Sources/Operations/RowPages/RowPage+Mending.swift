@@ -2,12 +2,12 @@ package import Arrow
 import Fields
 import Parquet
 
-/// Changes to the rows of a page that keep an answer true to what its reader has asked for.
+/// Repairs the rows of a page, so that the response matches the columns that the reader asked for.
 extension RowPage {
-    /// Gives a column the values that rows have in another one of the same field, and returns the rows whose value it
-    /// cannot hold.
+    /// Fills the nulls of `column` from `other`, which holds the same field in another type.
     ///
-    /// Without `mayConvert` the columns have different meanings, so that it holds none.
+    /// Returns the rows whose value cannot be converted exactly. Without `mayConvert`, the two columns have different meanings,
+    /// so nothing is filled, and every row that has a value only in `other` is returned.
     package func fill(_ column: PlacedField, fromSplit other: PlacedField, mayConvert: Bool) throws
         -> [Int]
     {
@@ -24,8 +24,7 @@ extension RowPage {
         return numbers.filter { converted[$0] == nil }
     }
 
-    /// Gives a field of the key the values of a column of the same type where it has none, and returns the rows in which
-    /// the two differ.
+    /// Fills the nulls of a key field from the value column that repeats it, and returns the rows in which the two differ.
     package func fill(_ key: PlacedField, fromTwin column: PlacedField) -> [Int] {
         guard column.children.isEmpty, !rows.hasEqualValues(key.leaf, column.leaf) else {
             return []

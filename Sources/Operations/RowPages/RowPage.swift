@@ -6,9 +6,9 @@ package import LakeColumns
 package import Parquet
 package import SchemaFormats
 
-/// The rows of one answer: the columns of a topic's table, and some that say why each row is there.
+/// The rows of one response: the columns of a topic's table, and metadata columns such as the kind of change.
 ///
-/// A *narrow* page fills only the columns that its reader wants. It cannot tell what is wrong with a record, so it takes only good ones.
+/// A *narrow* page fills only the requested columns. It cannot report why a record is bad, so it accepts only valid records.
 package final class RowPage {
     /// What a row means to a reader who keeps a copy of the table.
     package enum Change: String {
@@ -39,7 +39,7 @@ package final class RowPage {
     var rows: RowGroup
     private var writer: RowWriter
     let firstOwnLeaf: Int
-    /// What a row takes in Arrow at least, where a null has the size of a value.
+    /// The minimum size of a row in Arrow, where a null takes as much room as a value.
     private let minArrowBytes: Int
     private let isNarrow: Bool
     /// Which of ``ownFields`` it fills.
@@ -47,7 +47,7 @@ package final class RowPage {
     private var reserve: (Int) throws -> Void = { _ in }
     private var reservedBytes: Int = 0
 
-    /// With `only`, the page is narrow unless it needs other columns to fill those with these ids.
+    /// With `only`, the page fills just the columns with these ids, unless they include the raw value or the error column.
     package init(
         _ table: TableColumns, modes: ColumnModes, only ids: Set<Int>? = nil,
         _ supplier: (RecordPart) -> any TableSupplier
@@ -55,7 +55,7 @@ package final class RowPage {
         let fields: [Field] = table.fields + Self.ownFields
         let needsAll: Bool =
             ids?.isDisjoint(with: [RecordColumn.value.id, RecordColumn.error.id]) != true
-        // A change event with a placeholder is bad, and these columns name such a row and mend its update.
+        // A change event with a Debezium placeholder is a bad row. These columns identify it and repair the other half of its update.
         let forEvents: [Int] = [
             RecordColumn.partition.id, RecordColumn.offset.id, Self.ownFields[0].id,
         ]
@@ -83,7 +83,7 @@ package final class RowPage {
         rows.removeAll()
     }
 
-    /// The memory that it keeps until it begins again.
+    /// The memory that the page holds until it is reused.
     package var memoryByteCount: Int { rows.memoryByteCount + writer.byteCount }
 
     package var isFull: Bool {
@@ -129,7 +129,7 @@ package final class RowPage {
 
     /// Adds rows that have the table's columns as inserts, in the order of their offsets.
     ///
-    /// With `found`, it adds for each look-up the newest of the rows at its positions instead.
+    /// With `found`, only the newest row among each lookup's candidate positions is added.
     package func add(
         stored: borrowing RowGroup, found: [(lookup: Int, positions: [Position])]? = nil
     ) throws {
@@ -225,7 +225,7 @@ package final class RowPage {
         return badRows(reasons)
     }
 
-    /// Describes the rows with these numbers.
+    /// Describes bad rows, given the reason for each row index.
     package func badRows(_ reasons: [Int: String]) -> [BadRow] {
         guard !reasons.isEmpty else { return [] }
         let partitions: [Int64] = rows.integers(of: column(.partition).leaf)
@@ -235,7 +235,7 @@ package final class RowPage {
         }
     }
 
-    /// Only an upsert table has the earlier row from which such a value could be taken.
+    /// Finds the rows with a Debezium placeholder in a used column; only an upsert table could fill it from the previous row.
     private func unavailableValues(in used: Set<Int>) -> [Int: String] {
         let starts: RowStarts = RowStarts(of: rows)
         let placeholders: [[UInt8]] = table.placeholders
@@ -273,7 +273,7 @@ package final class RowPage {
         return try filter.results(in: rows) { try reserve(byteCount) }
     }
 
-    /// About what these columns of all rows take in Arrow.
+    /// Estimates the size of these columns in Arrow, over all rows.
     private func arrowBytes(of chosen: [PlacedField]) -> Int {
         var total: Int = 0
         for column in chosen {
@@ -291,7 +291,7 @@ package final class RowPage {
 }
 
 extension ColumnType {
-    /// What each of its slots takes in Arrow, without the bytes of a text.
+    /// The bytes that one value of this type takes in an Arrow array, without variable-length data.
     fileprivate var slotBytes: Int {
         switch self {
         case .struct, .boolean: 0
