@@ -17,7 +17,7 @@ extension FoundKey {
             })
     }
 
-    /// Shows the current record with its place and partition, if there is one.
+    /// Calls `look` with the key's current record, its position and its partition, if the key has such a record.
     package func show(_ look: (borrowing Record, RecordPlace, Int32) throws -> Void) throws {
         guard let hit = current else { return }
         let place = RecordPlace(

@@ -3,14 +3,14 @@ package import KafkaMessages
 package import KafkaProtocol
 import ServiceMessages
 
-/// The index of the broker in which a client runs; it returns nil for a request that must wait.
+/// Direct access to the index of the broker in which the client runs; `answer` returns nil for a request that must wait.
 package typealias OwnIndex = (node: Int32, answer: (LookUpKeysRequest) -> LookUpKeysResponse?)
 
 extension KafkaClient {
     /// Sends the request to the leaders of all partitions at once, and retries while leaders change.
     ///
-    /// The new leader of a diskless partition has no index, so it also waits for that one, as long as the client may.
-    /// A look-up that `isPartial` leaves out the partitions without a leader, unless none has one. With a `partitioner`,
+    /// The new leader of a diskless partition must first rebuild its index, so the call also retries for that, until its timeout.
+    /// With `isPartial`, partitions without a leader are left out, unless no partition has one. With a `partitioner`,
     /// each leader gets only the keys of its partitions, and the caller must check the `KeyLayout` of the answers.
     package func askLeaders(
         _ pattern: LookUpKeysRequest, isPartial: Bool = false, partitioner: KeyPartitioner? = nil,
@@ -43,7 +43,7 @@ extension KafkaClient {
     private func ask(_ shares: [LeaderShare], _ own: OwnIndex?) throws(ClientError)
         -> [LookUpKeysResponse]
     {
-        // Making a connection can take a request on another, so all are made before the first is busy.
+        // Opening a connection can require a request on another one, so all are opened before any lookup is sent.
         let connections: [BrokerConnection?] = try shares.map { share throws(ClientError) in
             share.leader == own?.node ? nil : try connection(to: .broker(share.leader))
         }
@@ -71,7 +71,7 @@ private struct LeaderShare {
     let leader: Int32
     var request: LookUpKeysRequest
     let partitionCount: Int
-    /// The position of each key in the whole look-up, and then that look-up's size; nil if it has all keys.
+    /// The position of each key in the whole lookup, followed by that lookup's key count; nil if this part has all keys.
     var positions: [Int32]?
 
     static func all(
@@ -103,7 +103,7 @@ private struct LeaderShare {
         }
     }
 
-    /// Returns the leader's answer as one to the whole look-up, or throws if the metadata is out of date.
+    /// Maps the key positions in a leader's answer back to the whole lookup; throws if the metadata is out of date.
     func whole(_ answer: consuming LookUpKeysResponse) throws(ClientError) -> LookUpKeysResponse {
         if answer.code == .notLeaderOrFollower || answer.code == .unknownTopicOrPartition {
             throw answer.refusal(of: request.topic)

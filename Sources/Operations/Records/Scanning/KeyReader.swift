@@ -31,11 +31,11 @@ package final class KeyReader {
     package private(set) var missingPartitions: [Int32] = []
     /// How many current records a search by a field could not decode, and so may have missed; it counts up to 1,000.
     package private(set) var undecodableCount: Int = 0
-    /// What the keys had in common at the last look-up.
+    /// The encoding and the partitioners that all of the topic's keys had in common at the last lookup.
     package private(set) var layout: KeyLayout = .unknown
-    /// The field for which they were counted.
+    /// The field for which ``undecodableCount`` was counted.
     private var countedField: String = ""
-    /// What the last answers have said.
+    /// Whether, by the last responses, some keys have a schema, and whether all leaders accept alternative encodings of a key.
     private var hasSchemaKeys: Bool = false
     private var knowsSpellings: Bool = true
     private var request: LookUpKeysRequest = LookUpKeysRequest()
@@ -92,7 +92,7 @@ package final class KeyReader {
 
     /// Calls `show` with the result for each key, in the order of the keys.
     ///
-    /// If the registry fails for a key that is not found as it is given, the others are shown before that is thrown.
+    /// If the registry fails while other encodings of a missing key are tried, the results are shown before the error is thrown.
     package func find(_ texts: [String], by speller: KeySpeller, _ show: (FoundKey) throws -> Void)
         throws
     {
@@ -121,9 +121,10 @@ package final class KeyReader {
         if let failure { throw failure }
     }
 
-    /// Looks up keys by their bytes alone, through another way to the leaders; nil unless these confirm what makes that enough.
+    /// Looks up keys by their exact bytes; nil unless the leaders confirm that all of the topic's keys use the encoding `spelling`.
     ///
-    /// It returns as many of the first keys as the leaders answer at once. All of the topic's keys must have the `spelling`. If `ask` sends each key to one leader, it names the `partitioner`.
+    /// The result covers as many of the first keys as the leaders answer at once. If `ask` sends each key to only one leader,
+    /// `partitioner` names the hash that it uses, and the leaders must confirm that too.
     package func find(
         exactly keys: [[UInt8]], _ spelling: KeyLayout.Spelling, _ partitioner: KeyPartitioner?,
         by ask: (LookUpKeysRequest) throws -> [LookUpKeysResponse]
@@ -142,7 +143,7 @@ package final class KeyReader {
 
     /// Shows current records in the order of their keys, and returns the cursor at which more may follow.
     ///
-    /// The cursor of the first page is empty. A record that is not open counts as deleted, so it does not become a cursor.
+    /// The cursor of the first page is empty. A record that `isOpen` rejects counts as deleted, so its key never becomes a cursor.
     package func page(
         _ search: KeySearch, at cursor: [UInt8], limit: Int,
         where isOpen: (FoundKey) throws -> Bool = { _ in true }, _ show: (FoundKey) throws -> Void
@@ -184,9 +185,9 @@ package final class KeyReader {
         return search.cursor(at: listing.from)
     }
 
-    /// Shows the current records that have each of some values in an indexed field, with the index of the value.
+    /// Calls `show` for each current record whose indexed field has one of `values`, with the position of that value.
     ///
-    /// Values share their requests, unless one alone has too many records for a listing.
+    /// Several values share one request, unless a single value has too many records for one listing.
     package func find(_ values: [String], in field: String, _ show: (Int, FoundKey) throws -> Void)
         throws
     {
@@ -239,7 +240,7 @@ package final class KeyReader {
         }
     }
 
-    /// Has keys of Protobuf read as the message of the first stored key, and not as the first of their file.
+    /// Makes the serializer use the Protobuf message type of the first stored key, instead of the first message in the schema.
     package func tellMessage(to speller: KeySpeller) throws {
         guard try speller.isProtobuf, let key = try firstKey(withPrefix: [0], from: []),
             let identifier = unsafe SchemaIdentifier(atFrontOf: key.span.bytes),
@@ -260,8 +261,8 @@ package final class KeyReader {
 
     /// Looks up as many of the first keys as the leaders answer at once.
     ///
-    /// It asks again if a record tells its key's identity, because another leader may have another spelling, and with
-    /// each reading that `respell` has for the index of a key without any record.
+    /// The lookup is repeated when a hit reveals the decoded key, because another leader may have that key in another encoding.
+    /// It is also repeated with each alternative that `respell` returns for the position of a key that was not found.
     private func findFirst(
         of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest,
         orElse respell: (Int) -> [WantedKey]
@@ -289,7 +290,7 @@ package final class KeyReader {
         }
     }
 
-    /// Goes by the bytes of the spellings where a leader has no identities, as during an upgrade.
+    /// Looks up keys, and falls back to the bytes of each encoding if a leader has no decoded keys, as during an upgrade.
     private func findSpellings(of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest) throws
         -> [FoundKey]
     {
@@ -367,7 +368,7 @@ package final class KeyReader {
 }
 
 extension FoundKey {
-    /// Its current record in a listing, where a key with several spellings appears under that of its newest record.
+    /// The current record for a listing, in which a key with several encodings appears only under that of its newest record.
     fileprivate var listedRecord: LookUpKeysResponse.Hits? {
         current.flatMap { $0.key.map(WantedKey.shortened) ?? key == key ? $0 : nil }
     }

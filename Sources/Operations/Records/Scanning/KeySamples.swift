@@ -8,14 +8,14 @@ import Syscalls
 
 /// Learns how a topic's keys in JSON store their dates and decimals, from one key of each schema.
 final class KeySamples {
-    /// Returns the first stored key with a prefix, from some bytes on.
+    /// Returns the first stored key that has the prefix and is not less than `start`.
     typealias FirstKey = (_ prefix: [UInt8], _ start: [UInt8]) throws -> [UInt8]?
 
-    /// Each schema costs a request.
+    /// The limit on inline schemas, each of which costs one request.
     private static let maxSchemas: Int = 1000
 
     private var inline: Result<[KeyConverter], any Error>?
-    /// Nil for a frame that no key has.
+    /// The converters by the schema id prefix of their keys; nil for a prefix that no key has.
     private var framed: [[UInt8]: KeyConverter?] = [:]
 
     /// The converter for the keys of a JSON Schema; nil if there are none.
@@ -38,7 +38,7 @@ final class KeySamples {
         return try all.get()
     }
 
-    /// The keys of one schema are neighbours in the index, so each request skips all of them.
+    /// Lists the inline schemas; keys with the same schema are adjacent in the index, so each request skips to the next schema.
     private static func listInline(_ first: FirstKey) throws -> [KeyConverter] {
         var all: [KeyConverter] = []
         var count = 0

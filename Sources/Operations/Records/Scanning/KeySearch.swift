@@ -22,7 +22,7 @@ package struct KeySearch {
     private let isOfUUIDs: Bool
     /// The bounds of the UUIDs of 16 bytes, if the search goes on with them.
     private var binaryRange: (first: [UInt8], last: [UInt8])?
-    /// Whether it is that second part.
+    /// Whether this is the second pass of a UUID search, which reads the 16-byte keys.
     private var isBinary: Bool = false
 
     /// The cursors of the second part begin with these bytes, which no text has.
@@ -66,7 +66,7 @@ package struct KeySearch {
         }
     }
 
-    /// Returns nil if no UUID fits, or if all keys do, since one pass then finds both forms.
+    /// Returns the range of 16-byte UUIDs to read; nil if none can match, or if the search is unbounded and one pass finds all.
     private static func binaryRange(prefix: String, from: String?, to: String?) -> (
         first: [UInt8], last: [UInt8]
     )? {
@@ -105,7 +105,7 @@ package struct KeySearch {
     /// The cursor of the part that follows this one.
     var nextPart: [UInt8]? { binaryRange.map { Self.binaryMark + $0.first } }
 
-    /// Returns the question for a listed key; a UUID is also sought in its other form, which may be newer.
+    /// Returns the lookup for a listed key; a UUID is also looked up in its other encoding, which may have a newer record.
     func wanted(_ key: [UInt8]) -> WantedKey {
         guard isOfUUIDs, key.count == 16 || key.count == 36 else {
             return WantedKey(shortened: key)

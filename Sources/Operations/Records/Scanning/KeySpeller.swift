@@ -42,10 +42,10 @@ package enum KeyNotation: Equatable, CaseIterable, Sendable {
     }
 }
 
-/// Works out the bytes and the identity under which an index may have a key that a user has given.
+/// Turns a key that a user has typed into the bytes and the decoded key (its *identity*) under which an index may have it.
 ///
-/// The identity finds every spelling that the brokers can decode. The key's bytes under each version of its schema
-/// serve where they cannot, because the registry is not theirs.
+/// The identity matches every encoding that the brokers can decode. If the brokers do not use the key's registry, they cannot
+/// decode it, so the key's bytes under each version of its schema are sent too.
 package final class KeySpeller {
     package let notation: KeyNotation
     /// Whether the keys may have schemas that the brokers do not know.
@@ -56,7 +56,7 @@ package final class KeySpeller {
     private let connect: () throws -> PartSchemas
     private var registry: (keys: TopicKeys, versions: [CompiledSchema], subject: String)?
     private let samples: KeySamples = KeySamples()
-    /// Whether a key with a frame had a time as text, whose other spellings only brokers with its schema find.
+    /// Whether a key with a schema id had a time as text; only brokers that know the schema can match its other formats.
     private(set) var hasTimeTexts: Bool = false
 
     /// `connect` is called only for keys with a schema; `schemaID` names the one by which JSON is read.
@@ -144,7 +144,7 @@ package final class KeySpeller {
         }
         let given = isTyped ? Array(text.utf8) : bytes
         let json = try? JSON.read(given, numbers: .exact)
-        // Without a subject, only an object is evidently meant for a schema.
+        // If the subject has no schema, only a JSON object is taken for a key that needs one.
         if try schemas().versions.isEmpty, json?.members == nil || suspectsSchemas { return [] }
         for case let value? in [json, String(validating: given, as: UTF8.self).map(JSON.string)] {
             if case .success(let keys) = try encode(value) { return keys }
@@ -152,7 +152,7 @@ package final class KeySpeller {
         return []
     }
 
-    /// The versions come in the order in which they may read a key: the named one, and then the newest first.
+    /// Fetches the key schemas in the order in which they are tried: the one that the user named, and then the newest first.
     private func schemas() throws -> (keys: TopicKeys, versions: [CompiledSchema], subject: String)
     {
         if let registry { return registry }
@@ -165,9 +165,9 @@ package final class KeySpeller {
         return found
     }
 
-    /// The first version that the value fits decides what it means; the result is a failure if there is none.
+    /// Encodes a key by the first schema version that it fits; the result is a failure if it fits none.
     ///
-    /// It returns the key with its identity, and then with its meaning if it has one.
+    /// Returns the key with its identity and, if it has dates, times or decimals, a second time with their logical values.
     private func encode(_ value: JSON, mayConvert: Bool = true) throws -> Result<
         [WantedKey], Failure
     > {
