@@ -24,8 +24,8 @@ package final class FieldList {
 
     /// An object with the fields of a record, each as JSON text.
     ///
-    /// A field of more than `limit` bytes becomes a string with its beginning. The record knows the paths by the numbers
-    /// from `first` on. `reserve` is told the size to which the fields have grown.
+    /// A field of more than `limit` bytes is truncated and becomes a string. `first` is the number that the record view has for
+    /// the list's first path. `reserve` is told the size to which the fields have grown.
     package func object(
         of record: borrowing RecordView, first: Int, limit: Int, reserve: (Int) throws -> Void
     ) rethrows -> (json: JSON, isCut: Bool) {

@@ -52,7 +52,7 @@ package final class Filter {
         guard search.isEmpty || self.search != nil else { throw reader.error("it is too long") }
     }
 
-    /// Makes the same filter for other paths, which have the positions of its own.
+    /// Copies a filter, and replaces each of its paths with the one at the same position in `paths`.
     package init(_ filter: Filter, paths: [FieldPath]) {
         condition = filter.condition
         flat = filter.flat
@@ -64,7 +64,7 @@ package final class Filter {
     /// Whether it searches the text of all parts of a record.
     package var searches: Bool { search != nil }
 
-    /// Where the records of a partition that pass can be; nil if none passes.
+    /// Returns the offsets and timestamps within which a partition's records can match; nil if no record can.
     package func bounds(in partition: Int32) -> RecordBounds? {
         condition.bounds(in: partition, paths.map(\.root))
     }
@@ -149,7 +149,7 @@ package final class Filter {
         return false
     }
 
-    /// Compares a value with a quoted literal; its own text equals it, even with more digits than its column has.
+    /// Compares a value with a quoted literal; identical text is always equal, even if it is more precise than the column.
     private static func order(of text: RawSpan, _ spelling: FieldSpelling, to literal: Literal)
         -> Int?
     {

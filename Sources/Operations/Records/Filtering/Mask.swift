@@ -10,7 +10,7 @@ package import Bytes
 /// In doubt the mask hides more. Names match in any ASCII case and with or without underscores, paths continue into
 /// arrays, and a name with dots counts as several levels. Text that is not a JSON object or array is hidden completely.
 package final class Mask {
-    /// What has become of a text.
+    /// What masking has done to a text.
     package enum Outcome {
         case untouched
         /// The buffer has it, with fields hidden.

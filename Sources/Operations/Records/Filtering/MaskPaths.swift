@@ -11,7 +11,7 @@ package struct MaskPaths: Sendable {
         let field: String?
         let maps: Int
 
-        /// The union is in `field`, or at the top for nil, and there inside so many maps.
+        /// The union is the type of `field`, or of the whole value if that is nil, nested inside `maps` levels of maps.
         package init(_ name: String, field: String?, maps: Int) {
             self.name = name.split(separator: ".").map { folded(String($0)) }
             self.field = field.map(folded)
@@ -78,7 +78,7 @@ package struct MaskPaths: Sendable {
         }
     }
 
-    /// Whether they could hide a number or a text at a path, which begins with its root; true if that is uncertain.
+    /// Whether the masks could hide a scalar at a path, which begins with its root; true if that is uncertain.
     package func mayHide(_ path: [String]) -> Bool {
         let own = path.dropFirst().map(Self.folded)
         return (paths + inPayload).contains { Self.mask($0, mayHide: own) }

@@ -1,7 +1,7 @@
 import Encoding
 import Fields
 
-/// What the bytes that stand for a field's value are.
+/// How to interpret the bytes that are passed for a field's value.
 package enum FieldSpelling {
     case text
     /// JSON, which only ``FieldUse/display`` gets.
@@ -13,7 +13,7 @@ package enum FieldSpelling {
     case infinity(Int)
     /// A finite number without its text, which only ``FieldUse/shortNumbers`` gets.
     case number(Double)
-    /// How a date, a time or a decimal is stored, such as a number of days; the value comes again in another spelling.
+    /// The stored form of a date, a time or a decimal, such as a number of days; the logical value is passed separately.
     case stored(isNumber: Bool)
 }
 
@@ -28,7 +28,7 @@ package enum FieldUse {
     case display
 }
 
-/// The fields of the present record's key or value, as far as masks leave them.
+/// The fields of the current record's key or value, after masking.
 package protocol PartFields: AnyObject {
     /// A test of a field's value.
     typealias Predicate = (RawSpan, FieldSpelling) -> Bool
@@ -45,7 +45,7 @@ package struct RecordView: ~Escapable {
     /// What a record has beside its bytes.
     package typealias Facts = (partition: Int32, offset: Int64, timestamp: Int64)
 
-    /// What has read the record.
+    /// The readers of the record's key, value and headers.
     package final class Parts {
         let key: any PartFields
         let value: any PartFields

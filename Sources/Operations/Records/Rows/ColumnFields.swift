@@ -8,12 +8,12 @@ import SchemaFormats
 
 /// The fields of a row's key or value: from the record's bytes if the row has kept them, and else from its columns.
 final class ColumnFields: PartFields {
-    /// What one path of the filter can find.
+    /// The columns to which one path of the filter can lead.
     struct Ways {
         /// Whether it names the whole key or value.
         var isRoot: Bool = false
         var steps: [PathStep] = []
-        /// Its ways if the columns are the fields of a record, and if one of them holds the whole key or value.
+        /// The column paths if the value is a record with a column for each field, and if one column holds the whole key or value.
         var inRecord: [ColumnPath] = []
         var inWhole: [ColumnPath] = []
 
@@ -22,14 +22,14 @@ final class ColumnFields: PartFields {
 
     /// The topmost columns that the paths need.
     let columns: [Column]
-    /// By the numbers of the filter's paths.
+    /// The column paths for each of the filter's paths, in the filter's order.
     let ways: [Ways]
     /// The present row's values in these columns, and whether one of them is its whole key or value.
     var row: RowValue = .null
     var isWhole: Bool = true
-    /// What has read the present row's bytes.
+    /// The reader of the current row's stored bytes; nil if the row has not kept them.
     var stored: (any PartFields)?
-    /// The ``RowSchema/lossyPaths`` of the present row, and one of them that has found nothing.
+    /// The ``RowSchema/lossyPaths`` of the current row; `gap` is one of these paths that found no value.
     var lossyPaths: [Int: RowSchema.Loss] = [:]
     var gap: Int?
     /// A path that the columns could not answer as the record would, and why.
@@ -123,7 +123,7 @@ final class ColumnFields: PartFields {
     private static let spellingReason: String =
         "has a zero, a time or a number that its record may spell otherwise; name the field"
 
-    /// What a column has lost of a value, if `body` could then give another result than `holds`.
+    /// Returns what the column has lost of a value, if `body` might give another result than `holds` for the original record.
     private static func loss(
         of value: RowValue, in column: Column, _ holds: Bool, _ body: Predicate
     )
@@ -173,13 +173,13 @@ final class ColumnFields: PartFields {
 }
 
 extension Column {
-    /// Whether it is the column of the values that are no records, unless a record has a field of that name.
+    /// Whether this is the column `value`, which holds non-record values, unless a record has a field of that name.
     var mayBeWhole: Bool { keys.first?.elementsEqual("value".utf8) ?? false }
 
-    /// Whether a record's JSON has several spellings for one of its values.
+    /// Whether a record's JSON can write one value of this column in several ways, which the column does not preserve.
     var losesSpelling: Bool { kind.unit != nil || [.float, .double, .decimal].contains(kind) }
 
-    /// The same for it or for anything inside it.
+    /// Whether ``losesSpelling`` holds for this column or for any column nested in it.
     var hasLostSpelling: Bool { losesSpelling || parts.contains(where: \.hasLostSpelling) }
 
     /// Whether it belongs to a field of Protobuf, which has its number among the keys.

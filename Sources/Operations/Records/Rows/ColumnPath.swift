@@ -15,12 +15,12 @@ struct ColumnPath {
 
     private(set) var moves: [Move] = []
     let end: Column
-    /// The steps that go on in the JSON text of that column.
+    /// The remaining steps, which continue inside the JSON text of the column `end`.
     let rest: [PathStep]
-    /// Whether it passes a column that has held its field, and that another field has taken since.
+    /// Whether the path crosses a column that once held its field, and now belongs to another field.
     private(set) var isShared: Bool = false
 
-    /// Finds the ways into the fields of a struct, by the names of their schemas, or else by their own.
+    /// Finds the paths into a struct's columns, by the field names in the schemas, or else by the column names.
     static func all(_ steps: ArraySlice<PathStep>, among columns: [Column]) -> [ColumnPath] {
         guard case .member(let name)? = steps.first else { return [] }
         let named: [Column] = columns.named(name)
@@ -94,7 +94,7 @@ extension [Column] {
 }
 
 extension Column {
-    /// A Protobuf number under another name and with another type is another field.
+    /// Whether this column was split off from `other` for the same field; a Protobuf number with a new name and type is a new field.
     fileprivate func isSplit(from other: Column) -> Bool {
         guard json["origin"]?.integer == Int64(other.id) else { return false }
         return !isProtobuf || keys.prefix(1).contains(where: other.keys.contains)

@@ -16,9 +16,9 @@ final class KeptBytes {
     enum Finding {
         /// The row's own value.
         case row
-        /// Something else. The row may be the one that has replaced a person's data, so only its bytes go.
+        /// Only the other bytes match. The row may have replaced a person's data, so only these bytes are erased.
         case bytes
-        /// Nothing that can be read, but it has Protobuf's fields that its schema does not name.
+        /// Nothing readable matches, but the value has Protobuf fields that its schema does not declare.
         case unknownFields
     }
 
@@ -78,7 +78,7 @@ final class KeptBytes {
                 .value, unsafe bytes.span.bytes, header: bytes.isEmpty ? nil : header)
             return try test(search.filter, bytes, fields)
         }
-        // A condition may also hold for lack of something.
+        // A condition such as `x is null` also holds for empty bytes, which is not a match.
         func finds(_ search: Search?, in bytes: [UInt8]?) throws -> Bool {
             try bytes.map { try holds(search, $0) && !holds(search, []) } ?? false
         }

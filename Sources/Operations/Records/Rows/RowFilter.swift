@@ -11,7 +11,7 @@ import SchemaFormats
 /// A row keeps the bytes of its key and headers, and those of a value that its columns do not hold whole. These go
 /// through a `RecordLens`, as in `strom consume`. For other values the paths are followed through the columns.
 package final class RowFilter {
-    /// A row has lost what decides whether its record meets the condition.
+    /// The filter's result is unknown, because the row lacks information that its record had.
     package struct Doubt: Error {
         package let reason: String
     }
@@ -33,7 +33,7 @@ package final class RowFilter {
     private let value: ColumnFields
     private let headers: HeaderList = HeaderList()
     private let parts: RecordView.Parts
-    /// Where each ``RecordColumn`` is among the fields.
+    /// The position of each ``RecordColumn`` in ``fields``.
     private let places: [Int?]
     private let roots: Set<FieldRoot>
     private let readsMembers: (key: Bool, value: Bool)
@@ -227,7 +227,7 @@ package final class RowFilter {
         }
     }
 
-    /// A path that only the bytes of a decoded row have stays unknown, because other rows have lost that field.
+    /// Reads a row's key or value; a path found only in a decoded row's bytes stays unknown, since other rows have lost that field.
     private func read(_ part: RecordPart, _ kept: [UInt8]?, _ pairs: [Header], provesPaths: Bool)
         throws
     {

@@ -12,7 +12,7 @@ struct RowSchema {
         case anyValue
     }
 
-    /// Whether the value is no record; nil if only its message could tell, or the schema is gone.
+    /// Whether the value is not a record; nil if that depends on the Protobuf message, or if the schema is missing.
     private(set) var isWhole: Bool?
     /// The paths for which a record can have a value although its row has none.
     ///

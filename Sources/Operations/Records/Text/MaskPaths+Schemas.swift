@@ -21,7 +21,7 @@ extension MaskPaths {
         learn(branches: branches)
     }
 
-    /// A codec that prints masked fields also if they are absent, which would tell that they are 0 or false.
+    /// Returns a codec that prints masked fields even if they are absent, since absence would reveal that they are 0 or false.
     ///
     /// Nil for a format that prints all fields anyway.
     func codec(of route: Route) -> (any Codec)? {
@@ -35,7 +35,7 @@ extension MaskPaths {
 extension AvroSchema {
     /// The branches in the type of a field, under each of their names.
     ///
-    /// JSON hardly names the one branch beside null, so there `email.email` means a field of the record `Email`.
+    /// JSON rarely names the branch of an optional field, so in such a union `email.email` means a field of the record `Email`.
     fileprivate func branches(of index: Int, field: String?, maps: Int = 0) -> [MaskPaths.Branch] {
         let type = types[index]
         var found = type.parts.flatMap {

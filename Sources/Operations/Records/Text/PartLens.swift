@@ -39,7 +39,7 @@ final class PartLens {
     /// The ids that may mean several schemas, so that the mask cannot tell where its fields are.
     private var ambiguous: Set<SchemaIdentifier> = []
     private let reader: FieldReader
-    /// Reads printed or masked JSON; it has each path as it is, and then as Connect's JSON spells it.
+    /// Reads printed or masked JSON; it has each path twice, as given and inside the `payload` of Connect's JSON.
     private let textReader: FieldReader?
     /// For each path of the readers, whether it begins at the envelope of Connect's JSON, unless it names a column.
     private let namesEnvelope: [Bool]
@@ -91,7 +91,7 @@ final class PartLens {
         learned = []
     }
 
-    /// Must precede reading a part without its record, because the key of a group's record tells what its value is.
+    /// Notes the record's key before a part is read alone, because in `__consumer_offsets` the key determines the value's type.
     @inline(__always) func note(key: RawSpan?) {
         if groupType != nil { groupType = GroupRecord.type(ofKey: key) }
     }
@@ -108,7 +108,7 @@ final class PartLens {
         }
     }
 
-    /// The same for a part that `route` hands to the reader together with its header.
+    /// Begins a record from the stored bytes of this part; `route` passes them to the reader together with their schema header.
     func read(
         _ stored: RawSpan?, needsText: Bool,
         _ route: (FieldReader, RawSpan) throws -> FieldReader.Outcome

@@ -38,7 +38,7 @@ package struct ProducedRecord {
         self.init(printed: json)
     }
 
-    /// The same for a line that has been parsed.
+    /// Reads a parsed line that `strom consume --json` has printed; nil for any other JSON.
     package init?(printed json: JSON) {
         guard json.names.count(where: { $0 != "deliveryCount" && $0 != "keyEncoding" }) == 7,
             json["offset"]?.integer != nil, json["headers"]?.items != nil,

@@ -2,7 +2,7 @@ package import Filtering
 package import KafkaProtocol
 
 extension RecordBounds {
-    /// The time whose first record is the first that can match; nil if any record can be the first.
+    /// The timestamp from which a scan can start; nil if it must start at the beginning.
     ///
     /// There is no such time for the end: producers choose timestamps, so an old record can follow any other.
     package var startTime: Int64? { times.lowerBound > 0 ? times.lowerBound : nil }

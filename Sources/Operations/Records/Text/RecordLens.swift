@@ -19,7 +19,7 @@ package final class RecordLens {
         package var fields: FieldList?
         /// Paths such as `["value", "card"]`.
         package var masks: [[String]] = []
-        /// Gives more versions from which masks learn names, by subject; nil hides the records of the schema whole.
+        /// Returns further schema versions, by subject, from which masks learn field names; nil hides the schema's records entirely.
         package var maskLineages: (SchemaIdentifier, PartSchemas) throws -> [[CompiledSchema]]? = {
             _, _ in []
         }
@@ -78,7 +78,7 @@ package final class RecordLens {
         filtered = Wanted(options.filter?.paths ?? [], text: options.filter?.searches ?? false)
     }
 
-    /// Must be called for each fetch, whose records may have schemas that are newer than all that it knows.
+    /// Must be called for each fetch, because its records may use schema versions that are not cached yet.
     package func beginFetch() {
         key.beginFetch()
         value.beginFetch()
@@ -140,7 +140,7 @@ package final class RecordLens {
         return value.mask?.paths.mayHide(field.path) ?? false
     }
 
-    /// The same under the schema of a record, which may be of another subject; nil if it cannot be decoded.
+    /// Whether a lookup by a field could reveal masked data under one record's schema; nil if the record cannot be decoded.
     package func hides(_ field: IndexedField, in record: borrowing Record) throws -> Bool? {
         guard field.path[0] == "value", value.mask != nil else { return false }
         try value.read(record, needsText: false)

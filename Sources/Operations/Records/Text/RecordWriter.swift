@@ -102,7 +102,7 @@ package final class RecordWriter {
         do {
             try part.read(record, needsText: true)
         } catch let error as RegistryError {
-            // No filter depends on it, so the record is shown although the registry is away.
+            // No filter depends on this part, so the record is shown although the registry is unavailable.
             try part.leaveUndecoded(stored, because: DataError(error.description))
         }
         try part.withText(of: stored) { shown in

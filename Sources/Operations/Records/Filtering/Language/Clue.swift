@@ -1,14 +1,14 @@
 import Encoding
 
-/// ASCII text that every match of a pattern contains, by which most texts are ruled out without RE2.
+/// A literal prefilter: ASCII text that every match of a pattern contains, which rules out most texts without running RE2.
 ///
-/// Its first and its last byte are sought at 16 places at once. Only eight bytes at each end are then compared, so the
-/// time is linear. The bit that tells the cases of a letter apart is ignored in all bytes.
+/// The literal's first and last bytes are searched for at 16 positions at once. Only eight bytes at each end are then compared,
+/// so the time is linear. The bit that distinguishes upper from lower case is ignored in all bytes.
 struct Clue {
     private typealias Block = SIMD16<UInt8>
 
     private let count: Int
-    /// The bits of a word that it fills, without those of the case.
+    /// The bits of a 64-bit word that the literal fills, without the case bits.
     private let mask: UInt64
     private let head: UInt64
     private let tail: UInt64
@@ -37,7 +37,7 @@ struct Clue {
         self.init(expression.contains(UInt8(ascii: "|")) ? [] : Array(certain))
     }
 
-    /// False only if the text does not contain it in any case.
+    /// Returns false only if the text does not contain the literal, ignoring case.
     func occurs(in text: RawSpan) -> Bool {
         guard count > 0 else { return true }
         let places = text.byteCount &- count &+ 1
@@ -64,7 +64,7 @@ struct Clue {
         return false
     }
 
-    /// Whether a search may find ASCII in other bytes: in an escape, a long s (C5 BF) or the Kelvin sign (E2 84 AA).
+    /// Whether the text may hide an ASCII match in other bytes: an escape, a long s (C5 BF) or the Kelvin sign (E2 84 AA).
     static func mayBeDisguised(in text: RawSpan) -> Bool {
         guard text.byteCount >= 16 else {
             for index in 0..<text.byteCount where text[at: index] == 0x5c || text[at: index] >= 0x80

@@ -20,7 +20,7 @@ indirect enum Condition: FilterTree {
 
 /// A condition as a list of plain values, which can be evaluated without retaining anything.
 struct FlatCondition {
-    /// The numbers are positions in its lists.
+    /// A node of the condition; its integers are positions in the lists of nodes, literals, patterns and paths.
     enum Node {
         case all(Range<Int>)
         case any(Range<Int>)
@@ -66,7 +66,7 @@ struct Literal {
     let number: DecimalDigits?
     /// Its value, if it is a number of at most 15 digits without an exponent.
     private(set) var short: Double?
-    /// What the text means beside a date or a time, in nanoseconds.
+    /// The text read as a point in time or as a time of day, in nanoseconds, for comparison with such a field.
     private(set) var instant: Int128?
     private(set) var timeOfDay: Int128?
 
@@ -92,7 +92,7 @@ struct Literal {
 
 /// What `matches`, `like`, `contains` and a search look for; RE2 takes linear time for all of them.
 package struct TextPattern {
-    /// As the filter has it.
+    /// The pattern as it was written in the filter.
     let text: [UInt8]
     let compiled: CompiledPattern
     /// The steps that each byte of text is charged in the filter's budget.

@@ -36,7 +36,7 @@ package protocol FilterParser {
     func ordering(of subject: Subject, in orders: ClosedRange<Int>, _ constants: [Constant]) -> Tree
 }
 
-/// A sign stands before the shorter ones with which it begins.
+/// The comparison operators; each comes before any shorter operator that is its prefix.
 private let signs: [(text: String, orders: ClosedRange<Int>, isNegated: Bool)] = [
     ("<>", 0...0, true), ("!=", 0...0, true), ("==", 0...0, false), ("=", 0...0, false),
     ("<=", -1...0, false), (">=", 0...1, false), ("<", -1 ... -1, false), (">", 1...1, false),
