@@ -12,13 +12,13 @@ import SchemaService
 import Syscalls
 import Telemetry
 
-/// A census that a broker runs, on a thread that may block.
+/// A key audit that a broker runs, on a thread that may block.
 struct CensusJob {
     private let topic: TopicImage
     private let broker: BrokerCore
     private let workspace: KeyWorkspace
 
-    /// How long it waits for the metadata to have its result; the next census reports it again.
+    /// How long the job waits for its result to appear in the metadata; if it does not, the next audit reports it again.
     private static let reportWaitMs: Int = 1000
 
     init(of topic: TopicImage, on broker: BrokerCore, _ workspace: KeyWorkspace) {
@@ -27,7 +27,7 @@ struct CensusJob {
         self.workspace = workspace
     }
 
-    /// Counts the keys, and has the controller record the result; if the topic is as it was, the `last` one still holds.
+    /// Counts the keys, and has the controller record the result; if the topic has not changed, the `last` result is reused.
     func run(by client: KafkaClient, after last: WatchedTopic.Census?) throws -> WatchedTopic.Census
     {
         let configuration: TopicConfiguration = broker.configuration(of: topic)

@@ -10,15 +10,15 @@ package import Security
 package import Syscalls
 import Telemetry
 
-/// Notices when a key of a keyed topic is in several partitions or has several spellings.
+/// Detects when a key of a keyed topic is in several partitions or has several encodings.
 ///
-/// The indexer, the lake's rounds and the readers of rows tell it the forms of the keys that they read. While these agree,
-/// nothing more is done. Otherwise a census reads the whole topic, and the controller records what it has found. The leader
-/// of partition 0 then raises the alert, and repeats the census until the keys are repaired.
+/// The indexer, the lake writer and the readers of rows report the encodings and partitioners of the keys that they read. While
+/// these agree, nothing more is done. Otherwise a key audit reads the whole topic, and the controller records its result. The
+/// leader of partition 0 then raises the alert, and repeats the audit until the keys are repaired.
 package final class KeyWatch: Sendable {
     /// Somebody who may read a topic.
     package typealias Reader = (principal: Principal, address: IPAddress)
-    /// Makes a client of the broker's cluster; it gets the last reader of the topic, in case it needs those rights.
+    /// Creates a client of the broker's cluster; the topic's last reader is passed in case the client needs its permissions.
     package typealias Dial = @Sendable (BrokerCore, Reader?) -> KafkaClient
 
     private struct State {
@@ -33,9 +33,9 @@ package final class KeyWatch: Sendable {
     private let workspace: KeyWorkspace
     private let log: Log
 
-    /// A reader waits for a census until it has run for so long.
+    /// A reader waits for an audit only until the audit has run for this long.
     private static let maxWaitMs: Int64 = 2000
-    /// Writers sample a topic again after this time, because this broker may see no other of its keys.
+    /// Writers sample a topic again after this time, because the samples may be the only keys of it that this broker sees.
     private static let sampleLifeMs: Int64 = 1000
 
     init(_ context: ServiceContext, _ workspace: KeyWorkspace) {
@@ -45,7 +45,7 @@ package final class KeyWatch: Sendable {
         self.workspace = workspace
     }
 
-    /// Gives it the means for a census; a simulation has none.
+    /// Sets how audits connect to the cluster; without this call, as in a simulation, no audit runs.
     package func connect(by dial: @escaping Dial) { state.withLock { $0.dial = dial } }
 
     private func update<Result: Sendable>(_ topic: Uuid, _ change: (inout WatchedTopic) -> Result)
@@ -87,7 +87,7 @@ package final class KeyWatch: Sendable {
         return (found.forms, found.census != nil)
     }
 
-    /// Returns what a reader must know about the keys that this broker has seen; it may wait two seconds for a census.
+    /// Returns a warning for a reader if the topic's keys have or may have diverged; it may wait two seconds for an audit.
     ///
     /// With `recounts`, keys that have diverged are counted again, since they may have been repaired.
     package func warning(
@@ -113,7 +113,7 @@ package final class KeyWatch: Sendable {
             + "`\(command) --dry-run` counts them"
     }
 
-    /// Runs a census while one is wanted, for a short time, and returns what is known then.
+    /// Runs an audit if `wantsCensus` says so, waits briefly for it, and returns what is then known about the topic.
     private func settled(
         _ topic: TopicImage, on broker: BrokerCore, for reader: Reader,
         wantsCensus: (WatchedTopic, TopicConfiguration) -> Bool
@@ -164,7 +164,7 @@ package final class KeyWatch: Sendable {
     {
         let configuration: TopicConfiguration = broker.configuration(of: topic)
         let diverged: DivergedKeys = known.diverged(configuration)
-        // Without a record in the metadata, only this broker knows of its census.
+        // This broker raises the alert if it leads partition 0, or if the metadata has no result and only it knows of its audit.
         let isOwn: Bool =
             topic.partition(0)?.leader == broker.nodeID
             || configuration.definition.state.divergedKeys.isEmpty

@@ -11,7 +11,7 @@ import Telemetry
 
 /// What a broker keeps for the readers and writers of keyed topics.
 ///
-/// It has no thread and no memory until somebody reads a topic's keys as those of a table.
+/// The service has no thread and holds no memory until a topic is read as a keyed table.
 package final class KeyedTopics: Service {
     package let watch: KeyWatch
     package let plans: PlanPool

@@ -2,9 +2,9 @@ package import Bytes
 import Syscalls
 import Telemetry
 
-/// Keeps what calls have compiled for a topic, so that the next ones need not compile it again.
+/// Caches the plans that requests have compiled for a topic, so that later requests can reuse them.
 ///
-/// A call has a plan to itself while it runs, so a topic can have several.
+/// A request has exclusive use of a plan while it runs, so a topic can have several.
 package final class PlanPool: Sendable {
     /// It is safe to send, because a call takes the entry out of the pool while it uses the plan.
     private struct Entry: @unchecked Sendable {
@@ -14,12 +14,12 @@ package final class PlanPool: Sendable {
         let lastUse: Instant = .now()
     }
 
-    /// The one that was used last comes last.
+    /// The cached plans, from the least to the most recently used.
     private let entries: Lock<[Entry]> = Lock([])
     private let workspace: KeyWorkspace
 
     private static let maxCount: Int = 64
-    /// Compiling takes a millisecond, so a rarer reader need not have its memory kept.
+    /// An idle plan is dropped after this time, since compiling it again takes only a millisecond.
     private static let maxIdleMs: Int64 = 2000
 
     init(_ workspace: KeyWorkspace) { self.workspace = workspace }

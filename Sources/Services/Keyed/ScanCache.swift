@@ -12,7 +12,7 @@ package protocol CachedScan: AnyObject {
     var usesDisk: Bool { get }
 }
 
-/// Keeps scans between the calls of their readers, who do their work.
+/// Keeps scans between requests; a scan makes progress only during a request of its reader.
 ///
 /// Any broker can repeat a scan, so any may be dropped.
 package final class ScanCache: Sendable {
@@ -84,7 +84,7 @@ package final class ScanCache: Sendable {
         while dropOne(among: surplus) {}
     }
 
-    /// If the cache is too full, it chooses the scans of the user who has most of what is scarce.
+    /// Returns the candidates for eviction if the cache is over its memory or count limit: the scans of the heaviest user.
     private func surplus(in all: [Entry]) -> [Entry] {
         let lacksMemory: Bool = all.reduce(0) { $0 + $1.byteCount } > ledger.ceiling / 8
         guard lacksMemory || all.count > Self.maxCount else { return [] }

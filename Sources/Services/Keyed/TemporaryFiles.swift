@@ -61,7 +61,7 @@ final class TemporaryFiles: Sendable {
                 return budget.take(byteCount, for: user) ? nil : budget
             }
             guard let refusing else { return }
-            // Nobody loses a scan to a user who holds more.
+            // Only users who hold at least as much disk space as this one lose a scan.
             let own: Int = refusing.amount(of: user)
             guard dropFiles({ refusing.amount(of: $0) >= own }) else {
                 throw SpoolError(

@@ -2,7 +2,7 @@ package import ClusterMetadata
 package import Fields
 
 extension TopicImage {
-    /// Returns empty notes for the keys of a partition; nil for a child that is still hidden.
+    /// Returns empty key statistics for a partition; nil for a partition that a rescaling has not made visible yet.
     package func newNotes(_ partition: Int32) -> KeyNotes? {
         guard partition < partitions.count else { return nil }
         return KeyNotes(partition: partition, of: partitions.count, only: placement(of: partition))

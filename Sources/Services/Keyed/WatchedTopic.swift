@@ -11,18 +11,18 @@ struct WatchedTopic: Sendable {
         let forms: KeyForms
         let diverged: DivergedKeys
         let partitioning: TopicDefinition.Partitioning
-        /// Whether it has read so little that it can be repeated for any reader.
+        /// Whether the audit read so little that it can be repeated whenever a reader asks.
         let isSmall: Bool
     }
 
     private(set) var census: Census?
     /// When the census under way has begun.
     private(set) var runningSince: Instant?
-    /// The keys that no census has read, and those that the one under way is reading.
+    /// The encodings of the keys that no audit has read (`news`), and of those that the running audit is reading (`examined`).
     private var news: KeyForms = KeyForms()
     private var examined: KeyForms = KeyForms()
     var sampledAt: Instant?
-    /// Whether the metadata has lacked the topic once; replicas learn of a new image before it is in force.
+    /// Whether the topic was already missing from the metadata at the last check; replicas see a new image before the broker does.
     var wasMissing: Bool = false
     private var partitionCount: Int = 0
     /// When the pause after the last census ends, and whether readers must wait for that too.
@@ -34,7 +34,7 @@ struct WatchedTopic: Sendable {
 
     var forms: KeyForms { (census?.forms ?? KeyForms()).adding(examined).adding(news) }
 
-    /// Forgets everything if the topic has got more partitions, because the hashes then give others.
+    /// Forgets everything if the topic has gained partitions, because keys then hash to other partitions.
     mutating func follow(partitionCount count: Int) {
         guard count > partitionCount else { return }
         partitionCount = count
@@ -50,14 +50,14 @@ struct WatchedTopic: Sendable {
         }
     }
 
-    /// Whether a key may have several places without a census having found it.
+    /// Whether a key may be in several partitions or encodings without an audit having found it.
     func isInDoubt(_ topic: TopicConfiguration) -> Bool {
         let isUnread: Bool =
             !news.isEmpty || !examined.isEmpty || census?.partitioning != topic.definition.partitioning
         return isUnread && !forms.isUniform(ignoringPartitions: topic.definition.partitioning == .custom)
     }
 
-    /// What the metadata says, unless only this broker's census has found something.
+    /// The diverged keys that the metadata records, or else those that this broker's last audit found.
     func diverged(_ topic: TopicConfiguration) -> DivergedKeys {
         topic.definition.state.divergedKeys.isEmpty ? census?.diverged ?? DivergedKeys() : topic.definition.state.divergedKeys
     }
