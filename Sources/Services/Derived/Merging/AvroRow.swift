@@ -6,7 +6,7 @@ import SchemaClient
 import SchemaCore
 import SchemaFormats
 
-/// The payload of an Avro record, cut into those of its fields.
+/// The payload of an Avro record, split into the encoded values of its fields.
 struct AvroRow {
     let layout: AvroLayout
     private(set) var values: [ArraySlice<UInt8>] = []
@@ -52,7 +52,7 @@ final class AvroLayout {
         }
     }
 
-    /// Returns a row of this version; without a change, the named fields become null.
+    /// Merges a change into a row, and encodes the result in this schema version; without a change, the named fields become null.
     func merge(_ change: AvroRow?, setting names: Set<String>?, into row: AvroRow?)
         throws(DataError)
         -> [UInt8]
@@ -85,7 +85,7 @@ final class AvroLayout {
         throw DataError(.unknownColumn)
     }
 
-    /// A value is nil where its version lacks the field.
+    /// Merges one field; `new` or `old` is nil if that record is absent or its schema version lacks the field.
     private func merged(
         _ place: Int, _ new: ArraySlice<UInt8>?, isNamed: Bool?, into old: ArraySlice<UInt8>?,
         retracts: Bool
@@ -129,7 +129,7 @@ final class AvroLayout {
                 guard value == other.nulls[index] else { throw .lacking(field.name) }
                 continue
             }
-            // A null of the other version says that it has no value, even where this one needs one.
+            // A null from the other version counts as a missing value if the field is not nullable in this version.
             guard value != other.nulls[index] || nulls[place] != nil else { continue }
             var reader: PayloadReader = PayloadReader(unsafe value.span.bytes)
             var payload: [UInt8] = []
@@ -173,7 +173,7 @@ final class AvroLayout {
         throw DataError(function == .sum ? .noNumber : .noOrder)
     }
 
-    /// Encodes a sum in the branch that another value of the field has.
+    /// Encodes a sum in the same union branch as `value`.
     private func payload(of sum: Quantity, like value: ArraySlice<UInt8>, at place: Int)
         throws(DataError) -> [UInt8]
     {

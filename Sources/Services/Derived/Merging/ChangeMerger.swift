@@ -12,7 +12,7 @@ import ServiceToolkit
 import Syscalls
 import Telemetry
 
-/// What has come of the changes in a page.
+/// The result of merging one page of changes.
 struct MergedPage {
     /// The last row of each key that has changed.
     var rows: [[UInt8]: MergedRow] = [:]
@@ -29,12 +29,12 @@ final class ChangeMerger {
     private var rule: (settings: TopicConfiguration, rule: MergeRule)?
     /// The last change that each partition has skipped.
     private var skipped: [Int32: (alert: NodeAlert, time: Instant)] = [:]
-    /// The partitions whose index is being built, so that the others need not wait for it, and when they are tried again.
+    /// When to retry each partition whose index is being built; it is skipped until then, so that the others need not wait.
     private var resting: [Int32: Instant] = [:]
 
     /// A page ends early when its rows have this size.
     private static let maxPageBytes: Int = 4 << 20
-    /// So long the alert stays after a skipped change.
+    /// How long the alert stays after a skipped change.
     private static let alertMs: Int64 = 3_600_000
 
     init(_ runner: ServiceRunner, _ context: DerivingContext) {
@@ -71,7 +71,7 @@ final class ChangeMerger {
         var keys: [[UInt8]] = []
         var seen: Set<[UInt8]> = []
         for page in ready {
-            // Merging the page reports its damage.
+            // A damaged page is ignored here, and reported when it is merged.
             _ = try? page.read { record, _, _ in
                 guard let key = record.key?.array else { return true }
                 if page.log.newRows[key] == nil, seen.insert(key).inserted { keys.append(key) }

@@ -30,7 +30,7 @@ final class FieldMerger {
     private let functions: [String: MergeEngine.Function]
     private let schemas: ValueSchemas
     private var layouts: [SchemaIdentifier: AvroLayout] = [:]
-    /// The last header of columns, which a producer repeats.
+    /// The last `strom.columns` header and its parsed names, cached because a producer repeats the same header.
     private var columns: (header: [UInt8], names: Set<String>) = ([], [])
     private(set) var unmatched: UnmatchedFunctions
     /// The JSON Schemas whose fields `unmatched` knows.
@@ -147,7 +147,7 @@ final class FieldMerger {
         try ([schema] + schemas.versions(of: identifier)).flatMap(\.schema.outerFieldNames)
     }
 
-    /// A function of a misspelt field would leave the right one with its last value.
+    /// Throws if an aggregate function names an unknown field, because the intended field would silently keep only its last value.
     private func checkFunctions(among names: [String]) throws {
         guard let name = Set(functions.keys).subtracting(names).min() else { return }
         throw schemas.refusal(DataError(.unknownField).inside(field: name))
@@ -166,6 +166,6 @@ extension DataError {
         DataError(.lackingField).inside(field: field)
     }
 
-    /// Any other error says more about why a change cannot be merged.
+    /// Whether the schema only lacks a field; any other error explains better why a change cannot be merged.
     fileprivate var isLacking: Bool { flaw == .lackingField || flaw == .unknownColumn }
 }

@@ -4,7 +4,7 @@ import SchemaCore
 
 /// The members of a JSON object, whose values stay the bytes that they were.
 struct JSONRow {
-    /// Its ranges are in `text`: unlike slices, they are copied without counting references.
+    /// A member, as ranges in `text`; unlike slices, ranges are copied without reference counting.
     private struct Member {
         let name: String
         /// The name with its quotation marks.
@@ -17,7 +17,7 @@ struct JSONRow {
     private var text: [UInt8] = []
     private var members: [Member] = []
 
-    /// With more members, a dictionary finds a name.
+    /// Above this number of members, names are found through a dictionary instead of a linear search.
     private static let fewMembers: Int = 32
 
     init() {}

@@ -50,16 +50,16 @@ self.engine = engine
 
     var needsOldRows: Bool { engine != .last }
 
-    /// Names the field of a function that is probably misspelt.
+    /// A description of an aggregate function's field that is probably misspelt; nil if there is none.
     var doubt: String? { fields.unmatched.doubt }
 
-    /// Takes the registry, which has caught up since the present round's changes were read.
+    /// Switches to the registry's latest schemas, which are at least as new as the changes of the current round.
     func use(_ registry: RecordSchemas) {
         schemas.use(registry)
         (fields, reader) = Self.parts(for: engine, schemas)
     }
 
-    /// Adds what follows from a change to `batches`, and returns the new row; nil if the old one stays.
+    /// Merges a change, appends the resulting record to `batches`, and returns the new row; nil if the old row stays.
     func apply(
         _ change: borrowing Record, to old: MergedRow, at offset: Offset, timestamp: Int64,
         into batches: inout DerivedBatches
@@ -77,7 +77,7 @@ self.engine = engine
         case .versioned:
             guard new.value != nil else { break }
             guard let version = try version(of: new) else { return nil }
-            // A row may be older than the choice of the field.
+            // The old row may have no version, if it was written before the version field was configured.
             if let known = try? self.version(of: old), try version.isLess(than: known) {
                 return nil
             }
@@ -98,7 +98,7 @@ self.engine = engine
         return new
     }
 
-    /// A merged row has all columns, and names its schema in its first bytes.
+    /// Returns a change's headers without those for columns and schema, since a merged row is complete and starts with its schema id.
     private static func otherHeaders(of change: borrowing Record) -> [(
         name: String, value: [UInt8]?
     )] {

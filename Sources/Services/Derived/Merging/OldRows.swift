@@ -16,7 +16,7 @@ struct MergedRow {
     var schemaHeader: [UInt8]?
     var offset: Offset = .none
 
-    /// About its memory.
+    /// The approximate size of the row in memory.
     var byteCount: Int { 128 + (value?.count ?? 0) }
 }
 

@@ -46,7 +46,7 @@ enum Quantity {
         }
     }
 
-    /// The digits of two exact numbers with one scale; nil if they have no room.
+    /// Returns the unscaled values of two exact numbers at a common scale; nil if one is not exact or would overflow.
     private func aligned(with other: Quantity) -> (Int128, Int128, scale: Int)? {
         guard case .exact(var left, let own) = self, case .exact(var right, let scale) = other
         else { return nil }

@@ -2,8 +2,8 @@ import Configuration
 
 /// Notices a function of `strom.merge` whose field is probably misspelt in a table of JSON.
 ///
-/// The real field would keep its last value. But JSON may get any member later, so this is only a doubt, and changes are
-/// merged all the same.
+/// The intended field would keep only its last value. But a JSON row may gain any member later, so this is only a warning,
+/// and changes are still merged.
 struct UnmatchedFunctions {
     private let fields: Set<String>
     /// The fields that no row has had, and no schema declares.
@@ -14,7 +14,7 @@ struct UnmatchedFunctions {
     /// Why a function is in doubt; it is nil again once a row has the field.
     private(set) var doubt: String?
 
-    /// Members can be named by data, so their number needs a bound.
+    /// The limit on remembered member names, which is needed because data can serve as names.
     private static let maxMembers: Int = 2000
     /// Shorter names, such as `x` and `y`, resemble each other by design.
     private static let minNameBytes: Int = 4

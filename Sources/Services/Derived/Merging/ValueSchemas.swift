@@ -7,8 +7,8 @@ import SchemaRegistry
 
 /// The schemas of a merged table's values.
 ///
-/// It answers from the registry as it was when last asked. That a schema is missing counts only if the registry has caught
-/// up since the change was read.
+/// Schemas come from the last snapshot of the registry. A schema counts as missing only if that snapshot was taken after the
+/// change was read; otherwise `Outdated` is thrown.
 final class ValueSchemas: SchemaSupplier {
     /// The registry must catch up first.
     struct Outdated: Error {}
@@ -31,7 +31,7 @@ final class ValueSchemas: SchemaSupplier {
     /// Notes that further changes have been read.
     func expire() { isCurrent = false }
 
-    /// Returns the error for something that the known schemas do not allow.
+    /// Returns `error` if the known schemas are up to date, and otherwise `Outdated`, since a newer schema may allow the change.
     func refusal(_ error: DataError) -> any Error { isCurrent ? error : Outdated() }
 
     private var schemas: PartSchemas {
