@@ -33,8 +33,7 @@ package struct Broker {
     private let security: SecurityWatch
     private let log: Log
 
-    /// Opens the data directory, binds the listeners, brings back what lies on the disk, and
-    /// serves.
+    /// Opens the data directories, binds the listeners, recovers the logs, and starts serving.
     package init(_ startup: Startup) throws(Failure) {
         if startup.configuration.mayHoldSecrets { Process.disableCoreDumps() }
         log = startup.logs.log("broker")
@@ -99,7 +98,7 @@ package struct Broker {
             switch try node.join(now: .now()) {
             case .waiting: node.wait()
             case .serving:
-                // Until now a new node may have to begin anew, with other ids.
+                // The marker is stored only now, because until now a new node might have had to restart with other ids.
                 marker.store()
                 return
             case .mustBeginAnew:
@@ -111,12 +110,12 @@ package struct Broker {
         }
     }
 
-    /// Tells whoever started it that it serves: one line on standard output, and systemd.
+    /// Announces that the broker is ready: with one line on standard output, and to systemd.
     package func announce() {
         let line =
             "strom ready kafka=\(listeners[0].address) node=\(broker.nodeID) "
             + "cluster=\(broker.clusterID)\(admin.map { " admin=\($0.address)" } ?? "")\n"
-        // Who does not want to read it may close it.
+        // The parent process may have closed standard output, so a failed write is ignored.
         try? StandardStream.output.write(line)
         Process.notifySupervisor("READY=1")
         MemoryFit(of: broker, hasListener: admin != nil).warn(log)
@@ -133,8 +132,8 @@ package struct Broker {
 
     /// Serves until SIGTERM or SIGINT, then stops in order; `reload` runs at each SIGHUP.
     ///
-    /// A second signal ends the process at once. The threads for work beside serving start here: clients need
-    /// not wait for them. If the system refuses one, the broker stops in order too.
+    /// A second signal ends the process at once. The background threads start only here, so that clients need not wait for
+    /// them. If the system refuses to create one, the broker also stops in order.
     package func serve(
         until signals: consuming Signals, reload: (Log) -> Void
     ) throws(Failure) {
@@ -225,7 +224,7 @@ extension Broker {
                     sparePorts: endpoint == endpoints[0] ? startup.sparePorts : [], isHalf: hasTwin,
                     tls: tls)
             } catch {
-                // A broker alone does without a listener for other nodes.
+                // A single broker can run without the listener for other nodes.
                 guard configuration.roles.isBroker, !configuration.listeners.contains(endpoint),
                     !configuration.quorum.hasOthers(than: configuration.nodeID)
                 else { throw error }
@@ -310,9 +309,9 @@ extension Broker {
         if !startup.hasChosenNode { try checks.checkNodeID() }
     }
 
-    /// Tries the address that other nodes will be told.
+    /// Checks that the address which is advertised to other nodes reaches this node.
     ///
-    /// A node that has taken part before only warns: its cluster may need it.
+    /// A node that has been a member before only logs a warning, because its cluster may need it.
     private func checkAddress(_ configuration: BrokerConfiguration) throws(Failure) {
         let own = Self.endpoints(
             of: configuration.listeners, configuration.advertisedListeners, listeners,
@@ -331,9 +330,9 @@ extension Broker {
         }
     }
 
-    /// What others are told: what is advertised, and where that says nothing, the listener's port and `host`.
+    /// Returns the endpoints to advertise; a missing advertised port or host is taken from the listener and from `host`.
     ///
-    /// With an empty host each client is told the address by which it came.
+    /// With an empty host, each client is told the address to which it connected.
     private static func endpoints(
         of configured: [ListenerEndpoint], _ advertised: [ListenerEndpoint]?,
         _ listeners: [BoundListener], host: (BoundListener) -> String

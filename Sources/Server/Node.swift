@@ -5,10 +5,10 @@ import LogEngine
 package import Syscalls
 import Telemetry
 
-/// A node from its open data directories to their clean markers, without sockets and threads of its own.
+/// A node's life cycle, from its open data directories to the clean shutdown markers; it has no sockets or threads of its own.
 ///
-/// The process (``Broker``) and the simulation take the same steps: ``join(now:)`` until it serves, ``leave()``
-/// until it may stop, and ``stop(endingRequests:awaitingTasks:)``. One thread takes them.
+/// The process (``Broker``) and the simulation take the same steps: ``join(now:)`` until the node serves, ``leave()``
+/// until it may stop, and ``stop(endingRequests:awaitingTasks:)``. All of them run on one thread.
 package final class Node {
     /// How far a node has joined its cluster.
     package enum Progress {
@@ -30,9 +30,9 @@ package final class Node {
 
     private var directory: DataDirectory { directories.first }
 
-    /// Brings back what lies on the disk.
+    /// Recovers the logs and the metadata from the disk, and starts the broker.
     ///
-    /// `equip` adds what the directories do not say: addresses, network, clock and object store.
+    /// `equip` adds what the directories cannot supply: addresses, network, clock and object store.
     package init(
         _ startup: Startup, _ directories: DataDirectories, now: Timestamp, threads: Bool,
         equip: (inout BrokerEnvironment) throws(Failure) -> Void

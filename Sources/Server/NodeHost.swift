@@ -26,7 +26,7 @@ package protocol NodeHost: Sendable {
         _ request: Request, at address: QuorumConfiguration.Address, _ access: NodeAccess
     ) -> Request.Response?
 
-    /// Why a node does not answer, in a sentence with its address.
+    /// Returns why a node does not answer, as a sentence that includes its address.
     func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String
 
     /// Where the lines of the log go.

@@ -29,7 +29,7 @@ struct AdminListener {
     /// Where the first address can be connected to.
     var address: SocketAddress { servers[0].address }
 
-    /// Binds the addresses, and loads what serves there.
+    /// Binds the addresses, and loads the HTTP library and the certificates.
     static func bind(_ startup: Startup, _ log: Log) throws(Failure) -> [Address] {
         let endpoints = startup.configuration.admin.listeners
         guard let first = endpoints.first else { return [] }
@@ -51,7 +51,7 @@ struct AdminListener {
         }
     }
 
-    /// Refuses settings by which the listener would judge clients itself: they log in as at Kafka's listeners.
+    /// Refuses client certificate settings for the admin listener, which authenticates clients as the Kafka listeners do.
     private static func checkClientSettings(_ startup: Startup) throws(Failure) {
         var keys = ["ssl.client.auth"]
         let configuration = startup.configuration
@@ -179,7 +179,7 @@ struct AdminListener {
         }
     }
 
-    /// Logs the URLs of the services, and those that the ready line does not have.
+    /// Logs the URLs of the services, and any addresses that the `strom ready` line omits.
     func announce(_ log: Log) {
         guard settings.hasServices || servers.count > 1 else { return }
         let services = settings.services.map(\.rawValue).joined(separator: ",")
@@ -191,7 +191,7 @@ struct AdminListener {
         }
     }
 
-    /// Answers the requests that wait with 503, and then nobody any more.
+    /// Answers the waiting requests with 503, and then stops serving.
     func stop() {
         api?.stop()
         signOn?.stop()

@@ -22,7 +22,7 @@ final class AdminLogin: Sendable {
         if let login = BasicLogin(header: authorization), login.isAmong(users) {
             return Principal(type: "AdminListener", name: login.user)
         }
-        // Many clients send their login only after a refusal.
+        // Many clients send their credentials only after a 401, so an empty header is not worth a warning.
         if !authorization.isEmpty { warn() }
         return nil
     }

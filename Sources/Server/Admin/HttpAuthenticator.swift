@@ -16,7 +16,7 @@ import Telemetry
 final class HttpAuthenticator: Sendable {
     /// The rules for one state of the settings, and the logins that succeeded under them.
     private struct Policy {
-        /// The newest image that is known to have these settings.
+        /// The offset of the newest metadata image that is known to have these settings.
         var offset: Offset?
         let layers: BrokerLayers
         let rules: LoginRules
@@ -72,7 +72,7 @@ final class HttpAuthenticator: Sendable {
     func admit(_ request: RouteRequest, from client: HttpPeer, to route: HttpRoute)
         -> Admission
     {
-        // Before that, the image may lack users, ACLs and settings.
+        // Until the broker serves, its metadata may lack users, ACLs and settings.
         guard broker.isServing else {
             return .refused(status: 503, reason: "the broker is joining or leaving its cluster")
         }
@@ -114,14 +114,14 @@ final class HttpAuthenticator: Sendable {
         let isRenewal = policy.cache.beginRenewal(of: key, now: .now())
         if !isRenewal, let login = known(key, to: policy) { return grant(login) }
         return .pending { [self] in
-            // The same login may have waited before this one.
+            // An earlier request with the same credentials may have been checked while this one waited.
             let earlier = isRenewal ? nil : known(key, to: policy)
             let login = earlier ?? check(header, client, as: key, for: policy)
             return login.map(grant) ?? Self.unknown
         }
     }
 
-    /// The login of a request; the console's cookie opens only the services that the console uses.
+    /// Returns a request's credentials: its `Authorization` header, or else the console's cookie, which the catalog does not accept.
     private func authorization(of request: RouteRequest, _ route: HttpRoute) -> String {
         if let header = request.header("authorization") { return header }
         guard route.service != .catalog else { return "" }
@@ -129,9 +129,9 @@ final class HttpAuthenticator: Sendable {
         return cookie.token.map { "Bearer \($0)" } ?? ""
     }
 
-    /// Takes the name and password of OAuth's client credentials, from the form or by HTTP Basic.
+    /// Exchanges OAuth client credentials, sent in the form or by HTTP Basic, for a token.
     ///
-    /// A token buys no new one, so a stolen one ends; the console gets it back, for its cookie.
+    /// A token cannot be exchanged for a new one, so a stolen token expires. The console gets the same token back, for its cookie.
     private func trade(
         _ request: RouteRequest, from client: HttpPeer, by rules: LoginRules, _ route: HttpRoute
     )
@@ -199,7 +199,7 @@ final class HttpAuthenticator: Sendable {
         }
     }
 
-    /// The rules in an image; changed settings end all logins, since the passwords of PLAIN are settings.
+    /// Returns the policy for a metadata image; changed settings empty the login cache, since PLAIN passwords are settings.
     private func policy(in image: MetadataImage) -> Policy {
         let known = current.withLock { $0 }
         if let known, known.offset == image.offset { return known }

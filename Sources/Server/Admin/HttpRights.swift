@@ -31,7 +31,7 @@ final class HttpRights: Sendable {
         self.acls = acls
     }
 
-    /// What a client may do while its login holds; `request` names its request in the log.
+    /// Returns a client's permissions, which last while its login is valid; `request` names the request in the audit log.
     func rights(
         of principal: Principal, at address: IPAddress, request: String,
         while isLoggedIn: @escaping @Sendable () -> Bool

@@ -52,7 +52,7 @@ struct KafkaLogins: Sendable {
         login.token.map { Logouts(of: login.principal, in: broker.image).contains($0) } ?? false
     }
 
-    /// Ends a user's token on all brokers, and waits for that; false if it is not theirs, or the cluster fails.
+    /// Revokes a user's token on all brokers, and waits for that; false if the token is not the user's, or the cluster fails.
     func logOut(_ text: String, of user: Principal) -> Bool {
         for (listener, sasl) in broker.core.settings.configuration(in: broker.image).logins {
             guard let login = try? check("Bearer \(text)", sasl, of: listener),

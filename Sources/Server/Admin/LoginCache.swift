@@ -17,7 +17,7 @@ final class LoginCache: Sendable {
         var providerEnd: Timestamp?
     }
 
-    /// Finds the credential that a user has now.
+    /// Returns a user's current SCRAM credential.
     typealias Credentials = (_ user: String, SaslMechanism) -> ScramCredential?
 
     private struct Entry {
@@ -39,7 +39,7 @@ final class LoginCache: Sendable {
 
     /// Returns the cache key of an `Authorization` header, a client's certificates and its address.
     ///
-    /// The cache answers at once. Without the address, anybody could try passwords against it at any rate.
+    /// A cache lookup is not throttled. Without the address in the key, anybody could guess passwords against it at any rate.
     func key(_ authorization: String, _ certificates: [UInt8], at address: IPAddress) -> [UInt8] {
         // No header has a zero byte.
         let text = Array("\(address)\0\(authorization)\0".utf8)

@@ -63,6 +63,6 @@ struct LoginRules: Sendable {
         }
     }
 
-    /// Whether nobody can use the services.
+    /// Whether nobody can use the services, because a login is required and this address supports no method.
     var isShut: Bool { isRequired && methods.isEmpty }
 }

@@ -4,10 +4,10 @@ import KafkaGateway
 import Security
 import Syscalls
 
-/// A bearer token for which a user has traded their password: `strom.USER.END.SIGNATURE`.
+/// A bearer token that a user gets in exchange for their password: `strom.USER.END.SIGNATURE`.
 ///
-/// Its key comes from what every broker knows of that password. So each broker can check it, none keeps it, and it
-/// ends when the password changes.
+/// The signing key is derived from the user's stored credentials, which every broker has. So any broker can verify the token,
+/// none has to store it, and it becomes invalid when the password changes.
 struct LoginToken {
     /// For how long a new one is valid.
     static let seconds: Int64 = 3_600

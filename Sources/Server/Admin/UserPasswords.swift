@@ -2,9 +2,9 @@ import ClusterMetadata
 import Configuration
 import Security
 
-/// The passwords that a user had at a login, which bound the rights that outlive a request.
+/// The passwords that a user had at login; permissions that outlive a request last only while these are unchanged.
 ///
-/// The keys for a table's files have such rights. They must outlast a short token, but not their user.
+/// Vended credentials for a table's files are such a case. They must outlast a short-lived token, but not their user.
 struct UserPasswords: Sendable {
     private let principal: Principal
     private let wasRequired: Bool
@@ -21,7 +21,7 @@ struct UserPasswords: Sendable {
         }
     }
 
-    /// Whether the user still has all of them, and has logged in if that is required.
+    /// Whether the user still has all of these passwords, and authentication has not become required since the login.
     func hold(by rules: LoginRules, in image: MetadataImage) -> Bool {
         let present = UserPasswords(of: principal, by: rules, in: image)
         return plain.allSatisfy(present.plain.contains) && scram.allSatisfy(present.scram.contains)

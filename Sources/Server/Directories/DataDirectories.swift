@@ -15,7 +15,7 @@ package struct DataDirectories {
     private let others: [DataDirectory]
     /// The paths of the directories that could not be opened because of a disk error.
     private let unusable: [String]
-    /// Whether the first one can have partitions too.
+    /// Whether the directory with the metadata log can also hold partitions.
     private let firstHoldsPartitions: Bool
     /// Whether the node starts for the first time; false if only its metadata directory was replaced.
     let isNew: Bool

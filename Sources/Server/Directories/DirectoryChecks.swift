@@ -34,7 +34,7 @@ enum DirectoryChecks {
         throw Failure(.withoutIdentity, directory.path)
     }
 
-    /// What the metadata log of a data directory has.
+    /// Replays the metadata log of a data directory, and returns the resulting image.
     static func image(
         on disk: any Disk, _ properties: MetaProperties, _ path: String
     ) throws(Failure) -> MetadataImage {

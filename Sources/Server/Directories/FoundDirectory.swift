@@ -10,7 +10,7 @@ struct FoundDirectory {
     let properties: MetaProperties?
     private let host: any NodeHost
 
-    /// What can be there before a broker has served from the directory.
+    /// The files that can exist in a directory before a broker has served from it.
     private static let earlyNames = [
         MetaProperties.fileName, FirstStart.fileName, ".lock", "bootstrap.checkpoint", "lost+found",
     ]
@@ -27,7 +27,7 @@ struct FoundDirectory {
     /// The names in it; none if it cannot be read, which is reported when it is opened.
     private var entries: [String] { ((try? disk.list("")) ?? []).map(\.name) }
 
-    /// Whether it has more than an interrupted first start leaves beside the metadata log.
+    /// Whether the directory has more files than an interrupted first start leaves in a directory without the metadata log.
     var isUsed: Bool { properties != nil && Self.showUse(entries) }
 
     var hasMetadata: Bool { host.exists("\(path)/\(DataDirectory.metadataFolder)") }

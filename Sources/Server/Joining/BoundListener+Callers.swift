@@ -10,9 +10,9 @@ extension BoundListener {
     /// A caller that says nothing delays the next one by this time.
     private static var maxSilenceMs: Int64 { 1000 }
 
-    /// Closes the connections that wait, and returns whether one began with the request of a node, which calls again.
+    /// Closes the pending connections, and returns whether one of them came from another node, which will connect again.
     ///
-    /// A probe of the port, a scanner or a command is no such caller.
+    /// Port probes, scanners and command-line clients do not count as nodes.
     func takeCallOfNode() -> Bool {
         for listening in sockets {
             while let socket = listening.takeCaller() {

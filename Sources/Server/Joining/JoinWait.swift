@@ -4,7 +4,7 @@ import Telemetry
 
 /// The wait of a new node for the cluster of `--join`, whose nodes may start later than this one.
 ///
-/// It has a limit, because a wrong address looks the same.
+/// The wait has a time limit, because a wrong address cannot be told apart from a node that has not started yet.
 struct JoinWait {
     let limitMs: Int64
     /// Called only once the settings are known to be valid.

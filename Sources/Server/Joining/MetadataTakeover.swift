@@ -20,7 +20,7 @@ package struct MetadataTakeover {
     private let address: String
 
     private static let maxAttempts: Int = 5
-    /// A file that says that the directory's metadata log is only a copy of the archive; it has the last claim's number.
+    /// The marker file that says that the local metadata log is only a copy of the archive; it holds the last claim's number.
     private static let mark: String = "metadata.in.tier"
 
     /// Returns nil unless this node keeps the metadata in the store.
@@ -41,7 +41,7 @@ package struct MetadataTakeover {
         address = "\(own)"
     }
 
-    /// Refuses to change metadata that has an archive without it, because the next takeover would undo the changes.
+    /// Refuses to start without the archive if the metadata has one, because the next takeover would undo all changes.
     package static func checkHasNoArchive(
         _ startup: Startup, _ directories: DataDirectories, _ store: (any ObjectStore)?
     ) throws(Failure) {
@@ -63,8 +63,8 @@ package struct MetadataTakeover {
 
     /// Takes the archive over.
     ///
-    /// `awaitBroker` returns when another node calls, so that a controller that nobody can reach deposes nobody.
-    /// `pause` waits for so many milliseconds.
+    /// `awaitBroker` returns when another node connects, so that an unreachable controller does not depose the running one.
+    /// `pause` waits for the given number of milliseconds.
     package func run(awaitBroker: () -> Void, pause: (Int) -> Void) throws(Failure)
         -> ClaimedArchive
     {
@@ -98,14 +98,14 @@ package struct MetadataTakeover {
         }
     }
 
-    /// Returns nil if a rival has come in between.
+    /// Makes one attempt at the takeover; nil if another controller has claimed the archive meanwhile.
     private func attempt(as id: Uuid, makesRoom: Bool, _ awaitBroker: () -> Void) throws
         -> ClaimedArchive?
     {
         let last: String? = try archive.lastAddress()
         try checkAddress(last ?? address)
         if !directory.log.isNew || startup.requiresData {
-            // The start is refused only if a second list agrees.
+            // The start is refused only if a second listing of the store gives the same result.
             do { try check(archive.load()) } catch is Failure { try check(archive.load()) }
         }
         if last != nil, !startup.configuration.roles.isBroker { awaitBroker() }
@@ -162,7 +162,7 @@ package struct MetadataTakeover {
         guard !directory.log.isNew else { return }
         let checkpoint: OffsetCheckpoint? = try? .load(.highWatermark, from: directory.disk)
         let committed: Offset = checkpoint?.offsets[MetadataLog.partition] ?? .zero
-        // A first start may have died with a founding that the store never got; it had no topic yet.
+        // A first start may have crashed before its new cluster reached the store; such metadata has no topics yet.
         let own: MetadataImage? = try? DirectoryChecks.image(
             on: directory.disk, directory.log.properties, directory.path)
         let isOther: Bool =

@@ -10,7 +10,7 @@ import Telemetry
 final class AclWatch: Sendable {
     private struct State {
         var hasWarnedOfAuthorizer: Bool = false
-        /// What the alerts were made of.
+        /// The state from which the current alerts were computed.
         var edition: AclTable.Edition?
         var enforcesAllAcls: Bool = false
         var missesGroups: Bool = false
@@ -21,7 +21,7 @@ final class AclWatch: Sendable {
     private let log: Log
     private let state: Lock<State> = Lock(State())
 
-    /// So many ACLs get an alert of their own, and the others share one.
+    /// The number of ACLs that get an alert of their own; the remaining ones share one alert.
     private static let maxNamed: Int = 10
 
     init(_ broker: LocalBroker, _ tokens: TokenVerifiers, _ log: Log) {
@@ -69,7 +69,7 @@ final class AclWatch: Sendable {
         ]
     }
 
-    /// Tells if ACLs name groups, although this broker puts nobody into one.
+    /// Returns an alert if ACLs name user groups, although this broker assigns no principal to a group.
     private func alertsOfGroups(in image: MetadataImage, missesGroups: Bool) -> [NodeAlert] {
         let settings: BrokerConfiguration = broker.configuration
         guard settings.roles.isBroker,

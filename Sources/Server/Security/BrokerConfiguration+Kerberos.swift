@@ -61,7 +61,7 @@ extension BrokerConfiguration {
 }
 
 extension SaslConfiguration {
-    /// The user that this listener makes of the node's own Kerberos principal.
+    /// The user to which this listener maps the node's own Kerberos principal.
     var ownKerberosUser: Principal? {
         guard let name = own?.kerberos?.principal else { return nil }
         let realm = KerberosLibrary.defaultRealm

@@ -27,7 +27,7 @@ final class DescriptorBudget: Sendable {
         return min(unused / 4, max(unused - 512, 0) / 2, limit / 8)
     }
 
-    /// How many both files may keep open together, where the limit is so high that thousands stay free.
+    /// How many segments a journal's two files may keep open together; zero unless thousands of descriptors stay free.
     var forJournal: Int { max(unused - max(8192, limit / 2 - 8192), 0) }
 
     private var unused: Int {

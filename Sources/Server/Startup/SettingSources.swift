@@ -23,7 +23,7 @@ package struct SettingSources {
         self.environment = environment
     }
 
-    /// Reads the file and what the providers of `config.providers` stand for, and merges all sources.
+    /// Reads the properties file, resolves the references to `config.providers`, and merges all sources.
     package func given() throws(Failure) -> GivenSettings {
         var file: (name: String, text: String)?
         if let configFile { file = (configFile, try Self.contents(of: configFile)) }

@@ -10,7 +10,7 @@ package struct Startup {
     package let logs: Logs
     /// Sentences about values that have no effect, or not the one that was perhaps wanted.
     let warnings: [String]
-    /// Sentences about values that another place replaced.
+    /// Messages about values that a source with higher precedence has overridden.
     let notes: [String]
     /// Whether the broker refuses to start with an empty data directory.
     let requiresData: Bool
@@ -36,7 +36,7 @@ package struct Startup {
     private let place: QuorumDiscovery
     /// Whether the data directory has no identity yet.
     private let isNew: Bool
-    /// How often ``findCluster()`` has got no answer, and after how many times the log says so again.
+    /// How many times ``findCluster()`` has received no answer.
     private var unansweredRounds = 0
     /// ``findCluster()`` logs that it gets no answer once in this many rounds.
     private static let roundsPerNotice = 50
@@ -99,8 +99,8 @@ package struct Startup {
 
     /// Makes a new node ask once for the id of its cluster.
     ///
-    /// A node that may form a cluster goes on without an answer, because the others may be new too. All others
-    /// need a controller in any case.
+    /// A node that may form a cluster continues without an answer, because the other nodes may be new too. Any other node
+    /// needs a controller anyway, so it waits.
     ///
     /// - Returns: whether the data directories may be opened; if not, the caller tries again in a moment.
     package mutating func findCluster() -> Bool {
@@ -109,7 +109,7 @@ package struct Startup {
         for address in addresses {
             let id = QuorumDiscovery.clusterID(at: address, configuration.quorumAccess, host)
             configuration.clusterID = id ?? configuration.clusterID
-            // A node with the id that new nodes choose may be as new as this one, and have guessed it.
+            // A node that answers with the default id for a new cluster may be new too and have guessed it, so the others are asked.
             if id != nil, id != newClusterID { return true }
         }
         let mayFound = place.isServer || configuration.quorum.voters[configuration.nodeID] != nil
@@ -127,7 +127,7 @@ package struct Startup {
         return false
     }
 
-    /// The sentence, beginning with the place where the setting was given.
+    /// Prefixes a message with the source (flag, environment or file) in which the setting was given.
     func explained(_ sentence: String, about setting: String) -> String {
         given.explained(.conflict([setting], sentence))
     }
