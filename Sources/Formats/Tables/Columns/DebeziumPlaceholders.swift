@@ -3,9 +3,9 @@ import Encoding
 import SchemaCore
 
 extension TableColumns {
-    /// What Debezium sends in the place of a large value that an update has not changed, in Parquet's encoding PLAIN.
+    /// The placeholders that Debezium sends for a large value that an update has not changed, in Parquet's PLAIN encoding.
     ///
-    /// They are those for text and bytes, for `hstore` as JSON, for arrays of UUIDs, and for arrays of dates and numbers.
+    /// There are variants for text and bytes, for `hstore` as JSON, for arrays of UUIDs, and for arrays of dates and numbers.
     package var placeholders: [[UInt8]] {
         let setting: String = placeholder ?? "__debezium_unavailable_value"
         let bytes: [UInt8] = Self.bytes(inHex: setting) ?? Array(setting.utf8)

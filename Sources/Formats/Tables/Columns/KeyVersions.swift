@@ -22,7 +22,7 @@ package struct KeyVersions {
         try choice.load(adding: versions)
     }
 
-    /// Takes the value of the header that names a key's schema, and the record's time in milliseconds.
+    /// Returns the schema of a stored key, given the value of its schema header and the record's timestamp in milliseconds.
     package func schema(of key: [UInt8], header: [UInt8]?, at timestamp: Int64) -> SchemaIdentifier?
     {
         if let named = try? SchemaFrame.identifier(of: key, header: header), used.contains(named) {

@@ -10,34 +10,34 @@ import SchemaFormats
 struct PartDecoder: ~Copyable {
     /// What became of a key or a value.
     enum Outcome {
-        /// The columns hold all of it, or it is null.
+        /// The columns hold the whole key or value, or it is null.
         case complete
-        /// Its bytes must be kept: the columns are null, or hold less than it has.
+        /// The raw bytes must be kept, because the columns are null or hold only part of the data.
         case kept
         case bad(DataError)
     }
 
-    /// A frame with a GUID, and the number of a branch.
+    /// The maximum size of an encoded null: a schema prefix with a GUID, and the index of a union branch.
     private static var maxNullBytes: Int { 18 }
 
     let leaves: Range<Int>
     /// The schema of the record that was prepared last.
     private var route: Route?
-    /// Copies of its id and its name, which a row takes without retaining anything.
+    /// Copies of that schema's id and name, so that a row can take them without reference counting.
     private(set) var schemaID: Int32?
     private var schemaName: ByteBuffer = ByteBuffer()
     private var hasSchemaName: Bool = false
     private let mode: ColumnMode
     private var router: SchemaRouter?
     private var versions: VersionChoice?
-    /// How that record is decoded; with neither a plan nor an error, its bytes are only kept.
+    /// How the prepared record is decoded; with neither a plan nor an error, only its raw bytes are kept.
     private var plan: Plan?
     private var error: DataError?
-    /// Avro of another schema can decode without an error, into the wrong fields.
+    /// Whether the Avro schema was guessed; data of another schema can decode without an error, into the wrong fields.
     private var isGuess: Bool = false
-    /// How many bytes that record has before its payload, and behind it.
+    /// The number of bytes before and after the payload of the prepared record.
     private var margins: (front: Int, back: Int) = (0, 0)
-    /// The bits of its frame, if a record without headers that begins with them has the same route.
+    /// The schema prefix of the prepared record; a record without headers that has the same prefix needs no new schema lookup.
     private var frame: (bits: UInt64, mask: UInt64)?
 
     /// With `only`, it fills only the columns with these ids.
@@ -136,7 +136,7 @@ struct PartDecoder: ~Copyable {
         unsafe schemaName.append(name.span.bytes)
     }
 
-    /// Gives the leaves their cells, for the record that was prepared last.
+    /// Decodes the key or value of the prepared record into its leaf columns.
     @inline(__always) func fill(_ bytes: RawSpan, _ cells: inout Cells) -> Outcome {
         guard let plan else {
             cells.rows.appendNull(to: leaves)
@@ -150,7 +150,7 @@ struct PartDecoder: ~Copyable {
         return cells.isLossy || isGuess ? .kept : .complete
     }
 
-    /// Does the same for a change event of Debezium, and refuses one that is no change of a row.
+    /// Decodes a Debezium change event into its leaf columns, and rejects an event that does not change a row.
     func fill(event bytes: RawSpan, hasKey: Bool, _ cells: inout Cells) -> (
         Outcome, RowWriter.Event
     ) {
@@ -173,7 +173,7 @@ struct PartDecoder: ~Copyable {
         return (refuse(DataError(reason), &cells), .other)
     }
 
-    /// Gives a leaf the name of that record's schema.
+    /// Appends the name of the prepared record's schema to a leaf column.
     @inline(__always) func fill(schemaNameOf bytes: RawSpan, _ leaf: Int, _ rows: inout RowGroup) {
         if bytes.byteCount <= Self.maxNullBytes, isNull(bytes) {
             let name = "null".utf8
@@ -185,7 +185,7 @@ struct PartDecoder: ~Copyable {
         }
     }
 
-    /// Whether those bytes have the null branch of a union in the place of a record.
+    /// Whether the bytes encode the null branch of a top-level union instead of a record.
     private func isNull(_ bytes: RawSpan) -> Bool {
         guard let plan else { return false }
         return plan.isNull(bytes.extracting(payload(of: bytes.byteCount)))

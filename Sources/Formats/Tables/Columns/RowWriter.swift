@@ -42,10 +42,10 @@ package struct RowPlace: Equatable, Sendable {
 /// optionally call ``value(ofField:in:at:)``, and finally ``append(_:at:to:)``. A writer asks only once
 /// for the versions of a subject, so use a new one for each round.
 package struct RowWriter: ~Copyable {
-    /// What a record is to a table that unwraps change events.
+    /// The kind of change that a record represents in a table that unwraps change events.
     package enum Event {
         case delete
-        /// Its row is that of a bad record, for the readers that cannot apply it.
+        /// The source table was truncated; the event becomes a bad row, for the readers that cannot apply it.
         case truncation
         case other
     }
@@ -61,17 +61,17 @@ package struct RowWriter: ~Copyable {
     private let isNarrow: Bool
     private var key: PartDecoder
     private var value: PartDecoder
-    /// Between two records its rows are empty ones of its own.
+    /// The cells that are being filled; between two records they hold the writer's own, empty row group.
     private var cells: Cells
     /// What is wrong with the record that is being filled.
     private var reasons: [String] = []
     /// The leaves outside lists and maps, by the ids of their fields.
     private var leavesByID: [Int: Int] = [:]
 
-    /// The columns must have evolved for the modes.
+    /// Creates a writer for columns that have already evolved for `modes`.
     ///
-    /// With `only`, it fills just the columns with these ids, which include neither `__value` nor `__error`. It then takes
-    /// any record for bad whose wanted columns it cannot decode.
+    /// With `only`, the writer fills just the columns with these ids, which must include neither `__value` nor `__error`.
+    /// A record then counts as bad if the wanted columns cannot be decoded from it.
     package init(
         _ columns: TableColumns, modes: ColumnModes, only wanted: Set<Int>? = nil,
         _ supplier: (RecordPart) -> any TableSupplier
@@ -112,7 +112,7 @@ package struct RowWriter: ~Copyable {
     /// The columns of the source table in the change event that was prepared last; empty for any other value.
     package var layout: [SourceColumn] { value.layout }
 
-    /// What the record that was prepared last is.
+    /// Returns the kind of change event that the prepared record is.
     package mutating func event(_ record: borrowing Record, at place: RowPlace) -> Event {
         _ = fill(record, at: place)
         cells.rows.discardRow()
@@ -243,7 +243,7 @@ package struct RowWriter: ~Copyable {
         }
     }
 
-    /// A name that is not UTF-8 becomes Base64, and a reason says so.
+    /// Appends a record's headers; a name that is not UTF-8 is stored as Base64, and that is noted in `reasons`.
     private static func fill(
         headersOf record: borrowing Record, _ leaf: Int, _ rows: inout RowGroup,
         _ reasons: inout [String]

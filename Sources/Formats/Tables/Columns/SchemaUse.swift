@@ -6,7 +6,7 @@ package import SchemaFormats
 /// A schema as a record uses it, which a leader reports to the committer if the table lacks its columns.
 package struct SchemaUse: Hashable, Sendable {
     package let part: RecordPart
-    /// Nil for an inline schema, and from Strom 0.2 for the newest schema of the subject.
+    /// The schema's id; nil for an inline schema, and in a report from Strom 0.2, where it means the subject's newest schema.
     package let identifier: SchemaIdentifier?
     /// The position of a Protobuf message; empty for the first, and for other formats.
     package let message: [Int]

@@ -5,11 +5,11 @@ package import KafkaProtocol
 import SchemaCore
 import SchemaFormats
 
-/// Says which keys of an upsert table are the same, by `TopicKeys` and the schemas that the table lists.
+/// Decides which keys of an upsert table are equal, by decoding them with `TopicKeys` and the schemas that the table lists.
 ///
-/// The table's index stores hashes of keys, so their identity must not change unnoticed when the registry does. The table
-/// therefore lists the schemas of its keys, a new one is committed before its first row, and ``mark`` covers the list.
-/// A schema that is the only one of its name and has one spelling is left out, so that its keys cost no decoding.
+/// The table's index stores hashes of keys, so a key's identity must not change unnoticed when the registry does. The table
+/// therefore lists the schemas of its keys, a new one is committed before its first row, and ``mark`` is a digest of the list.
+/// A schema that is the only one of its name, and encodes each key in only one way, is left out, so its keys are not decoded.
 package struct TableKeys {
     /// Changes whenever the identity of a key may change; empty while all keys are their bytes.
     package private(set) var mark: String = ""
@@ -34,7 +34,7 @@ package struct TableKeys {
         }
     }
 
-    /// Compares bytes.
+    /// Creates an instance that compares keys by their bytes alone.
     package init() { keys = TopicKeys(schemas) }
 
     /// Compiles the table's key schemas, and throws what the supplier throws.
@@ -71,7 +71,7 @@ package struct TableKeys {
     /// Whether the header that names a key's schema matters.
     package var readsHeaders: Bool { !schemas.all.isEmpty }
 
-    /// How the last key was spelled; nil if it was not decoded.
+    /// The encoding of the last key; nil if it was not decoded.
     package var form: KeyForm? { keys.form == .bytes ? nil : keys.form }
 
     /// Returns bytes that are equal for the same key.
@@ -83,7 +83,7 @@ package struct TableKeys {
         return identity(of: key, header: header)
     }
 
-    /// The same with the value of that header.
+    /// Returns bytes that are equal for the same key, given the value of the header that names the key's schema.
     package func identity(of key: RawSpan, header: [UInt8]?) -> [UInt8] {
         let bytes: [UInt8] = key.array
         guard !mark.isEmpty, let identity = try? keys.identity(of: bytes, header: header) else {

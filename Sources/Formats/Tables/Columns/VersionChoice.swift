@@ -47,7 +47,7 @@ final class VersionChoice {
         versions.isEmpty ? nil : versions[choose(for: payload, at: timestamp)].route.id
     }
 
-    /// Reads the subject; of `others`, those that it lacks become the last choices.
+    /// Loads the subject's versions; those among `others` that the subject lacks are added as the last choices.
     func load(adding others: [SubjectVersion] = []) throws {
         var all: [SubjectVersion] = []
         do { all = try supplier.versions() } catch let error as SchemaError {

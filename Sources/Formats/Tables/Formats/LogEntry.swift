@@ -42,8 +42,8 @@ struct LogEntry: Equatable {
         else { throw .unreadable("the state of a table format is damaged: \(text)") }
         let version = numbers[0] + 1
         guard commit.hasSeenAll else {
-            // One version is skipped, so that a reader that follows the log cannot add the full list of files to those
-            // that it knows.
+            // One version is skipped, so that a reader that follows the log cannot add the full list of files to the files that it
+            // already knows.
             state = "\(version + 1) \(fieldId) \(version + 1)"
             return LogEntry(version: version + 1, freshAfter: oldest..<version, checkpoints)
         }

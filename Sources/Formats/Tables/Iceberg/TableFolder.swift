@@ -40,7 +40,7 @@ package struct TableFolder: Sendable {
         try forEachEntry(of: table, hasData: true, body)
     }
 
-    /// The same for data files or for delete files.
+    /// Passes each live data file of the current snapshot to `body`, or each delete file if `hasData` is false.
     func forEachEntry(
         of table: TableMetadata, hasData: Bool, _ body: (DataFile) throws(TableError) -> Void
     ) throws(TableError) {

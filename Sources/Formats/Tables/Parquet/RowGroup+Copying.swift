@@ -78,9 +78,9 @@ extension RowGroup {
         forEachEntry(ofField: leaves[leaf].id) { row, _, bytes in body(row, bytes) }
     }
 
-    /// Does the same for the field with this id, and also tells the number of each value's entry.
+    /// Calls `body` with the row number, the entry number and the bytes of each non-null value of the field with this id.
     ///
-    /// Numbers have their bytes as in a file. The fields of one struct count their entries alike.
+    /// Numbers are encoded as in a file. The fields of one struct have the same entry numbers.
     package func forEachEntry(ofField id: Int, _ body: (_ row: Int, _ entry: Int, RawSpan) -> Void)
     {
         guard let leaf = leaves.firstIndex(where: { $0.id == id }) else { return }

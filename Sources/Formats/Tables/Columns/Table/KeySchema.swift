@@ -12,7 +12,7 @@ struct KeySchema: Equatable, Sendable {
 
     /// The first name of its record or message; empty if it has none.
     let name: String
-    /// In the place of an inline schema it has a digest.
+    /// The schema's identification, in which a digest replaces the text of an inline schema.
     let use: SchemaUse
 
     /// Nil for the schema of a value.

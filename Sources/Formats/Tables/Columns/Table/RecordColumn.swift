@@ -2,7 +2,7 @@ import Parquet
 
 /// The columns of every record, in their order.
 ///
-/// The ids of those of mapping 1 are what an Iceberg catalog gives to a new table: the columns first, then what is inside.
+/// In mapping 1, their ids are those that an Iceberg catalog assigns to a new table: top-level columns first, then nested fields.
 package enum RecordColumn: Int, CaseIterable {
     case partition, leaderEpoch, offset, timestamp, key, headers, value, schemaID, error
     /// From mapping 2 on.

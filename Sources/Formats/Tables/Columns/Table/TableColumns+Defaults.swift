@@ -30,13 +30,13 @@ extension StoredDefault {
     }
 }
 
-/// A default that the earlier rows of a schema may lack; values are known by their id, and keys by their frame.
+/// A default that a schema's earlier rows may lack; a value schema is identified by its id, a key schema as its keys name it.
 package typealias DefaultGain = (schema: SchemaIdentifier, value: StoredDefault)
 
 /// An Avro schema that has rows in a table.
 ///
-/// A leader writes only with the defaults that are noted here, so the committer hears of each change, also of one that
-/// needs no new column.
+/// A leader writes only with the defaults that are recorded here, so the committer learns of every change to them, even one
+/// that needs no new column.
 package struct UsedSchema: Equatable, Sendable {
     let use: SchemaUse
     /// A hash of the columns that have a default in its rows.
@@ -62,7 +62,7 @@ package struct UsedSchema: Equatable, Sendable {
 }
 
 extension TableColumns {
-    /// Returns the defaults of a schema, if its rows had other ones before these columns evolved.
+    /// Records a schema's current defaults, and returns them if they differ from those in `known`.
     package mutating func takeDefaults(
         since known: UsedSchema, by suppliers: (RecordPart) -> any TableSupplier
     ) throws -> [DefaultGain] {

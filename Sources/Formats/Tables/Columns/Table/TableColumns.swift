@@ -87,7 +87,7 @@ package struct TableColumns: Equatable, Sendable {
         return all.filter { one in all.contains { $0.name == one.name && $0 != one } }
     }
 
-    /// How many of those are part of the bytes of their keys, from which producers compute the partition.
+    /// The number of changed key schemas that are embedded in the key bytes, by id or inline, and so affect the partition.
     package var movingKeySchemaCount: Int {
         changedKeySchemas.count { if case .guid = $0.use.identifier { false } else { true } }
     }
@@ -98,7 +98,7 @@ package struct TableColumns: Equatable, Sendable {
     /// Makes new field ids start above `id`, because files may still have columns that another writer has dropped.
     package mutating func skipIDs(upTo id: Int) { lastFieldID = max(lastFieldID, id) }
 
-    /// Frees names that a reader needs for columns of its own; files know their columns by id.
+    /// Renames the value columns whose names a reader needs for its own; this is safe because files identify columns by id.
     package mutating func free(_ taken: [String]) {
         Evolution.rename(&value, from: taken, beside: names(of: key))
     }
@@ -133,7 +133,7 @@ package struct TableColumns: Equatable, Sendable {
         noteDefaults(of: use, schema, lineage)
     }
 
-    /// The same with the schema and the lineage of a supplier, whose errors pass through.
+    /// Adds the columns that a schema's records need, with the schema and its lineage from a supplier, whose errors pass through.
     package mutating func evolve(
         for use: SchemaUse, by supplier: any TableSupplier, taken: [String] = [],
         widens: Bool = true
@@ -144,9 +144,9 @@ package struct TableColumns: Equatable, Sendable {
             widens: widens)
     }
 
-    /// Gives a part without columns those of a schema that no record has used yet.
+    /// Creates the first columns of the key or value from a schema that no record has used yet.
     ///
-    /// Only a record tells which of several Protobuf messages is meant, so such a schema gives none.
+    /// A Protobuf schema with several messages creates none, because only a record tells which message is meant.
     package mutating func begin(_ part: RecordPart, with schema: any Schema, taken: [String]) {
         guard mapping > 1, self[part].isEmpty,
             var first = try? source(schema, for: SchemaUse(part, nil), lineage: nil),
@@ -155,7 +155,7 @@ package struct TableColumns: Equatable, Sendable {
         self = (try? placing(&first.root, of: part, taken: taken)) ?? self
     }
 
-    /// Adds the columns of all versions of a part's subject, with the same exception.
+    /// Adds the columns of all versions of a part's subject, except Protobuf schemas with several messages.
     package mutating func evolve(
         forVersionsOf part: RecordPart, by supplier: any TableSupplier, taken: [String],
         widens: Bool
@@ -168,7 +168,7 @@ package struct TableColumns: Equatable, Sendable {
         }
     }
 
-    /// Gives a part without columns those that readers of rows have known, if the version `first` alone would lead to others.
+    /// Creates the first columns of the key or value as readers of rows have seen them, if version `first` would give others.
     ///
     /// Readers name the columns by all versions of the subject, the oldest first, while a table begins with the schema of
     /// its first record. After a rename or a change of type, the two orders give other names or types.
@@ -257,7 +257,7 @@ package struct TableColumns: Equatable, Sendable {
         }
     }
 
-    /// Does the same for a source.
+    /// Compiles a plan for a source's fields; nil if the table must first evolve.
     func plan(_ source: Source, for part: RecordPart, only wanted: Set<Int>? = nil)
         throws(SchemaError) -> Plan?
     {
@@ -281,7 +281,7 @@ package struct TableColumns: Equatable, Sendable {
             evolution.place(&root.parts, in: &evolved.value, reserved: reserved)
         }
         evolved.lastFieldID = evolution.lastID
-        // The key mostly repeats fields of the value, so it takes none of the value's columns away.
+        // The key mostly repeats fields of the value, so each of them has its own budget of columns.
         var budget = ColumnBudget.table
         try budget.spend(on: evolved[part])
         return evolved

@@ -6,7 +6,7 @@ extension DeleteFile {
         "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#".utf8
     )
 
-    /// The member by which `add` and `remove` name its vector: the id in Z85, and the place of the blob.
+    /// The deletion vector descriptor of Delta's `add` and `remove` actions: the id in Z85, and the blob's offset and size.
     var descriptor: (String, JSON) {
         let digits: [Int] = id.compactMap { $0.hexDigitValue }
         var text: [UInt8] = []

@@ -109,7 +109,7 @@ extension TableFolder {
         return names
     }
 
-    /// Returns the objects that these snapshots do not pass on to a child, or else to the current snapshot.
+    /// Returns the objects of these snapshots that their children no longer use, or the current snapshot if there is no child.
     ///
     /// Where Strom is the only writer, no other snapshot refers to them.
     private func garbage(of old: [Snapshot], in table: TableMetadata) throws(TableError) -> [String]
@@ -141,10 +141,10 @@ extension TableFolder {
         return objects.sorted()
     }
 
-    /// Returns the objects that lie in the table's folders, and that no snapshot refers to under any spelling.
+    /// Returns the objects in the table's folders that no snapshot refers to, however their locations are written.
     ///
-    /// Strom adds only new objects to those of a snapshot's parent. So it need not read its own snapshots whose
-    /// parents it has, except those up to the sequence number `newest`, which may have added the objects.
+    /// A snapshot of Strom adds only new objects to those of its parent, so it is skipped if that parent still exists. The
+    /// exceptions are the snapshots up to the sequence number `newest`, which may have added the objects in question.
     private func unused(
         among objects: [String], in table: TableMetadata, addedUpTo newest: Int64 = 0
     )

@@ -1,7 +1,7 @@
 import Encoding
 package import Syscalls
 
-/// A note in a table that all it held before a snapshot must leave the store.
+/// A marker in a table's metadata that everything the table held before a snapshot must be deleted from the store.
 ///
 /// Erased rows stay in the files of earlier snapshots, and their values in the bounds and partition values of manifests
 /// and logs. So an erasure ends with a *seal*: a snapshot whose manifests name no removed file, and that is a
@@ -44,7 +44,7 @@ extension TableMetadata {
         }
     }
 
-    /// What keeps earlier snapshots through a purge; nil if nothing is known to.
+    /// Why earlier snapshots will survive a purge; nil if no reason is known.
     package var keeperOfSnapshots: String? {
         if sharesFiles || properties["nessie.commit.id"] != nil {
             return

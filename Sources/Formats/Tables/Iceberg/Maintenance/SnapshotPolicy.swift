@@ -101,13 +101,13 @@ extension TableMetadata {
         return Timestamp(rawValue: snapshot.time.rawValue + age)
     }
 
-    /// What the owner's policy does to expiry, if an operator should know of it.
+    /// A warning for the operator if the table's own policy prevents expiry or keeps too many snapshots; otherwise nil.
     package var expiryWarning: String? {
         if sharesFiles {
             return "no snapshot expires, because the table has gc.enabled=false; "
                 + "remove that property, or set strom.lake.maintenance.expiry=false"
         }
-        // That is about half of the largest answer that Strom takes from a catalog.
+        // 32 MiB is about half of the largest response that Strom accepts from a catalog.
         guard mayHaveOtherWriters, snapshots.count * (1_000 + offsetsByteCount) > 32 << 20 else {
             return nil
         }

@@ -90,7 +90,7 @@ extension DataFile {
         isOwn && name.suffix(25) > Self.ending(for: instant)[...]
     }
 
-    /// Whether it has such a name.
+    /// Whether the file has a name in the form that Strom generates.
     package var isOwn: Bool { name.dropLast(25).hasSuffix("_0-0-0_") }
 
     /// Files of one spec, for a request between brokers.

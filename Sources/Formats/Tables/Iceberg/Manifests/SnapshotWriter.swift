@@ -14,7 +14,7 @@ struct SnapshotWriter {
     private let table: TableMetadata
     private let id: Uuid
     private var snapshot: Snapshot
-    /// By the ids of specs; those of delete files count down from -1.
+    /// The open manifest writers by partition spec id; the keys for delete manifests count down from -1.
     private var writers: [Int: ManifestWriter] = [:]
     private var manifests: [Manifest] = []
     /// The delete files of other writers that leave with their data files.

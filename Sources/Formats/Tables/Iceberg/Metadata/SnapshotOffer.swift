@@ -20,7 +20,7 @@ package struct SnapshotOffer: Sendable {
     /// Strom's snapshot before it.
     private let previous: Int64?
 
-    /// A committer asks at its next load, so this has only to cover the commits of another committer meanwhile.
+    /// The number of own snapshot ids that the table keeps; it only has to cover other commits until the committer's next load.
     private static let maxRemembered: Int = 8
 
     /// Notes the new snapshot of a staged commit in its properties; nil if it has none.
@@ -31,7 +31,7 @@ package struct SnapshotOffer: Sendable {
         next.ownSnapshots = (old.ownSnapshots + [new.id]).suffix(Self.maxRemembered)
     }
 
-    /// Reads its fate from any version of the table that the catalog has had.
+    /// Determines whether the catalog has accepted the snapshot, from any version of the table that the catalog has had.
     package func fate(in table: TableMetadata) -> Fate {
         let own = table.ownSnapshots
         if (own + table.snapshots.map(\.id)).contains(snapshot.id) { return .taken }

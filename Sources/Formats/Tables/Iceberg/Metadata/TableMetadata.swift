@@ -58,8 +58,9 @@ package struct TableMetadata: Equatable, Sendable {
         return (json?.members ?? []).map { $0.1.integer ?? 0 }
     }
 
-    /// Returns the table as of its newest snapshot that has no record of a partition from `end` on, and that snapshot's
-    /// next offset there; nil if it has expired.
+    /// Returns the table as of Strom's newest snapshot that has no record at or after offset `end` in a partition.
+    ///
+    /// `position` is that snapshot's next offset in the partition. The result is nil if the snapshot has expired.
     package func before(_ end: Int64, in partition: Int32) -> (table: Self, position: Int64)? {
         var table: Self = self
         for snapshot in snapshots.reversed() where snapshot.id == table.currentSnapshotId {
