@@ -40,7 +40,7 @@ final class MergedKey {
     }
 
     private static func rule(_ settings: [String: String]) throws -> MergeRule {
-        try #require(MergeRule(of: "t", settings, TopicConfiguration(overrides: settings)))
+        try #require(MergeRule(of: "t", TopicConfiguration(overrides: settings)))
     }
 
     /// The row as text.
