@@ -37,12 +37,12 @@ package final class KeyedTopics: Service {
         in image: MetadataImage
     ) {
         if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
-        guard configuration.isCompacted, !configuration.isKeyed,
-            replica.partition.partition.rawValue == 0, partition.leader == nodeID
-else { return }
-        log.warning(
-            "each record of a compacted topic is a row, because of strom.lake.mode=append",
-            ["topic": replica.partition.topic])
+        let topic: String = replica.partition.topic
+        guard replica.partition.partition.rawValue == 0, partition.leader == nodeID,
+            let warning = configuration.warning(
+                about: topic, isRescaled: image.topics[topic]?.isRescaled == true)
+        else { return }
+        log.warning(warning)
     }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
@@ -57,4 +57,3 @@ else { return }
 
     package func stop() { watch.stop() }
 }
-

@@ -50,7 +50,9 @@ package struct TopicDefinition: Sendable, Equatable {
     /// Parses a topic's overrides; a value that cannot be read counts as the default.
     package init(_ overrides: [String: String] = [:]) {
         guard !overrides.isEmpty else { return }
-        func flag(_ name: String) -> Bool { overrides[name].flatMap { boolean(trimmed($0)) } ?? false }
+        func flag(_ name: String) -> Bool {
+            overrides[name].flatMap { boolean(trimmed($0)) } ?? false
+        }
         func text(_ name: String) -> String? { overrides[name].flatMap { $0.isEmpty ? nil : $0 } }
         if let engine = text(TopicSettings.mergeName) {
             role = .merged(MergeEngine(engine))
@@ -118,7 +120,20 @@ package struct IndexDefinition: Sendable, Equatable {
 extension TopicConfiguration {
     /// Whether the topic is keyed, which means that a record replaces the row of its key.
     package var isKeyed: Bool {
-        definition.keepsChanges || definition.rows.shape(isCompacted: isCompacted).isUpsert
+        definition.keepsChanges || definition.isMerged
+            || definition.rows.shape(isCompacted: isCompacted).isUpsert
+    }
+
+    /// Returns a sentence about a combination of settings that is allowed, but probably not meant; nil if there is none.
+    package func warning(about topic: String, isRescaled: Bool) -> String? {
+        if isCompacted, !isKeyed {
+            "\(topic) is compacted, but with strom.lake.mode=append each of its records is a row, also for Flink, Spark and strom.read"
+        } else if !isCompacted, isRescaled {
+            "\(topic) was rescaled, and only compaction removes the moved records from their old partitions. Without cleanup.policy=compact, "
+                + "consumers get them twice until retention deletes them"
+        } else {
+            nil
+        }
     }
 
     /// Whether compaction keeps the last record of each key.

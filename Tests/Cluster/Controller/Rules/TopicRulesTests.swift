@@ -138,7 +138,7 @@ private struct FeatureTables {
 
     private mutating func text(of attempt: () throws -> TopicWorld?) throws -> String {
         do {
-            return try attempt() == nil ? "–" : "yes"
+            return try attempt().map { $0.warns ? "warns" : "yes" } ?? "–"
         } catch let error as ClusterError {
             if !refusals.contains(error.message) { refusals.append(error.message) }
             return "no \(try #require(refusals.firstIndex(of: error.message)) + 1)"
