@@ -4,6 +4,8 @@ import contextlib
 import json
 import random
 import signal
+import socket
+import struct
 import subprocess
 import threading
 from pathlib import Path
@@ -300,3 +302,21 @@ def test_a_rescaling_counts_against_the_quota_for_partitions():
         api.patch("/quotas", {"entity": {"user": None}, "quotas": {"controller_mutation_rate": 0.001}})
         rescale(api, "first", 4)
         assert "quota" in strom(api.broker, "topic", "rescale", "second", "--partitions", "2", "--registry", api.url, "--timeout", "1s", code=1)
+
+
+def test_the_brokers_do_not_switch_while_a_key_is_misplaced(api):
+    """The request is sent without the command, which would refuse by itself."""
+    create(api, "astray", 2, HASHED[0])
+    write(api, "astray", [{"key": f"key {n}", "value": "old", "partition": 0} for n in range(20)])
+    strom(api.broker, "topic", "alter", "astray", "--config", HASHED[1])
+    header = struct.pack(">hhihb", 10075, 0, 1, -1, 0)
+    request = header + b"\x07astray" + bytes(16) + struct.pack(">bi?bb", 1, 4, False, 1, 0)
+    host, port = api.broker.bootstrap.rsplit(":", 1)
+    with socket.create_connection((host, int(port))) as connection:
+        connection.sendall(struct.pack(">i", len(request)) + request)
+        assert connection.recv(4)
+    until(lambda: "that murmur2 puts into another partition" in strom(api.broker, "topic", "describe", "astray"), "the refusal")
+    assert len(api.get("/topics/astray")["partitions"]) == 2
+    strom(api.broker, "topic", "repair-keys", "astray", "--registry", api.url)
+    until(lambda: len(api.get("/topics/astray")["partitions"]) == 4, "the switch", 60)
+    assert rows(api, "astray", "__value")[0] == [(b"old",)] * 20

@@ -1,3 +1,4 @@
+import KafkaProtocol
 import Bytes
 import ClusterMetadata
 import Configuration
@@ -56,6 +57,15 @@ struct Derivation {
 
     /// The first leader epoch of the children, which tells this rescaling from earlier ones; -1 for a merged table.
     var firstEpoch: Int32 { attempt == nil ? -1 : topic.scaling?.firstEpoch ?? -1 }
+
+    /// Returns the check of a parent's keys if this child makes it; after a first rescaling, no producer can misplace a key.
+    func check(by partition: Partition) -> PlacementCheck? {
+        guard let count = attempt?.children.lowerBound, partition.index < 2 * count,
+            !topic.isRescaled,
+            let hash = KeyPartitioner(rawValue: topic.definition.partitioning.rawValue)
+        else { return nil }
+        return PlacementCheck(KeyPlacement(hash, partition: partition.sourceIndex, of: Int(count)))
+    }
 
     /// Whether the input of a partition has lost records since it was last resumed.
     func hasLoss(_ partition: Partition) -> Bool {

@@ -18,6 +18,8 @@ final class DerivedLog {
     private(set) var newRows: [[UInt8]: MergedRow] = [:]
     /// The purges of the parent under which a child has copied so far.
     var purge: PurgeMark = .none
+    /// Nil unless it is the first child of its parent in a topic's first rescaling.
+    var check: PlacementCheck?
     /// How far the tier had a child's parent when this leader began.
     var tieredEnd: Offset?
     /// The appends that may not be committed yet, oldest first.

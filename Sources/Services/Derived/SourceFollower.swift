@@ -71,6 +71,9 @@ final class SourceFollower {
         {
             let begun: Instant = runner.now
             var turns: [Turn] = turns(of: partitions)
+            for turn in turns where turn.log.check == nil {
+                turn.log.check = derivation.check(by: turn.partition)
+            }
             let hasAdvanced: Bool = try await proceed(&turns, of: derivation)
             conclude(turns, of: derivation, among: partitions)
             try await runner.yield()
@@ -147,7 +150,7 @@ final class SourceFollower {
             var asked: ReadSourceRequest.Partitions = ReadSourceRequest.Partitions()
             asked.index = turn.partition.sourceIndex
             asked.leaderEpoch = turn.report.sourceEpoch
-            asked.offset = turn.log.end.rawValue
+            asked.offset = min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue
             asked.committedEnd = turn.report.committedEnd
             return asked
         }
@@ -180,6 +183,7 @@ final class SourceFollower {
         turn.report.round = answer.round
         turn.report.isQuiet = answer.isQuiet
         turn.report.isSettled = answer.isSettled
+        if derivation.attempt != nil { checkParent(page, in: &turn, of: derivation.topic) }
         guard end.rawValue >= answer.startOffset else {
             let accepted: Int64 =
                 derivation.input?.resumption(of: page.partition).offset ?? (end == .zero ? .max : 0)
@@ -200,6 +204,21 @@ final class SourceFollower {
         }
         page.log.purge = purge
         return true
+    }
+
+    /// Lets a child be ready for the switch only if that would hide no row of its parent.
+    private func checkParent(_ page: SourcePage, in turn: inout Turn, of topic: TopicImage) {
+        let isPlaced: Bool = page.log.check?.read(page.answer) ?? true
+        let hasLake: Bool =
+            topic.definition.lake != nil
+            || runner.broker.image.lakeTables[topic: topic.id]?.state == .active
+        let lacksRows: Bool = hasLake && page.answer.startOffset > 0
+        turn.report.isReady =
+            isPlaced && !lacksRows && page.log.check?.next ?? page.log.end >= page.log.end
+        turn.report.problem =
+            lacksRows
+            ? "its parent's log has lost its beginning, so some rows may be only in the lake table"
+            : turn.report.problem ?? page.log.check?.problem(of: topic.name)
     }
 
     private func derive(
@@ -255,7 +274,7 @@ final class SourceFollower {
                 runner.broker.service(IndexService.self)?.isReady(
                     partitions.map(\.index), of: derivation.topic, on: runner.broker) ?? true
             let isReady: Bool = turns.map(isTiered).allSatisfy { $0 } && isIndexed
-            send(turns, of: derivation) { report, _ in report.isReady = isReady }
+            send(turns, of: derivation) { report, _ in report.isReady = report.isReady && isReady }
         } else if reportedAt.map({ runner.now.milliseconds(since: $0) >= 200 }) ?? true {
             send(troubled, of: derivation) { report, ends in report.isSettled = ends.isSettled }
         }
