@@ -320,3 +320,10 @@ def test_the_brokers_do_not_switch_while_a_key_is_misplaced(api):
     strom(api.broker, "topic", "repair-keys", "astray", "--registry", api.url)
     until(lambda: len(api.get("/topics/astray")["partitions"]) == 4, "the switch", 60)
     assert rows(api, "astray", "__value")[0] == [(b"old",)] * 20
+
+
+def test_a_rescaled_topic_that_loses_compaction_warns(api):
+    create(api, "loose", 1, *HASHED)
+    rescale(api, "loose", 2)
+    done = run(api.broker, "config", "set", "--topic", "loose", "cleanup.policy=delete", code=0)
+    assert "only compaction removes the moved records" in done.stderr

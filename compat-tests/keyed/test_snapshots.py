@@ -120,6 +120,12 @@ def test_an_update_to_or_from_a_skipped_record_is_a_delete_or_an_insert(api):
     assert topic.pages(changes="true", badRecords="skip", columns="__change,n") == [("+I", 1), ("-D", 1), ("+I", 2)]
 
 
+def test_a_merged_table_stays_keyed_with_the_mode_append(api):
+    created = run(api.broker, "topic", "create", "summed", "--config", "strom.merge=last", "--config", "strom.lake.mode=append", code=0)
+    assert "is a row" not in created.stderr
+    assert api.get("/topics/summed/table")["key"] == ["__key"]
+
+
 def test_the_mode_append_on_a_compacted_topic_warns(api):
     assert "each of its records is a row" in run(api.broker, "topic", "create", "appended", "--config", COMPACT, "--config", "strom.lake.mode=append", code=0).stderr
     assert run(api.broker, "config", "set", "--topic", "appended", "strom.lake.mode=auto", code=0).stderr == ""

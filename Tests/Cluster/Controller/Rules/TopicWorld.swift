@@ -33,6 +33,14 @@ struct TopicWorld {
         if let error = results.value[0].error { throw error }
     }
 
+    /// Whether the command line and the broker's log warn of the topic's settings.
+    var warns: Bool {
+        let image = world.controller.latestImage
+        let settings = TopicConfiguration(overrides: image.overrides(of: .topic("orders")))
+        return settings.warning(
+            about: "orders", isRescaled: image.topics["orders"]?.isRescaled == true) != nil
+    }
+
     func grow() throws {
         let growth = Controller.Growth(name: "orders", count: 8)
         let results = try world.controller.createPartitions([growth], now: world.now)
