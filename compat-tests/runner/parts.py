@@ -109,7 +109,7 @@ NEAREST = {
     "Sources/Cluster/Transactions": "transactions",
     "Sources/Formats/Fields": "meaning lake/test_columns.py",
     "Sources/Formats/Schemas": "schemas",
-    "Sources/Formats/Tables": "lake/test_parquet.py lake/test_iceberg.py lake/test_formats.py",
+    "Sources/Formats/Lake": "lake/test_parquet.py lake/test_iceberg.py lake/test_formats.py",
     "Sources/Http/Api": "api keyed",
     "Sources/Http/Console": "console",
     "Sources/Http/Listener": "api/test_listener.py monitoring",
