@@ -132,6 +132,7 @@ NEAREST = {
     "Sources/Services/Registry": "registry",
     "Sources/Services/Tiering": "tier",
     "Sources/System": "systems",
+    "Sources/Tables": "api keyed cli",
     "connectors": "engines",
     "packaging/helm": "helm",
     "scripts": "systems",

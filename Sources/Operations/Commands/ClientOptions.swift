@@ -1,4 +1,5 @@
-package import Administration
+package import UserInput
+import Administration
 package import ArgumentParser
 import Configuration
 import Encoding

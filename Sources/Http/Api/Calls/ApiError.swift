@@ -1,10 +1,10 @@
-import Administration
+import KeyLookups
+import UserInput
 import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaProtocol
 import LakeService
-import RecordScanning
 import RowPages
 import SchemaClient
 import Syscalls

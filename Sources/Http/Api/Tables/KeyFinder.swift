@@ -1,3 +1,4 @@
+import KeyLookups
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -6,7 +7,6 @@ import KafkaMessages
 import KafkaProtocol
 import LakeColumns
 import LakeService
-import RecordScanning
 import RecordText
 import SchemaClient
 import SchemaCore

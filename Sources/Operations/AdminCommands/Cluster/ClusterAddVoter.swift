@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 internal import ArgumentParser
 import Commands
 internal import Encoding

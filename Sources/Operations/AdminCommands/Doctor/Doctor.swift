@@ -1,3 +1,4 @@
+import UserInput
 import Administration
 internal import ArgumentParser
 import Commands

@@ -1,4 +1,5 @@
 import Administration
+import UserInput
 internal import ArgumentParser
 import Commands
 import Configuration

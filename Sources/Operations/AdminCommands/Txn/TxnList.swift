@@ -1,4 +1,5 @@
 import Administration
+import UserInput
 internal import ArgumentParser
 import Commands
 internal import Encoding

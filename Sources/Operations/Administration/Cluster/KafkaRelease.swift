@@ -1,3 +1,5 @@
+package import UserInput
+
 /// A release of Kafka, as it is named by its metadata version: `4.0`, `4.0.1` or `3.7-IV2`.
 package struct KafkaRelease: Equatable, Sendable {
     /// The level of each feature that a new cluster of this release has.

@@ -1,11 +1,11 @@
-import Administration
+import KeyLookups
+import UserInput
 internal import ArgumentParser
 import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import RecordScanning
 import RecordText
 import SchemaClient
 import SchemaFormats

@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 import ClusterBroker
 import ClusterMetadata
 import Configuration

@@ -1,3 +1,4 @@
+import UserInput
 import Administration
 import Encoding
 import KafkaClient

@@ -1,3 +1,4 @@
+import UserInput
 import Testing
 
 @testable import Administration

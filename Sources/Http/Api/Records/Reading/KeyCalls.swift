@@ -1,3 +1,4 @@
+import KeyLookups
 import Administration
 import ClusterBroker
 import ClusterMetadata
@@ -7,7 +8,6 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyIndex
-import RecordScanning
 import RecordText
 import SchemaClient
 import SchemaFormats

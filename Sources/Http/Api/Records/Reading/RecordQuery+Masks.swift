@@ -1,5 +1,5 @@
+import KeyLookups
 import Configuration
-import RecordScanning
 import RecordText
 import ServiceMessages
 

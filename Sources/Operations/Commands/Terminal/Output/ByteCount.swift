@@ -1,4 +1,4 @@
-package import Administration
+package import UserInput
 
 /// Numbers of bytes as people read them.
 package enum ByteCount {

@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 import KafkaClient
 import RecordText
 import SchemaFormats

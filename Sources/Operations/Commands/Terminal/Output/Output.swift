@@ -1,4 +1,4 @@
-package import Administration
+package import UserInput
 package import Encoding
 import Syscalls
 import Telemetry

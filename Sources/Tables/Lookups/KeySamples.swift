@@ -1,4 +1,3 @@
-import Administration
 import Encoding
 import Fields
 import KafkaMessages

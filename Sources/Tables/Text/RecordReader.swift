@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 package import Configuration
 package import Encoding
 package import SchemaClient

@@ -1,7 +1,6 @@
 import Bytes
 package import KafkaClient
 import KafkaProtocol
-import RecordScanning
 import RecordText
 import SchemaFormats
 import Syscalls

@@ -1,3 +1,4 @@
+import UserInput
 import Administration
 package import KafkaClient
 package import KafkaProtocol
@@ -86,27 +87,6 @@ package struct RecordSource {
         _ body: (RecordPlace, borrowing Record) throws -> Bool
     ) throws -> Offset {
         try fetched.read(range, marks: isolation == .readUncommitted, reserving: memory, body)
-    }
-}
-
-extension FetchedRecords {
-    /// Passes the records in a range to a body that may throw, and reserves memory before a batch is decompressed.
-    @discardableResult
-    package func read(
-        _ range: Range<Offset>, marks: Bool = false, reserving memory: ReservedMemory,
-        _ body: (RecordPlace, borrowing Record) throws -> Bool
-    ) throws -> Offset {
-        var failure: (any Error)?
-        let next = try forEachRecord(in: range, marks: marks) {
-            size in
-            do { try memory.need(size, for: .expanded) } catch { failure = error }
-            return failure == nil
-        } _: { place, record in
-            do { return try body(place, record) } catch { failure = error }
-            return false
-        }
-        if let failure { throw failure }
-        return next
     }
 }
 

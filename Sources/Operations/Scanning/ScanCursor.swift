@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 package import Bytes
 import Encoding
 import KafkaClient

@@ -1,6 +1,5 @@
+@testable import UserInput
 import Testing
-
-@testable import Administration
 
 struct LengthOfTimeTests {
     @Test(arguments: [

@@ -1,4 +1,4 @@
-package import Administration
+package import UserInput
 package import KafkaClient
 package import KafkaProtocol
 

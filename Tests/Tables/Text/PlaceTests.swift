@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 import Testing
 
 @testable import RecordText

@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 package import Filtering
 import KafkaClient
 import KafkaProtocol

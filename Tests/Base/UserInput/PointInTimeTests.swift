@@ -1,7 +1,6 @@
+@testable import UserInput
 import Syscalls
 import Testing
-
-@testable import Administration
 
 struct PointInTimeTests {
     /// 2026-12-01T12:00:00Z.

@@ -1,4 +1,4 @@
-package import Administration
+package import UserInput
 package import Configuration
 package import Encoding
 package import SchemaFormats

@@ -3,7 +3,6 @@ package import Fields
 package import KafkaClient
 import KafkaMessages
 package import KafkaProtocol
-import RecordScanning
 package import RecordText
 import SchemaFormats
 import ServiceMessages

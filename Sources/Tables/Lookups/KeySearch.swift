@@ -1,4 +1,4 @@
-package import Administration
+package import UserInput
 import Configuration
 import KafkaMessages
 import RecordText

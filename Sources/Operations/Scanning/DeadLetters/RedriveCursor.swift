@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 import Bytes
 import KafkaClient
 import KafkaProtocol

@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 package import Configuration
 import Encoding
 import Fields

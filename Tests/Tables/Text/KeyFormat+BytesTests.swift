@@ -1,4 +1,4 @@
-import Administration
+import UserInput
 import Configuration
 import RecordText
 import Testing
