@@ -29,6 +29,27 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("Services", ["Operations"]), ("Tables", ["Services", "Operations", "Http"]),
+    ])
+    func `a folder imports nothing of those above it`(folder: String, above: [String]) throws {
+        let targets = try Repository.targets()
+        let higher = targets.filter { target in
+            above.contains { target.folder.hasPrefix("Sources/\($0)/") }
+        }
+        let own = targets.filter { $0.folder.hasPrefix("Sources/\(folder)/") }
+        #expect(!own.isEmpty)
+        for target in own {
+            #expect(target.imports.intersection(higher.map(\.name)) == [], "\(target.name)")
+        }
+    }
+
+    @Test(arguments: ["ApiCall", "ApiError", "HttpAnswer", "RouteRequest"])
+    func `the code of tables names no type of HTTP`(name: String) throws {
+        let files = try Repository.swiftFiles(under: "Sources/Tables")
+        #expect(files.filter { $0.text.has(name) }.map(\.path) == [])
+    }
+
     @Test func `each package of others has its few users`() throws {
         let targets = try Repository.targets()
         func users(_ module: String) -> [String] {

@@ -1,3 +1,4 @@
+package import KeyedTables
 import ClusterBroker
 import LogEngine
 package import Spooling
@@ -20,9 +21,6 @@ package final class KeyWorkspace: Sendable {
 
     /// How much memory one comparison may take before it goes to the disk.
     package var comparisonBytes: Int { min(ledger.ceiling / 16, 32 << 20) }
-
-    /// How much memory the plans that wait for their next calls may take.
-    var planBytes: Int { ledger.ceiling / 16 }
 
     /// Returns a spool in the data directory, which counts toward the share of a user or of one of the broker's jobs.
     package func newSpool(for user: String) -> Spool { files.newSpool(for: user) }

@@ -4,7 +4,7 @@ package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
 import KafkaProtocol
-import KeyedTables
+package import KeyedTables
 import LogEngine
 import Syscalls
 import Telemetry
@@ -29,7 +29,7 @@ package final class KeyedTopics: Service {
         log = context.log
         workspace = KeyWorkspace(context)
         watch = KeyWatch(context, workspace)
-        plans = PlanPool(workspace)
+        plans = PlanPool(workspace.account, context.memory)
     }
 
     package func follow(

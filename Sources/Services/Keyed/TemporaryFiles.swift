@@ -1,3 +1,4 @@
+import KeyedTables
 import LogEngine
 import ServiceToolkit
 import Spooling

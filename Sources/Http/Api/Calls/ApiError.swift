@@ -1,3 +1,5 @@
+import Administration
+import TableReading
 import KeyLookups
 import UserInput
 import ClusterBroker
@@ -34,6 +36,7 @@ struct ApiError: Error {
     init(_ error: any Error) {
         switch error {
         case let own as ApiError: self = own
+        case let error as TableReadError: self.init(refusing: error)
         case let failure as Failure: self.init(400, because: failure)
         case let mistake as InputError: self.init(400, mistake.description)
         case let costly as ColumnFilter.TooCostly:
@@ -55,6 +58,27 @@ struct ApiError: Error {
         }
     }
 
+    private init(refusing error: TableReadError) {
+        var (advice, position): (String?, Int?) = (error.advice, nil)
+        let status: Int
+        switch error.kind {
+        case .invalidRequest: status = 400
+        case .invalidFilter(let index): (status, position) = (400, index)
+        case .masked: status = 403
+        case .conflict: status = 409
+        case .topicChanged, .offsetsLost: status = 410
+        case .tooLarge: status = 413
+        case .badData: status = 422
+        case .damagedIndex: status = 500
+        case .unavailable, .unfinished: status = 503
+        case .noRoom:
+            status = 507
+            advice = "Run fewer queries at a time, or make room in the data directory."
+        }
+        self.init(status, error.message, advice: advice, position: position)
+        if error.kind == .unfinished { headers = [("Retry-After", "1")] }
+    }
+
     static let stopping: ApiError = ApiError(
         503, "the broker is stopping", advice: "Ask another one.")
 
@@ -62,10 +86,6 @@ struct ApiError: Error {
 
     /// Ends a call that would block on the listener's thread; it is never sent (see ``ApiCall/needsThread``).
     static let mustWait: ApiError = ApiError(503, "the call must wait")
-
-    /// The advice for a call that finds no room for its temporary files.
-    static let roomAdvice: String =
-        "Run fewer queries at a time, or make room in the data directory."
 
     private static let retry: String =
         "Try again. The overview (GET /api/v1/cluster) shows what is wrong."

@@ -1,3 +1,9 @@
+import KafkaMessages
+import Encoding
+import ServiceMessages
+import KafkaProtocol
+import KafkaClient
+import TableReading
 import ClusterBroker
 
 extension Endpoint {
@@ -15,25 +21,116 @@ extension Endpoint {
                 "GET", "/topics/{topic}/table", query: ["topicId", "time", "statistics"],
                 lane: .rows
             ) {
-                .json(try TableDescription(OpenTable($0, cache)).json())
+                .json(
+                    try TableReader(for: $0, cache).describe(
+                        at: $0.query.integer("time", in: 0...Int64.max),
+                        withStatistics: $0.query.flag("statistics")))
             },
             Endpoint(
                 "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, lane: .rows
             ) {
-                try PartitionRows(OpenTable($0, cache)).answer()
+                HttpAnswer(try TableReader(for: $0, cache).read(PageRequest(of: $0)))
             },
             Endpoint(
                 "POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false,
                 isQuick: true
             ) {
-                if $0.request.body.count > RowLookup.quickBytes { try $0.requireThread() }
-                return try RowLookup(OpenTable($0, cache)).answer()
+                // A larger call is not tried on the listener's thread.
+                if $0.request.body.count > 256 { try $0.requireThread() }
+                return HttpAnswer(try TableReader(for: $0, cache).lookUp(KeyQuestion(of: $0)))
             },
             Endpoint(
                 "POST", "/topics/{topic}/places", query: ["topicId"], lane: .lookups, changes: false
             ) {
-                .json(try KeyPlacer(OpenTable($0, cache)).json())
+                .json(try TableReader(for: $0, cache).locate(KeyQuestion(of: $0)))
             },
+        ]
+    }
+}
+
+extension PageRequest {
+    fileprivate init(of call: ApiCall) throws {
+        guard let partition = Int32(call.parameters[1]) else {
+            throw ApiError(400, "the partition must be a number")
+        }
+        self.init(partition: partition)
+        let query: QueryParameters = call.query
+        from = try query.integer("from", in: 0...Int64.max).map { Offset(rawValue: $0) }
+        end = Offset(
+            rawValue: try query.integer("to", in: (from?.rawValue ?? 0)...Int64.max) ?? .max)
+        maxWaitMs = Int32(try query.integer("maxWaitMs", in: 0...10_000) ?? 0)
+        snapshot = try query.integer("snapshotOffset", in: 0...Int64.max).map {
+            Offset(rawValue: $0)
+        }
+        wantsChanges = try query.flag("changes")
+        skipsLostOffsets = try query.word("lostOffsets", of: ["fail", "skip"]) == "skip"
+        // The value of `Strom-Log-Version` is the leader epoch, the count of losses, and the origin if there is one.
+        let parts: [Substring]? = query.text("logVersion")?.split(separator: ".", maxSplits: 2)
+        if let text = query.text("origin")?[...] ?? parts?.dropFirst(2).first {
+            origin = ReadOrigin(text)
+            guard origin != nil else {
+                throw ApiError(
+                    400, "origin or logVersion is not valid",
+                    advice: "Send it as the broker gave it.")
+            }
+        }
+        guard from != nil, let numbers = parts?.prefix(2).compactMap({ Int32($0) }) else { return }
+        guard numbers.count == 2 else {
+            throw ApiError(
+                400, "logVersion is not valid", advice: "Send it as Strom-Log-Version gave it.")
+        }
+        version = LogVersion(epoch: LeaderEpoch(rawValue: numbers[0]), lossCount: numbers[1])
+    }
+}
+
+extension KeyQuestion {
+    /// No table has more columns, or longer names.
+    private static let maxColumns: Int = 2000
+    private static let maxNameBytes: Int = 1 << 20
+
+    fileprivate init(of call: ApiCall) throws {
+        let body: JSON = try call.body()
+        let by: [BodyValue] = try BodyValue(body).object(["by", "values"])["by"].items()
+        guard by.count <= Self.maxColumns else {
+            throw ApiError(400, "by must name at most \(Self.maxColumns) columns")
+        }
+        let texts: [String] = try by.map { try $0.text() }
+        guard texts.reduce(0, { $0 + $1.utf8.count }) <= Self.maxNameBytes else {
+            throw ApiError(400, "the names of by must have at most \(Self.maxNameBytes) bytes")
+        }
+        let most: Int = LookUpKeysRequest.maxKeys
+        guard let lists = body["values"]?.items, lists.count <= most,
+            lists.allSatisfy({ $0.items?.count == by.count })
+        else {
+            throw ApiError(
+                400,
+                "values must be at most \(most) lists, each with a value for each column of `by`")
+        }
+        self.init(by: texts, values: lists.map { $0.items ?? [] })
+    }
+}
+
+extension HttpAnswer {
+    fileprivate init(_ rows: ArrowRows) {
+        self.init(200, type: "application/vnd.apache.arrow.stream", rows.bytes)
+        headers = [("Strom-Skipped-Rows", "\(rows.skippedCount)")]
+        if let warning = rows.warning { headers.append(("Strom-Warning", warning)) }
+    }
+
+    init(_ page: PartitionPage) {
+        self.init(page.rows)
+        if let count = page.missedOffsetCount {
+            headers.append(("Strom-Missed-Offsets", "\(count)"))
+        }
+        if let warning = page.warningOfKeys { headers.append(("Strom-Warning", warning)) }
+        let origin: String = page.origin.map { ".\($0.text)" } ?? ""
+        headers += [
+            ("Strom-Next-Offset", "\(page.next.rawValue)"),
+            ("Strom-End-Offset", "\(page.end.rawValue)"), ("Strom-Leader", "\(page.leader)"),
+            (
+                "Strom-Log-Version",
+                "\(page.version.epoch.rawValue).\(page.version.lossCount)\(origin)"
+            ),
         ]
     }
 }

@@ -1,3 +1,4 @@
+import KeyedTables
 import Bytes
 import ClusterBroker
 import ClusterMetadata

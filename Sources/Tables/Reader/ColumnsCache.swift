@@ -1,12 +1,12 @@
-import Bytes
-import Configuration
+package import Bytes
+package import Configuration
 import Encoding
 import KafkaProtocol
 import LakeColumns
 import Syscalls
 
 /// The columns of the topics that were read last, since finding them costs more than a small page.
-final class ColumnsCache: Sendable {
+package final class ColumnsCache: Sendable {
     /// All that the columns of a topic depend on, except for its records.
     struct Origin: Equatable {
         let settings: [String: String]
@@ -14,7 +14,7 @@ final class ColumnsCache: Sendable {
         let lakeVersion: Int64?
     }
 
-    /// What only a topic's records tell; it outlasts a change of the origin.
+    /// What was learned from the records themselves; it stays true when settings, registry or lake table change.
     struct Learned {
         /// The schemas that have added columns, such as those of Connect's JSON.
         private(set) var schemas: [SchemaUse] = []
@@ -44,10 +44,12 @@ final class ColumnsCache: Sendable {
 
     private static let maxBytes: Int = 4 << 20
 
+    package init() {}
+
     func entry(of topic: Uuid) -> Entry? { entries.withLock { $0[topic]?.entry } }
 
     /// Parses a topic's settings, unless its entry has them.
-    func settings(of topic: Uuid, _ overrides: [String: String]) -> TableConfiguration {
+    package func settings(of topic: Uuid, _ overrides: [String: String]) -> TableConfiguration {
         entry(of: topic).flatMap { $0.origin.settings == overrides ? $0.settings : nil }
             ?? TableConfiguration(assuming: overrides)
     }

@@ -1,11 +1,9 @@
 import Arrow
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Fields
-import KeyedService
+import KeyedTables
 import LakeColumns
-import LakeService
 import Parquet
 import RowPages
 import SchemaFormats
@@ -24,7 +22,7 @@ extension OpenTable {
 
     var keyNames: [String] { keyColumns.isEmpty ? ["__key"] : keyColumns.map(\.name) }
 
-    /// Whether columns with these names tell a key.
+    /// Whether these columns are the whole key, or its raw bytes.
     func isWholeKey(_ names: [String]) -> Bool {
         names == ["__key"] || names.sorted() == keyNames.sorted()
     }
@@ -41,8 +39,8 @@ extension OpenTable {
         }
     }
 
-    /// The namesakes that are one column, so that engines show them once: the key has had the field in every version, and
-    /// no row has shown a difference.
+    /// The pairs of those that engines may show as one column: every version of the key has had the field, and no record
+    /// has had different values in the two.
     var twins: [(key: Column, value: Column)] {
         let namesakes = namesakes
         guard !namesakes.isEmpty else { return [] }
@@ -60,7 +58,7 @@ extension OpenTable {
         }
     }
 
-    /// Lets the key's fields stand for their twins in a page, and returns a field that turns out to be no twin.
+    /// Fills the key's field of each pair from the value's column, and returns a field in which a record has two values.
     func joinTwins(_ pairs: [(key: Column, value: Column)], in page: RowPage) -> String? {
         let top: [PlacedField] = PlacedField.all(of: columns.fields)
         let fields: [PlacedField] =
@@ -75,16 +73,12 @@ extension OpenTable {
         return apart.first
     }
 
-    /// The caller, for a census that has no rights of its own.
-    var reader: KeyWatch.Reader { (call.request.principal, call.request.address) }
-
-    /// What a reader must know about keys that may have several rows.
+    /// Returns a warning if a key may have several rows.
     func warningOfKeys(recounts: Bool) -> String? {
-        isKeyed
-            ? keyed.watch.warning(of: topic, on: call.broker, for: reader, recounts: recounts) : nil
+        isKeyed ? source.warningOfKeys(recounts: recounts) : nil
     }
 
-    /// Returns empty notes for the keys of a partition.
+    /// Returns an empty tally of how a partition's keys are serialized and partitioned.
     func newNotes(_ partition: Int32) -> KeyNotes {
         topic.newNotes(partition) ?? KeyNotes(partition: partition, of: topic.partitions.count)
     }

@@ -6,7 +6,6 @@ import KafkaClient
 import KafkaProtocol
 import LakeColumns
 import Parquet
-import RecordScanning
 import RecordText
 import RowPages
 import SchemaFormats

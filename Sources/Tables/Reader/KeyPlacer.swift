@@ -1,4 +1,3 @@
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -6,7 +5,6 @@ import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedService
 import KeyedTables
 import LakeColumns
 import RecordText
@@ -15,8 +13,8 @@ import ServiceMessages
 
 /// Tells a writer the bytes and the partition of each key, so that its record replaces the one of any other producer.
 ///
-/// A key is spelled in the topic's commonest form, and placed by the declared hash or else the commonest. Unless a census
-/// has shown that all keys follow these two, the index is asked, and a key that it knows keeps its place.
+/// A key is serialized as most keys of the topic are, and partitioned by the declared hash, or else by the commonest one.
+/// Unless all keys are known to follow these two, the index is asked, and a key that it has keeps its bytes and partition.
 struct KeyPlacer {
     private struct Place: Equatable {
         let partition: Int32
@@ -34,9 +32,9 @@ struct KeyPlacer {
     private let question: KeyQuestion
     private let partitioning: TopicDefinition.Partitioning
 
-    init(_ table: OpenTable) throws {
+    init(_ table: OpenTable, _ question: KeyQuestion) {
         self.table = table
-        question = try KeyQuestion(of: table.call)
+        self.question = question
         partitioning = table.configuration.definition.partitioning
     }
 
@@ -51,8 +49,8 @@ struct KeyPlacer {
         let (forms, isComplete) = try table.keyForms(needsCensus: mayLookUp || table.mayRetireRows)
         let names: [String] = try question.names(in: table, mayBeMasked: true)
         guard table.isWholeKey(names) else {
-            throw ApiError(
-                400,
+            throw TableReadError(
+                .invalidRequest,
                 "by must name the whole key of topic \(table.topic.name): \(table.keyNames.joined(separator: ", "))"
             )
         }
@@ -61,8 +59,8 @@ struct KeyPlacer {
         var byteCount: Int = 0
         var places: [[Place]] = try question.values.map { values in
             guard let key = try speller.spelling(of: values) else {
-                throw ApiError(
-                    422,
+                throw TableReadError(
+                    .badData,
                     "\(JSON.array(values).text.prefix(200)) is no key of topic \(table.topic.name): \(speller.misfit)"
                 )
             }
@@ -89,7 +87,7 @@ struct KeyPlacer {
         ])
     }
 
-    /// Replaces the usual place of each key that has a row by the places of its rows.
+    /// For each key that has rows already, replaces the computed bytes and partition by those of its rows.
     private func lookUp(_ places: inout [[Place]], by names: [String]) throws {
         let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
         var missed: [RetiredRows.Wanted] = []
@@ -122,7 +120,7 @@ struct KeyPlacer {
         }
     }
 
-    /// Puts first the place to which the key's next record should go.
+    /// Puts first the bytes and the partition that the key's next record should have.
     private func ordered(_ known: [Place], orElse usual: Place) -> [Place] {
         guard let first = known.first,
             declared?.partition(of: first.key.bytes, count: table.topic.partitions.count)
@@ -133,11 +131,8 @@ struct KeyPlacer {
 }
 
 extension OpenTable {
-    /// The forms of the topic's keys, and whether a census has seen them all.
+    /// Returns how the topic's keys are serialized, and whether all of them were examined.
     func keyForms(needsCensus: Bool) throws -> (forms: KeyForms, isComplete: Bool) {
-        try keyed.watch.forms(of: topic, on: call.broker, for: reader, isNeeded: needsCensus) {
-            _ = try TableSample(
-                of: self, TopicLeaders(of: topic.name, by: call.client).stableRanges())
-        }
+        try source.keyForms(needsCensus: needsCensus) { _ = try TableSample(of: self, logRanges()) }
     }
 }

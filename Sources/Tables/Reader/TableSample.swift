@@ -1,18 +1,18 @@
+import RecordText
 import ClusterMetadata
 import Fields
 import KafkaClient
 import KafkaProtocol
-import KeyedService
+import KeyedTables
 import LakeColumns
-import RecordScanning
 import RowPages
 import SchemaFormats
 import Syscalls
 
 /// The oldest and the newest records of some partitions.
 ///
-/// They give a table the columns that no subject tells of, as those of Connect's JSON, and an estimate of its size. They also
-/// show how the keys of a keyed topic are spelled and placed.
+/// They give a table the columns that no subject of the registry declares, such as those of Connect's JSON, and an estimate of its size. They also
+/// show how the keys of a keyed topic are serialized and partitioned.
 struct TableSample {
     private(set) var recordCount: Int64 = 0
     /// The bytes of their keys and values, and those of their batches in the log.
@@ -70,7 +70,7 @@ struct TableSample {
             table.namesakes.filter { !table.learned.apartFields.contains($0.key.name) }, in: page)
         let keys: TopicKeys? = table.isKeyed ? TopicKeys(table.supplier(of: .key)) : nil
         var notes: KeyNotes = table.newNotes(partition)
-        defer { table.keyed.watch.take(notes, of: table.topic.id) }
+        defer { table.source.note(notes) }
         let extent = try fetched.extent(before: range.upperBound)
         storedBytes += Int64(extent.byteCount)
         try fetched.read(extent.offsets, reserving: table.memory) { place, record in

@@ -1,11 +1,9 @@
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Fields
 import KafkaProtocol
-import KeyedService
+import KeyedTables
 import LakeColumns
-import LakeService
 import Parquet
 import RecordText
 import RowPages
@@ -14,13 +12,13 @@ import ServiceMessages
 
 /// The rows that retention has deleted from the log, and that the topic's lake table still has.
 ///
-/// An append table goes on where the log begins. An upsert table is the compacted head of the log: below the log's start,
-/// its live rows stand for all records.
+/// An append table has a row for each record, so a reader gets its rows up to the log's start. An upsert table has only
+/// the last row of each key, as a compacted log would. So below the log's start, its rows stand for all records.
 extension OpenTable {
     enum OlderRows {
         case none
         case readable(from: Offset)
-        /// Why a reader who begins at the start does not get them.
+        /// The table has such rows, but they cannot be served, for this reason.
         case leftOut(String)
     }
 
@@ -32,7 +30,7 @@ extension OpenTable {
 
     func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {
         guard logStart > .zero, let snapshot = try snapshot() else { return .none }
-        // Until the table has read a child, the older rows of its keys are those of its parent.
+        // A rescaling copies keys into a new partition. Until the table has read those copies, it has their rows under the old one.
         if lakeTable?.pointer.position(partition).nextOffset ?? .zero
             < topic.copiedEnd(of: partition)
         {
@@ -43,14 +41,14 @@ extension OpenTable {
             ? try snapshot.upsertPosition(of: partition, withRowsBelow: logStart.rawValue).map {
                 0..<$0
             }
-            : try snapshot.offsets(of: partition)
+            : try snapshot.offsets(of: partition, since: .min)
         guard let stored, stored.lowerBound < logStart.rawValue else { return .none }
         let reason: String? =
             if !masks.isEmpty {
                 "strom.api.masked.fields applies to the topic"
             } else if stored.upperBound < logStart.rawValue || snapshot.hasLostOffsets {
                 "records were deleted before the table had them"
-            } else if isKeyed && call.broker.image.clusterVersion < 3 {
+            } else if isKeyed && source.clusterVersion < 3 {
                 "reading them needs `strom cluster upgrade`"
             } else {
                 nil
@@ -72,13 +70,13 @@ extension OpenTable {
     }
 
     /// The error for an offset that neither the log nor the table has.
-    func gone(_ partition: Int32, lacks offset: Offset, logStart: Offset) -> ApiError {
+    func gone(_ partition: Int32, lacks offset: Offset, logStart: Offset) -> TableReadError {
         gone(partition, "no longer has offset \(offset); its log begins at \(logStart)")
     }
 
-    func gone(_ partition: Int32, _ what: String) -> ApiError {
-        ApiError(
-            410, "partition \(partition) of \(topic.name) \(what)",
+    func gone(_ partition: Int32, _ what: String) -> TableReadError {
+        TableReadError(
+            .offsetsLost, "partition \(partition) of \(topic.name) \(what)",
             advice:
                 "The table's description has the offsets at which a reader can begin. With lostOffsets=skip, a reader of records goes on at the nearest one."
         )
@@ -86,7 +84,7 @@ extension OpenTable {
 
     /// Returns the version of the upsert table that has all rows of a partition below `logStart`, as they were before `end`.
     func upsertTable(of partition: Int32, below logStart: Offset, before end: Offset) throws
-        -> TableSnapshot?
+        -> (any LakeSnapshot)?
     {
         guard case .readable = try olderRows(of: partition, before: logStart),
             let snapshot = try snapshot()
@@ -96,8 +94,8 @@ extension OpenTable {
         guard let position = snapshot.rewind(before: end.rawValue, in: partition),
             position >= logStart.rawValue
         else {
-            throw ApiError(
-                410,
+            throw TableReadError(
+                .offsetsLost,
                 "neither the log of \(topic.name) nor its lake table has the rows of partition \(partition) as they were at offset \(end)",
                 advice: "Read the topic again, up to its present end.")
         }
@@ -106,11 +104,12 @@ extension OpenTable {
 
     /// Shows the keys of the first rows in a range of an upsert table, and returns where the next ones begin.
     func readKeys(
-        of snapshot: TableSnapshot, _ range: Range<Int64>, in partition: Int32, by keys: TopicKeys,
+        of snapshot: any LakeSnapshot, _ range: Range<Int64>, in partition: Int32,
+        by keys: TopicKeys,
         _ take: (RetiredKey, _ rowKey: [UInt8]?) throws -> Void
     ) throws -> Int64 {
         var notes: KeyNotes = newNotes(partition)
-        defer { keyed.watch.take(notes, of: topic.id) }
+        defer { source.note(notes) }
         try memory.need(RowGroup.fullByteCount, for: .fetched)
         var byteCount: Int = 0
         defer { call.charge(read: byteCount) }
@@ -125,7 +124,7 @@ extension OpenTable {
 
     /// Adds rows that `read` takes from the table; the columns must have been loaded like those of the snapshot.
     func addStored(
-        to page: RowPage, from snapshot: TableSnapshot,
+        to page: RowPage, from snapshot: any LakeSnapshot,
         found: [(lookup: Int, positions: [RowPage.Position])]? = nil,
         read: (inout RowGroup) throws -> Void
     ) throws {

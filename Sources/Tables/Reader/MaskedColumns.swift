@@ -1,10 +1,9 @@
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Fields
 import Filtering
 import LakeColumns
-import LakeService
+import KeyedTables
 import RecordText
 import SchemaClient
 import SchemaFormats
@@ -47,12 +46,10 @@ struct MaskedColumns {
             table.configuration.validation.valueStrategy == .topicName
         else { return nil }
         let schemas = try table.supplier(of: .value).schemas.get()
-        let masked: MaskedSchemas = MaskedSchemas(of: table.topic.name, table.call)
+        let ids: [Int32] = try schemas.versions().compactMap(\.registered.id)
+        guard let lineages = try table.source.lineages(ofSchemas: ids, schemas) else { return nil }
         var paths: MaskPaths = given
-        for case let id? in try schemas.versions().map(\.registered.id) {
-            guard let lineages = try masked.lineages(of: .id(id), schemas) else { return nil }
-            for versions in lineages { paths.learn(versions) }
-        }
+        for versions in lineages { paths.learn(versions) }
         paths.learnEnvelope()
         return paths
     }

@@ -1,5 +1,4 @@
 import Bytes
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -7,29 +6,27 @@ import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedService
 import KeyedTables
-import LakeService
 import Parquet
 import RecordText
 import RowPages
 import SchemaFormats
 import ServiceMessages
-import ServiceToolkit
 import Spooling
 import Syscalls
 
 /// Looks up keys among the rows that only a topic's upsert table still has, since retention has deleted their records.
 ///
-/// Below the log's start the table gains no rows. So one pass over their keys, which goes on when that start moves, gives
-/// their positions for all later calls. A row that was replaced meanwhile is not found at its position.
+/// The lake table has no index. But it gains no rows below the log's start, so one pass over the keys of those rows gives
+/// their partitions and offsets for all later requests. The pass continues when the log's start moves. A row that was
+/// replaced meanwhile is no longer at its offset, so it is not found.
 struct RetiredRows {
     typealias Found = (lookup: Int, positions: [RowPage.Position])
 
     /// A key without a row in the log, with its tombstones there.
     typealias Wanted = (lookup: Int, tombstones: [LookUpKeysResponse.Hits])
 
-    /// For each key its hash, its position and its time, in the pile that the hash gives.
+    /// Five numbers for each row, in buckets by hash: the two halves of its key's hash, its partition, offset and time.
     private final class Positions: CachedScan {
         var piles: NumberPiles
         var ends: [Int32: Int64] = [:]
@@ -45,18 +42,17 @@ struct RetiredRows {
     }
 
     private let table: OpenTable
-    private let snapshot: TableSnapshot
+    private let snapshot: any LakeSnapshot
     /// The log's start in each partition that has such rows.
     private var starts: [(partition: Int32, offset: Int64)] = []
 
     /// A call works for so long on the positions, and then asks its client to come again.
     private static let sliceMs: Int64 = 5000
 
-    /// Nil if there are no such rows, or a gap behind the table makes them unreliable.
+    /// Nil if there are no such rows, or if records that the table has missed may have replaced them.
     init?(of table: OpenTable) throws {
         guard table.mayRetireRows else { return nil }
-        let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
-            .stableRanges()
+        let logs: [Range<Offset>] = try table.logRanges()
         for (partition, log) in zip(Int32(0)..., logs) {
             switch try table.olderRows(of: partition, before: log.lowerBound) {
             case .readable: starts.append((partition, log.lowerBound.rawValue))
@@ -73,21 +69,20 @@ struct RetiredRows {
     func find(_ wanted: [Wanted], among values: [[JSON]], by names: [String]) throws -> [Found] {
         guard !wanted.isEmpty else { return [] }
         let id: Uuid = table.lakeTable?.id ?? table.topic.id
-        let user: String = table.call.request.user
-        let found: [Found]? = try table.keyed.workspace.scans.use(ScanCache.Name(id, []), for: user)
-        {
+        let found: [Found]? = try table.source.scans.use(
+            ScanCache.Name(id, []), for: table.call.user
+        ) {
             (known: inout Positions?) in
-            let all: Positions = known ?? Positions(table.keyed.workspace.newSpool(for: user))
+            let all: Positions = known ?? Positions(table.source.newSpool())
             known = all
             let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
             keys.firstName = all.firstName
             defer { all.firstName = keys.firstName }
             do { all.isComplete = try complete(all, by: keys) } catch let error as SpoolError {
                 known = nil
-                throw ApiError(
-                    507,
-                    "the keys of the lake table of \(table.topic.name) cannot be read: \(error)",
-                    advice: ApiError.roomAdvice)
+                throw TableReadError(
+                    .noRoom,
+                    "the keys of the lake table of \(table.topic.name) cannot be read: \(error)")
             }
             guard all.isComplete else { return nil }
             let speller: TypedKeySpeller = try TypedKeySpeller(
@@ -108,11 +103,9 @@ struct RetiredRows {
             }
         }
         guard let found else {
-            var error: ApiError = ApiError(
-                503, "the keys of the lake table of \(table.topic.name) are being read",
+            throw TableReadError(
+                .unfinished, "the keys of the lake table of \(table.topic.name) are being read",
                 advice: "Try again.")
-            error.headers = [("Retry-After", "1")]
-            throw error
         }
         return found
     }

@@ -1,13 +1,12 @@
+import KeyLookups
 import Avro
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
 import KafkaMessages
 import LakeColumns
-import LakeService
-import RecordScanning
+import KeyedTables
 import RecordText
 import RowPages
 import SchemaClient
@@ -18,9 +17,9 @@ import Syscalls
 
 /// Looks up the current rows for a batch of typed keys, or of values of an indexed column.
 ///
-/// An engine knows the values of columns, while the index knows the keys of records. So the values are first spelled
+/// An engine knows the values of columns, while the index knows the keys of records. So the values are first serialized
 /// as the topic's keys are. A value can find no row or several, so each row has the position of its value in
-/// `__lookup`.
+/// `__lookup`. A key without a row in the log is then looked for in the lake table (``RetiredRows``).
 final class RowLookup {
     private let table: OpenTable
     private let question: KeyQuestion
@@ -28,17 +27,14 @@ final class RowLookup {
     private var foundBytes: Int = 0
     private var missed: [RetiredRows.Wanted] = []
 
-    /// A larger call is not tried on the listener's thread.
-    static let quickBytes: Int = 256
-
-    init(_ table: OpenTable) throws {
+    init(_ table: OpenTable, _ question: KeyQuestion) throws {
         // Reading the lake, and finding out what a mask hides, can wait for others.
         if table.lakeTable != nil || !table.masks.isEmpty { try table.call.requireThread() }
-        question = try KeyQuestion(of: table.call)
+        self.question = question
         self.table = table
     }
 
-    func answer() throws -> HttpAnswer {
+    func answer() throws -> ArrowRows {
         try table.loadColumns()
         // A look-up would reveal whether a masked key exists.
         if !table.masks.isEmpty { _ = try RowSelection(of: table).ownName(of: ColumnName("__key")) }
@@ -53,8 +49,8 @@ final class RowLookup {
             try finder.findAtLeaders(wanted, by: names, keep)
         } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
             guard try RetiredRows(of: table) == nil else {
-                throw ApiError(
-                    409,
+                throw TableReadError(
+                    .conflict,
                     "the index of topic \(table.topic.name) lacks the rows that only its lake table still has",
                     advice:
                         "Look up the whole key, or give the topic cleanup.policy=compact before retention deletes rows."
@@ -71,8 +67,9 @@ final class RowLookup {
                     "topic \(table.topic.name) has rows that cannot be decoded, which a search by a column does not find"
             }
         } else {
-            throw ApiError(
-                409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
+            throw TableReadError(
+                .conflict,
+                "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
         let diverged: DivergedKeys = table.configuration.definition.state.divergedKeys
@@ -88,11 +85,7 @@ final class RowLookup {
         return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
             for (index, key, hit) in found {
                 page.lookup = Int32(index)
-                try hit.show(key: key, in: hit.partition) { record, place in
-                    if try !page.deletes(record, at: place) {
-                        try page.add(record, at: place, as: .insert, causedBy: place)
-                    }
-                }
+                try hit.show(key: key, in: hit.partition) { try page.addCurrent($0, at: $1) }
             }
             if !stored.isEmpty { try retired?.add(stored, to: page) }
         }

@@ -1,6 +1,6 @@
 package import Bytes
-import Syscalls
-import Telemetry
+package import Syscalls
+package import Telemetry
 
 /// What a pass over the keys of a topic has found, or has found so far.
 package protocol CachedScan: AnyObject {
@@ -47,7 +47,7 @@ package final class ScanCache: Sendable {
     /// A reader who has not come back to an unfinished scan for so long has probably left.
     private static let maxPauseMs: Int64 = 30_000
 
-    init(_ account: ServiceAccount, _ ledger: MemoryLedger) {
+    package init(_ account: ServiceAccount, _ ledger: MemoryLedger) {
         self.account = account
         self.ledger = ledger
     }
@@ -96,7 +96,7 @@ package final class ScanCache: Sendable {
     }
 
     /// Drops the scans that nobody asks for any more.
-    func tidy(now: Instant) {
+    package func tidy(now: Instant) {
         while dropOne(among: { $0.filter { now.milliseconds(since: $0.lastUse) > Self.maxIdleMs } })
         {}
     }
@@ -104,7 +104,7 @@ package final class ScanCache: Sendable {
     /// Drops a scan of the chosen users to free its temporary files, and returns false if there is none.
     ///
     /// A scan that is under way stays, because two such scans could otherwise drop each other for ever.
-    func dropFiles(ofUser isChosen: (String) -> Bool) -> Bool {
+    package func dropFiles(ofUser isChosen: (String) -> Bool) -> Bool {
         let now: Instant = .now()
         return dropOne { all in
             all.filter { entry in

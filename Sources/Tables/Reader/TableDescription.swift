@@ -1,5 +1,3 @@
-import Administration
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -9,7 +7,6 @@ import KafkaMessages
 import KafkaProtocol
 import KeyedTables
 import LakeColumns
-import LakeService
 import Parquet
 import RowPages
 import SchemaFormats
@@ -18,7 +15,7 @@ import SchemaFormats
 struct TableDescription {
     private let table: OpenTable
     private let time: Int64?
-    private let leaders: TopicLeaders
+    private let leaders: any TableLeaders
     private let logs: [Range<Offset>]
     private let sample: TableSample
     private let hasAllColumns: Bool
@@ -28,23 +25,22 @@ struct TableDescription {
     /// What its leader says of each partition.
     private var facts: [Int32: DescribeTableResponse.Partitions] = [:]
 
-    init(_ table: OpenTable) throws {
+    /// About the memory that a partition takes in the answer.
+    private static let partitionBytes: Int = 1024
+
+    init(_ table: OpenTable, at time: Int64?, withStatistics: Bool) throws {
         self.table = table
-        time = try table.call.query.integer("time", in: 0...Int64.max)
-        leaders = try TopicLeaders(of: table.topic.name, by: table.call.client)
+        self.time = time
+        leaders = try table.source.leaders()
         try table.require(id: leaders.id)
         try table.requirePartitions(count: leaders.partitions.count)
-        try table.call.hold(rows: leaders.partitions.count)
-        logs = try leaders.stableRanges()
+        try table.call.hold(Self.partitionBytes * leaders.partitions.count)
+        logs = try leaders.stableRanges(of: nil)
         sample = try TableSample(of: table, logs)
         hasAllColumns = try table.learnSchemas(in: logs)
-        estimates = try table.call.query.flag("statistics") ? ColumnEstimates(of: table, logs) : nil
-        var request: DescribeTableRequest = DescribeTableRequest()
-        request.topic = table.topic.name
+        estimates = try withStatistics ? ColumnEstimates(of: table, logs) : nil
         for leader in Set(leaders.leaders).sorted() {
-            let response: DescribeTableResponse = try leaders.client.ask(
-                request, of: .broker(leader))
-            try leaders.client.check(response.errorCode, "topic \(request.topic)", nil)
+            let response: DescribeTableResponse = try table.source.describe(at: leader)
             if !response.apiUrl.isEmpty { urls.append(("\(leader)", .string(response.apiUrl))) }
             for entry in response.partitions
             where leaders.partitions ~= entry.index && leaders.leaders[Int(entry.index)] == leader {
@@ -68,8 +64,10 @@ struct TableDescription {
         let columns: [JSON] = (table.columns.fields + RowPage.ownFields).map { field in
             let part: RecordPart? =
                 values[field.id] != nil ? .value : keys[field.id] != nil ? .key : nil
-            return Self.json(of: field, values[field.id] ?? keys[field.id], at: "", twins, origins)
-                .with([
+            let shown: JSON = Self.json(
+                of: field, values[field.id] ?? keys[field.id], at: "", twins, origins)
+            return .object(
+                (shown.members ?? []) + [
                     ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
                 ])
         }
@@ -103,10 +101,10 @@ struct TableDescription {
             ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),
             ("statistics", estimates?.json(forRows: rowCount) ?? .null),
             ("partitions", .array(partitions)), ("urls", .object(urls)),
-            ("writeTo", JSON(table.call.broker.image.input(of: table.topic.name)?.name)),
+            ("writeTo", JSON(table.source.inputName)),
             ("merge", JSON(table.overrides[TopicSettings.mergeName])),
             ("rescalings", .array((table.topic.scaling?.steps ?? []).map(Self.json))),
-            ("listeners", .array(listeners)), ("snapshots", .bool(true)),
+            ("listeners", .array(table.source.listeners)), ("snapshots", .bool(true)),
             ("warnings", .array(try warnings().map(JSON.string))),
         ])
     }
@@ -174,29 +172,8 @@ struct TableDescription {
                 ("logStartOffset", JSON(log.lowerBound.rawValue)),
                 ("endOffset", JSON(log.upperBound.rawValue)),
                 ("compactedOffset", JSON(facts[partition]?.compactedOffset ?? 0)),
-                ("offsetAtTime", JSON(known: atTime?.rawValue)), ("origin", JSON(origin?.text)),
-            ])
-        }
-    }
-
-    /// The listeners at which a writer can bootstrap; that between brokers is named only if there is no other.
-    private var listeners: [JSON] {
-        let broker: BrokerCore = table.call.broker
-        let all = Dictionary(
-            grouping: broker.image.brokers.values.sorted { $0.id < $1.id }.flatMap(\.endpoints),
-            by: \.name)
-        return all.sorted { $0.key < $1.key }.filter {
-            all.count == 1 || $0.key != broker.configuration.brokerListenerName
-        }.map { name, endpoints in
-            let security: String? = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"].dropFirst(
-                max(0, Int(endpoints[0].securityProtocol))
-            ).first
-            let brokers: [JSON] = endpoints.map {
-                .object([("host", .string($0.host)), ("port", JSON($0.port))])
-            }
-            return .object([
-                ("name", .string(name)), ("securityProtocol", JSON(security)),
-                ("brokers", .array(brokers)),
+                ("offsetAtTime", atTime.map { JSON($0.rawValue) } ?? .null),
+                ("origin", JSON(origin?.text)),
             ])
         }
     }

@@ -3,12 +3,11 @@ import Encoding
 import Fields
 import KeyedTables
 import LakeColumns
-import LakeService
 import SchemaClient
 import SchemaCore
 import SchemaFormats
 
-/// Spells the values of a key's columns as the topic's producers spell that key.
+/// Serializes the values of a key's columns into the bytes that the topic's producers would write for that key.
 final class TypedKeySpeller {
     /// Why the last key had no spelling.
     private(set) var misfit: String = "the topic has no schema for keys"
@@ -25,8 +24,8 @@ final class TypedKeySpeller {
         columns = table.keyColumns(named: names)
         guard !columns.isEmpty, table.modes.key.usesSchemas else { return }
         guard table.modes.key != .latest else {
-            throw ApiError(
-                409,
+            throw TableReadError(
+                .conflict,
                 "the keys of topic \(table.topic.name) name no schema, so they cannot be spelled",
                 advice: "Give them by __key.")
         }

@@ -1,28 +1,24 @@
 import Bytes
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Fields
 import KafkaClient
 import KafkaProtocol
-import KeyedService
 import KeyedTables
 import LakeColumns
-import LakeService
 import Parquet
-import RecordScanning
 import RecordText
 import RowPages
 import SchemaFormats
 import SchemaRegistry
-import SchemaService
 
-/// A topic as a table, for one call: it finds the columns, and turns records into rows.
+/// The state that all parts of a ``TableReader`` share during one request: the topic, its columns and the reserved memory.
 ///
-/// The columns are those of the topic's lake table, if it has one. To these come the fields of all versions of its
-/// subjects, and of any other schema that a record turns out to have. READ on the topic suffices, as for the lake.
+/// The columns begin as those of the topic's lake table, if it has one. The fields of all versions of its subjects are
+/// added, and then those of any other schema that a record turns out to have.
 final class OpenTable {
-    let call: ApiCall
+    let source: any TableSource
+    let call: any TableCaller
     let query: RowQuery
     let topic: TopicImage
     let overrides: [String: String]
@@ -31,18 +27,16 @@ final class OpenTable {
     /// Whether a record replaces the row of its key.
     let isKeyed: Bool
     let memory: ReservedMemory
-    /// They are known after ``loadColumns(likeSnapshot:)``.
+    /// The columns, and what records have shown about them, are known after ``loadColumns(likeSnapshot:)``.
     private(set) var columns: TableColumns = TableColumns()
     private(set) var learned: ColumnsCache.Learned = ColumnsCache.Learned()
-    /// What the answer's header `Strom-Warning` says.
+    /// The warning that the rows of the answer will carry.
     var warning: String?
-    let keyed: KeyedTopics
     let lakeTable: LakeTable?
     private let settings: TableConfiguration
-    private let cache: ColumnsCache
     private let metadataOffset: Offset
     private var origin: ColumnsCache.Origin?
-    private var loadedSnapshot: TableSnapshot?
+    private var loadedSnapshot: (any LakeSnapshot)?
     private(set) var plan: TablePlan
     /// Whether the columns were loaded for rows of the lake table.
     private(set) var readsStoredRows: Bool = false
@@ -52,85 +46,72 @@ final class OpenTable {
     /// About what a column takes in a call: its description, its plan, its empty buffers and its part of the answer.
     static let columnBytes: Int = 2048
 
-    init(_ call: ApiCall, _ cache: ColumnsCache) throws {
-        let name: String = call.parameters[0]
-        try call.requireRead(of: name)
-        query = try RowQuery(call.query)
-        plan = TablePlan(nil, query)
-        let image: MetadataImage = call.broker.image
-        metadataOffset = image.offset
-        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
-        overrides = image.overrides(of: .topic(name))
-        configuration = call.broker.configuration(of: topic)
-        settings = cache.settings(of: topic.id, overrides)
-        modes = try ColumnModes(key: settings.key, value: settings.value)
+    init(_ known: TableTopic, _ query: RowQuery, _ source: any TableSource) {
+        (topic, overrides, configuration, settings, modes, lakeTable, metadataOffset) = known
         isKeyed = configuration.isKeyed
-        guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
-        self.keyed = keyed
-        lakeTable = image.lakeTables[topic: topic.id].flatMap {
-            $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
-        }
+        let call: any TableCaller = source.caller
+        plan = TablePlan(nil, query)
         memory = ReservedMemory { try call.hold($0) }
         self.call = call
-        self.topic = topic
-        self.cache = cache
-        if let id = call.query.text("topicId") { try require(planID: id) }
+        self.query = query
+        self.source = source
     }
 
-    /// What a reader sends back as `topicId`; it has the number of partitions once that has changed by a rescaling.
+    /// The `topicId` of the table's description; after a rescaling it ends with the number of partitions.
     var planID: String { "\(topic.id)" + (topic.isRescaled ? ".\(topic.partitions.count)" : "") }
 
-    /// Refuses a reader of partitions whose plan lacks children; it would miss the keys that have moved there.
-    private func require(planID text: String) throws {
+    /// Refuses a `topicId` of another topic, or one from before a rescaling, whose reader would miss the moved keys.
+    func require(planID text: String, readsPartition: Bool) throws {
         let halves: [Substring] = text.split(separator: ".", maxSplits: 1)
         try require(id: halves.first.flatMap { Uuid(String($0)) })
         let count: Int = halves.dropFirst().first.flatMap { Int($0) } ?? 0
         guard count <= topic.partitions.count else { throw rescaling }
-        guard topic.isRescaled, count < topic.partitions.count, call.parameters.count > 1 else {
-            return
-        }
-        throw ApiError(
-            410, "topic \(topic.name) was rescaled to \(topic.partitions.count) partitions",
+        guard topic.isRescaled, count < topic.partitions.count, readsPartition else { return }
+        throw TableReadError(
+            .topicChanged, "topic \(topic.name) was rescaled to \(topic.partitions.count) partitions",
             advice:
                 "Read it again. A reader that knows `rescalings` in the table's description goes on in the new partitions."
         )
     }
 
-    /// Refuses to combine what this broker knows of a rescaling with the answer of one that is ahead or behind.
+    /// Refuses another broker's answer if only one of the two knows that the topic was rescaled.
     func requirePartitions(count: Int) throws {
         if topic.scaling != nil, count != topic.partitions.count { throw rescaling }
     }
 
     /// The error while this broker and another one disagree about the number of partitions.
-    var rescaling: ApiError {
-        ApiError(503, "topic \(topic.name) is getting more partitions", advice: "Try again.")
+    var rescaling: TableReadError {
+        TableReadError(
+            .unavailable, "topic \(topic.name) is getting more partitions", advice: "Try again.")
     }
 
     deinit {
         guard plan.origin != nil else { return }
         // The page must not keep this call alive.
         plan.reading?.page.begin { _ in }
-        keyed.plans.keep(plan, of: topic.id, byteCount: plan.byteCount)
+        source.plans.keep(plan, of: topic.id, byteCount: plan.byteCount)
     }
 
     /// Refuses to go on with another topic of the same name.
     func require(id: Uuid?) throws {
         guard id != topic.id else { return }
-        throw ApiError(
-            410, "topic \(topic.name) was deleted and created again",
+        throw TableReadError(
+            .topicChanged, "topic \(topic.name) was deleted and created again",
             advice: "Offsets of the former topic mean nothing in this one. Read it from its start.")
     }
 
     /// The paths of the topic's masked fields.
-    var masks: [[String]] { call.masks(of: topic.name) }
+    var masks: [[String]] { source.masks }
+
+    /// The offsets of the committed records of each partition.
+    func logRanges() throws -> [Range<Offset>] { try source.leaders().stableRanges(of: nil) }
 
     func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? plan.keys : plan.values }
 
     /// Nil if the topic has no lake table.
-    func snapshot() throws -> TableSnapshot? {
+    func snapshot() throws -> (any LakeSnapshot)? {
         if loadedSnapshot == nil, let lakeTable {
-            loadedSnapshot = try call.broker.service(LakeService.self)?.snapshot(
-                of: lakeTable, on: call.broker)
+            loadedSnapshot = try source.snapshot(of: lakeTable)
             loadedSnapshot?.reserve = { [call, memory] byteCount in
                 try call.proceed()
                 try memory.need(byteCount, for: .expanded)
@@ -144,13 +125,12 @@ final class OpenTable {
     /// Call it after the records were fetched. A schema is registered before its records, so one that is still missing then
     /// does not exist.
     func loadColumns(likeSnapshot: Bool = false) throws {
-        let registry: RecordSchemas = try currentSchemas()
-        let revision: Int = call.broker.service(RegistryService.self)?.revision ?? 0
+        let (registry, revision) = try source.registry()
         let origin = ColumnsCache.Origin(
             settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
         )
         var known: TableColumns? = self.origin == origin ? columns : nil
-        if known == nil, let entry = cache.entry(of: topic.id) {
+        if known == nil, let entry = source.columns.entry(of: topic.id) {
             learned = entry.learned
             known = entry.origin == origin ? entry.columns : nil
         }
@@ -183,26 +163,12 @@ final class OpenTable {
         try reserveColumns()
     }
 
-    private func currentSchemas() throws -> RecordSchemas {
-        if let known = call.broker.service(RegistryService.self)?.currentSchemas(on: call.broker) {
-            return known
-        }
-        try call.requireThread()
-        guard
-            case .success(let registry)? = call.answerOfRegistry({ $0.schemas(on: call.broker, $1) }
-            )
-        else {
-            throw ApiError(
-                503, "the schema registry is not available",
-                advice: "GET /api/v1/cluster shows what is wrong.")
-        }
-        return registry
-    }
-
+    /// Takes a matching plan from the pool, or begins a new one.
+    ///
     /// A plan that is out of date does not go back to the pool, since this call may still have its suppliers.
     private func loadPlan(_ origin: TablePlan.Origin, _ registry: RecordSchemas) throws {
         guard plan.origin != origin else { return }
-        if let known = keyed.plans.take(
+        if let known = source.plans.take(
             of: topic.id,
             where: { (plan: TablePlan) in plan.origin == origin && plan.query == query })
         {
@@ -211,8 +177,7 @@ final class OpenTable {
         try call.requireThread()
         plan = TablePlan(origin, query)
         for part in RecordPart.allCases {
-            supplier(of: part).use(
-                registry, for: part, of: topic, mapping: columns.mapping, on: call.broker)
+            source.connect(supplier(of: part), for: part, to: registry, mapping: columns.mapping)
         }
     }
 
@@ -220,7 +185,7 @@ final class OpenTable {
     func learn(_ change: (inout ColumnsCache.Learned) -> Void) {
         change(&learned)
         guard let origin else { return }
-        cache.keep(
+        source.columns.keep(
             ColumnsCache.Entry(
                 origin: origin, settings: settings, columns: columns, learned: learned),
             of: topic.id)
@@ -253,8 +218,9 @@ final class OpenTable {
                     widens: widens)
                 // With the same columns, the next attempt would stop at the same record.
                 guard columns != before, !call.isAbandoned else {
-                    throw ApiError(
-                        503, "a schema of topic \(topic.name) is changing", advice: "Try again.")
+                    throw TableReadError(
+                        .unavailable, "a schema of topic \(topic.name) is changing",
+                        advice: "Try again.")
                 }
                 learn { $0.add(missing.use) }
                 try reserveColumns()
@@ -267,8 +233,9 @@ final class OpenTable {
         page.begin { [call, memory] byteCount in
             try call.proceed()
             guard byteCount <= Self.maxPageBytes else {
-                throw ApiError(
-                    413, "the rows are too large for one answer", advice: "Ask for fewer at a time."
+                throw TableReadError(
+                    .tooLarge, "the rows are too large for one answer",
+                    advice: "Ask for fewer at a time."
                 )
             }
             try memory.need(byteCount, for: .page)
@@ -283,16 +250,14 @@ final class OpenTable {
         -> FetchedRecords
     {
         try admitting {
-            try call.client.fetch(
-                topic: topic.name, partition: partition, from: offset, maxWaitMs: waitingMs,
-                maxBytes: Int32(maxBytes), isolation: .readCommitted, reusing: spare, admits: $0)
+            try source.fetch(
+                partition, from: offset, maxBytes: maxBytes, maxWaitMs: waitingMs, reusing: spare,
+                admits: $0)
         }
     }
 
     /// Gives a fetch the function that reserves memory for its answer.
-    func admitting(_ fetch: (@escaping (Int) -> Bool) throws -> FetchedRecords) throws
-        -> FetchedRecords
-    {
+    func admitting(_ fetch: TableSource.PendingFetch) throws -> FetchedRecords {
         var lack: (any Error)?
         do {
             return try fetch { [memory] size in
@@ -304,19 +269,39 @@ final class OpenTable {
         }
     }
 
-    /// Adds the fetched records in a range until the page is full, and returns the offset at which to go on.
+    /// Shows the fetched records in a range until `body` returns false, and returns the offset at which to go on.
+    ///
+    /// It skips keys that a rescaling has moved to another partition, whose records stay here until compaction.
+    func read(
+        _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
+        _ body: (RowPlace, borrowing Record) throws -> Bool
+    ) throws -> Offset {
+        let placement: KeyPlacement? = topic.placement(of: partition)
+        return try fetched.read(range, reserving: memory) { found, record in
+            guard placement?.has(record) != false else { return true }
+            return try body(RowPlace(found, in: partition), record)
+        }
+    }
+
+    /// Adds a row for each of those records until the page is full, and returns the offset at which to go on.
     func add(
         _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
         to page: RowPage
     ) throws -> Offset {
-        let placement: KeyPlacement? = topic.placement(of: partition)
-        return try fetched.read(range, reserving: memory) { [isKeyed] found, record in
-            guard placement?.has(record) != false else { return true }
-            let place: RowPlace = RowPlace(found, in: partition)
+        try read(fetched, in: range, of: partition) { [isKeyed] place, record in
             let change: RowPage.Change =
                 try !isKeyed ? .insert : page.deletes(record, at: place) ? .delete : .updateAfter
             try page.add(record, at: place, as: change, causedBy: place)
             return !page.isFull
+        }
+    }
+}
+
+extension RowPage {
+    /// Adds the last record of a key as an insert, unless it deletes the key.
+    func addCurrent(_ record: borrowing Record, at place: RowPlace) throws {
+        if try !deletes(record, at: place) {
+            try add(record, at: place, as: .insert, causedBy: place)
         }
     }
 }

@@ -1,5 +1,4 @@
 import Arrow
-import ClusterBroker
 import ClusterMetadata
 import Fields
 import LakeColumns
@@ -7,7 +6,7 @@ import Parquet
 import RowPages
 import SchemaFormats
 
-/// A query whose names are resolved in some columns of a table; it turns pages with those columns into answers.
+/// A ``RowQuery`` whose names are resolved for one version of a table's columns; it filters pages and writes them as Arrow.
 final class SelectedColumns {
     /// The columns that a page must fill for it; nil for all.
     let neededIDs: Set<Int>?
@@ -20,8 +19,7 @@ final class SelectedColumns {
     private let hasMasks: Bool
     private let splits: SplitColumns
     private let twins: [(key: Column, value: Column)]
-    /// `fail`, `skip` or `keep`.
-    private let policy: String
+    private let policy: RowQuery.BadRecords
     private var arrow: ArrowWriter
 
     init(
@@ -43,7 +41,7 @@ final class SelectedColumns {
         // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
         policy =
             table.query.badRecords
-            ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")
+            ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? .keep : .fail)
         arrow = ArrowWriter(chosen)
         // A star stands for the columns that the records turn out to have too.
         let isOpen: Bool =
@@ -62,22 +60,23 @@ final class SelectedColumns {
         !hasMasks && extra == self.extra && columns == table.columns
     }
 
-    func answer(_ page: RowPage, of table: OpenTable) throws -> HttpAnswer {
+    func answer(_ page: RowPage, of table: OpenTable) throws -> ArrowRows {
         func name(of row: RowPage.BadRow) -> String {
             "the record at offset \(row.offset) of partition \(row.partition) of \(table.topic.name)"
         }
         var bad: [RowPage.BadRow] =
-            policy == "keep"
+            policy == .keep
             ? [] : try page.badRows(in: Set((shown + tested).map { $0[0].field.id }))
-        if let first = bad.first, policy == "fail" {
-            throw ApiError(
-                422, "\(name(of: first)) cannot be decoded" + (hasMasks ? "" : ": \(first.reason)"),
+        if let first = bad.first, policy == .fail {
+            throw TableReadError(
+                .badData,
+                "\(name(of: first)) cannot be decoded" + (hasMasks ? "" : ": \(first.reason)"),
                 advice: "With badRecords=skip, such records are left out and counted.")
         }
-        // The fields of the key that stand for their twins must have the same values.
+        // A caller who reads a field of the key in place of the value's column relies on the two being equal.
         if !twins.isEmpty, let name = table.joinTwins(twins, in: page) {
-            throw ApiError(
-                409,
+            throw TableReadError(
+                .conflict,
                 "the key and the value of a record of \(table.topic.name) have different values in their fields \(name)",
                 advice: "Plan the query again; it then has a column for each.")
         }
@@ -88,17 +87,14 @@ final class SelectedColumns {
             misfits.merge(unshown.filter { passes[$0.key] }) { first, _ in first }
         }
         for row in bad { misfits[row.index] = nil }
-        if let first = page.badRows(misfits).first, policy != "skip" {
-            throw ApiError(
-                422, "\(name(of: first)) \(first.reason)",
+        if let first = page.badRows(misfits).first, policy != .skip {
+            throw TableReadError(
+                .badData, "\(name(of: first)) \(first.reason)",
                 advice: "The type of that field has changed. Ask for both columns.")
         }
         bad += page.badRows(misfits)
-        var answer = HttpAnswer(
-            200, type: "application/vnd.apache.arrow.stream",
-            try page.stream(by: &arrow, where: filter, without: bad))
-        answer.headers = [("Strom-Skipped-Rows", "\(bad.count)")]
-        if let warning = table.warning { answer.headers.append(("Strom-Warning", warning)) }
-        return answer
+        return ArrowRows(
+            bytes: try page.stream(by: &arrow, where: filter, without: bad),
+            skippedCount: bad.count, warning: table.warning)
     }
 }

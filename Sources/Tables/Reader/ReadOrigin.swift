@@ -1,35 +1,31 @@
-import ClusterBroker
 import ClusterMetadata
 import KafkaProtocol
 
 /// The offsets of a keyed partition at the time when a reader of its records began.
 ///
 /// The reader brings them back with each call. They tell whether it has seen a row whose delete it can no longer get.
-struct ReadOrigin {
+package struct ReadOrigin {
     /// The tombstones below this offset had no older records left, so the reader loses nothing when they are purged.
     let compactedEnd: Offset
     /// Below its start, the reader gets the rows of the upsert table, in a version that does not go beyond its end.
     let log: Range<Offset>
 
-    var text: String {
+    package var text: String {
         "\(compactedEnd.rawValue).\(log.lowerBound.rawValue).\(log.upperBound.rawValue)"
     }
 }
 
 extension ReadOrigin {
-    /// Reads ``text``.
-    init(_ text: some StringProtocol) throws {
+    /// Reads ``text``; nil if it is not valid.
+    package init?(_ text: some StringProtocol) {
         let numbers: [Offset] = text.split(separator: ".").map { Offset(rawValue: Int64($0) ?? -1) }
         guard numbers.count == 3, numbers.allSatisfy({ $0 >= .zero }), numbers[1] <= numbers[2]
-        else {
-            throw ApiError(
-                400, "origin or logVersion is not valid", advice: "Send it as the broker gave it.")
-        }
+        else { return nil }
         self.init(compactedEnd: numbers[0], log: numbers[1]..<numbers[2])
     }
 }
 
 extension OpenTable {
     /// Whether its readers get a ``ReadOrigin``, which a broker of 0.3.0 would refuse.
-    var hasOrigins: Bool { isKeyed && call.broker.image.clusterVersion >= 3 }
+    var hasOrigins: Bool { isKeyed && source.clusterVersion >= 3 }
 }

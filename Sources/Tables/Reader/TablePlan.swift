@@ -1,10 +1,12 @@
 import KafkaProtocol
 import LakeColumns
-import LakeService
+import KeyedTables
 import RowPages
 import ServiceMessages
 
-/// What the calls on a table work out again and again, for as long as the metadata and the registry stay as they are.
+/// The compiled schemas, the resolved query and the buffers of a request, which later requests on the table can reuse.
+///
+/// A plan waits in a `PlanPool`, and is valid until the metadata or the registry changes.
 final class TablePlan {
     struct Origin: Equatable {
         let metadataOffset: Offset
@@ -19,9 +21,9 @@ final class TablePlan {
     let query: RowQuery
     /// What that query selects, with the page that it was last answered from.
     var reading: (selection: SelectedColumns, page: RowPage)?
-    /// The names by which keys were last given, and their own names in those columns.
+    /// The column names of the last look-up, as its caller gave them and as the table has them.
     var lookedUpBy: (given: [ColumnName], columns: TableColumns, names: [String])?
-    /// What the keys had in common at the last look-up; the next one has the leaders confirm that.
+    /// The encoding and the partitioner that all keys had at the last look-up; the leaders confirm them at the next.
     var keyLayout: KeyLayout = .unknown
 
     init(_ origin: Origin?, _ query: RowQuery) {

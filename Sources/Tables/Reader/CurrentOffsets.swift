@@ -1,11 +1,10 @@
+import LakeColumns
 import ClusterMetadata
 import Encoding
 import Fields
 import KafkaClient
 import KafkaProtocol
-import KeyedService
-import LakeService
-import RecordScanning
+import KeyedTables
 import RecordText
 import SchemaFormats
 import ServiceMessages
@@ -14,9 +13,22 @@ import Syscalls
 
 /// Finds the offsets of the records that were the current rows of a partition at the end of a range.
 ///
+/// **Which row of a key is current?** At an offset of a partition, it is the key's last committed record below that offset:
+///
+/// - If that record is a tombstone, or a change event that deletes, the key has no row.
+/// - Two keys are the same if they mean the same, even if their bytes differ. `TopicKeys` decides that.
+/// - A record without a key is always a row, because nothing can replace it.
+/// - After a rescaling, a key counts only in the partition that it hashes to now. Its records in the old one are ignored.
+/// - Below the log's start, the rows of the topic's upsert table stand for the records that retention has deleted. Any
+///   record in the log replaces them. `OpenTable.olderRows` says when the table can be used.
+/// - If producers have put a key into several partitions, a scan gives a row in each, with a warning. A look-up gives the
+///   one with the latest timestamp.
+///
+/// The key index applies the same rule as records arrive. This class serves topics without an index, and filtered scans.
+///
 /// One pass brings the last offset of each key into a `KeyComparison`, first from the upsert table and then from the log.
-/// The winners are then sorted into *stretches* of the log, so that a page needs only one of them in memory. Both go to the
-/// disk when they are large. The readers' calls do the work, a slice each, under their own rights and quotas.
+/// These offsets, the *winners*, are then grouped by *stretches* of the log, so that a page needs only one group in memory.
+/// Both go to the disk when they are large. Each request of the reader does a slice of the work, under its own quotas.
 final class CurrentOffsets: CachedScan {
     /// The last record of a key.
     private struct Last: SpooledFacts {
@@ -59,16 +71,15 @@ final class CurrentOffsets: CachedScan {
     /// Between two calls it keeps no more of the winners in memory.
     private static let idleBytes: Int = 64 << 10
 
-    init(of partition: Int32, in range: Range<Offset>, for user: String, _ workspace: KeyWorkspace)
-    {
+    init(of partition: Int32, in range: Range<Offset>, from source: any TableSource) {
         self.partition = partition
         self.range = range
         next = range.lowerBound
         starts = [range.lowerBound.rawValue]
         lasts = KeyComparison(
-            maxKeys: workspace.comparisonBytes / KeyComparison<Last>.keyBytes,
-            workspace.newSpool(for: user))
-        winners = NumberPiles(workspace.newSpool(for: user))
+            maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes,
+            source.newSpool())
+        winners = NumberPiles(source.newSpool())
     }
 
     var byteCount: Int {
@@ -114,6 +125,7 @@ final class CurrentOffsets: CachedScan {
 
     /// The first winners from an offset on, in their order; empty if there are no more.
     func offsets(from start: Offset) throws -> ArraySlice<Int64> {
+        precondition(isComplete, "a later record can still replace a row")
         for stretch in stretch(of: start.rawValue)..<starts.count {
             let all: [Int64] =
                 try loaded.flatMap { $0.stretch == stretch ? $0.offsets : nil }
@@ -135,6 +147,7 @@ final class CurrentOffsets: CachedScan {
 
     /// Nothing replaces a record without a key.
     private func note(_ rowKey: [UInt8]?, at offset: Int64, isTombstone: Bool) throws {
+        assert(range ~= Offset(rawValue: offset), "a record outside the range replaces nothing")
         recordCount += 1
         guard let rowKey else { return try keep(offset) }
         try lasts?.note(Last(offset: offset, isTombstone: isTombstone), of: KeyHash(of: rowKey))
@@ -158,20 +171,18 @@ final class CurrentOffsets: CachedScan {
 
     private func readLog(_ table: OpenTable, _ keys: TopicKeys) throws -> Offset {
         var notes: KeyNotes = table.newNotes(partition)
-        defer { table.keyed.watch.take(notes, of: table.topic.id) }
-        let placement: KeyPlacement? = table.topic.placement(of: partition)
-        return try table.fetch(partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)
-            .read(
-                next..<range.upperBound, reserving: table.memory
-            ) { place, record in
-                guard placement?.has(record) != false else { return true }
-                var rowKey: [UInt8]?
-                if let key = record.key {
-                    rowKey = try keys.rowKey(of: key, in: record)
-                    notes.add(key, keys.form, at: place.offset.rawValue)
-                }
-                try note(rowKey, at: place.offset.rawValue, isTombstone: record.value == nil)
-                return true
+        defer { table.source.note(notes) }
+        let fetched: FetchedRecords = try table.fetch(
+            partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)
+        return try table.read(fetched, in: next..<range.upperBound, of: partition) {
+            place, record in
+            var rowKey: [UInt8]?
+            if let key = record.key {
+                rowKey = try keys.rowKey(of: key, in: record)
+                notes.add(key, keys.form, at: place.offset)
             }
+            try note(rowKey, at: place.offset, isTombstone: record.value == nil)
+            return true
+        }
     }
 }

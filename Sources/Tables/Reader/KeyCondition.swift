@@ -1,4 +1,3 @@
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -6,8 +5,7 @@ import Fields
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
-import LakeService
-import RecordScanning
+import KeyedTables
 import RowPages
 import SchemaClient
 import SchemaFormats

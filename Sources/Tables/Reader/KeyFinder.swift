@@ -6,7 +6,7 @@ import Fields
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
-import LakeService
+import KeyedTables
 import RecordText
 import SchemaClient
 import SchemaCore
@@ -14,9 +14,9 @@ import SchemaFormats
 import ServiceMessages
 import Syscalls
 
-/// Looks up keys that are given as the values of their columns.
+/// Asks the key index for keys that are given as the values of their columns.
 struct KeyFinder {
-    /// How the values are spelled for the index.
+    /// How the values are serialized into the bytes of a key.
     enum Spelling: Equatable {
         /// By the key's subject if it has one, and else as text or JSON.
         case usual
@@ -37,12 +37,13 @@ struct KeyFinder {
 
     /// Asks all leaders.
     init(in table: OpenTable) {
-        self.init(in: table) { [call = table.call] in try KeyCalls.ask($0, for: call) }
+        self.init(in: table) { try table.source.askLeaders($0, partitioner: nil) }
     }
 
     /// Does the same as ``find(_:by:as:_:)`` for a finder that asks all leaders.
     ///
-    /// While each key of the topic has one spelling and one partition, it needs no identity, and goes to one leader.
+    /// While all keys of the topic have one encoding and one partitioner, each is sent as exact bytes to one leader. Only
+    /// that case is quick enough for a thread that may not block.
     func findAtLeaders(
         _ wanted: [(offset: Int, element: [JSON])], by names: [String],
         _ show: (Int, FoundKey) throws -> Void
@@ -57,7 +58,7 @@ struct KeyFinder {
                 exactly: keys, layout.spelling, partitioner,
                 by: { request in
                     try table.reserving {
-                        try KeyCalls.ask(request, for: table.call, partitioner: partitioner)
+                        try table.source.askLeaders(request, partitioner: partitioner)
                     }
                 }), !found.isEmpty
         {

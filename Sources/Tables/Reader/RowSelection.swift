@@ -1,5 +1,5 @@
+import Security
 import Arrow
-import ClusterBroker
 import ClusterMetadata
 import Fields
 import Filtering
@@ -10,7 +10,6 @@ import LakeColumns
 import Parquet
 import RowPages
 import SchemaFormats
-import Security
 
 /// The columns and the filter that a call asks for, among those that its table has at the moment.
 ///
@@ -62,26 +61,26 @@ final class RowSelection {
     {
         do { return try body() } catch is UnknownColumn {}
         try table.call.requireThread()
-        let logs: [Range<Offset>] = try TopicLeaders(of: table.topic.name, by: table.call.client)
-            .stableRanges()
+        let logs: [Range<Offset>] = try table.logRanges()
         _ = try TableSample(of: table, logs)
         let isComplete: Bool = try table.learnSchemas(in: logs)
         do { return try body() } catch let unknown as UnknownColumn {
             guard isComplete else {
-                throw ApiError(
-                    503,
+                throw TableReadError(
+                    .unavailable,
                     "no record of topic \(table.topic.name) that this broker has read so far has a column \(unknown.name.prefix(200))",
                     advice: "Try again.")
             }
-            throw ApiError(
-                400, "topic \(table.topic.name) has no column \(unknown.name.prefix(200))",
+            throw TableReadError(
+                .invalidRequest,
+                "topic \(table.topic.name) has no column \(unknown.name.prefix(200))",
                 advice: "GET /api/v1/topics/\(table.topic.name)/table lists its columns.")
         }
     }
 
     /// Answers with the rows that `fill` adds to a page; without the parameter `columns`, `extra` follow the table's.
     static func answer(of table: OpenTable, extra: [String], _ fill: (RowPage) throws -> Void)
-        throws -> HttpAnswer
+        throws -> ArrowRows
     {
         if let (selection, page) = try reading(of: table, extra: extra) {
             do {
@@ -135,8 +134,8 @@ final class RowSelection {
             throw UnknownColumn(name: name.description)
         }
         guard !masked.contains(path[0].field.id) else {
-            throw ApiError(
-                403, "strom.api.masked.fields applies to the column \(path[0].field.name)")
+            throw TableReadError(
+                .masked, "strom.api.masked.fields applies to the column \(path[0].field.name)")
         }
         used.append(path)
         return path
@@ -174,7 +173,7 @@ final class RowSelection {
         do { return try ColumnFilter(table.query.filter, find: column) } catch let error
             as FilterError
         {
-            throw ApiError(inFilter: error)
+            throw TableReadError(inFilter: error)
         }
     }
 

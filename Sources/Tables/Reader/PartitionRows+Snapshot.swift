@@ -1,31 +1,29 @@
-import ClusterBroker
+import RecordText
 import ClusterMetadata
 import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedService
 import KeyedTables
 import LakeColumns
-import LakeService
 import Parquet
-import RecordScanning
 import RowPages
-import ServiceToolkit
 import Spooling
 import Syscalls
 
-/// The rows that were current at an offset. An index or a ``CurrentOffsets`` names their offsets, and only the records
-/// there become rows.
+/// A snapshot: the rows that were current at an offset.
+///
+/// The key index names their offsets if the filter lists whole keys, and otherwise a ``CurrentOffsets`` does. Only the records
+/// at those offsets are decoded. If compaction has removed one of them meanwhile, the snapshot fails.
 extension PartitionRows {
     /// A call works for so long on finding the offsets, and then answers with an empty page.
     private static let sliceMs: Int64 = 2000
 
-    /// Returns nil if the page begins behind the snapshot, or if the topic's old rows serve it best.
-    func currentRows(at snapshot: Offset) throws -> HttpAnswer? {
+    /// Returns nil if the page begins behind the snapshot, or if the index of a topic with `strom.changes` can list its rows.
+    func currentRows(at snapshot: Offset) throws -> ArrowRows? {
         guard from ?? .zero < min(snapshot, end), !keepsChanges || !table.query.filter.isEmpty
         else { return nil }
-        let log: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
+        let log: Range<Offset> = try logRange()
         let start: Offset = try from ?? table.start(of: partition, log: log)
         guard start < min(snapshot, end) else { return nil }
         guard snapshot <= log.upperBound else {
@@ -48,7 +46,7 @@ extension PartitionRows {
                 return try answer { _ in }
             }
             let range: Range<Int64> = first..<min(limit, wanted[wanted.endIndex - 1] + 1)
-            let page: HttpAnswer =
+            let page: ArrowRows =
                 first < log.lowerBound.rawValue
                 ? try storedRows(in: range, of: Set(wanted), log, snapshot)
                 : try rows(at: wanted, in: range, snapshot)
@@ -62,7 +60,7 @@ extension PartitionRows {
         }
     }
 
-    /// Nil while they are not known yet.
+    /// Continues the search for the offsets of the current rows, and returns the next ones; nil while it is unfinished.
     private func currentOffsets(in range: Range<Offset>, _ log: Range<Offset>) throws -> ArraySlice<
         Int64
     >? {
@@ -70,21 +68,23 @@ extension PartitionRows {
             Int64(partition), range.upperBound.rawValue,
             Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.partitions.count),
         ]
-        let user: String = table.call.request.user
-        return try table.keyed.workspace.scans.use(
-            ScanCache.Name(table.topic.id, numbers), for: user
+        return try table.source.scans.use(
+            ScanCache.Name(table.topic.id, numbers), for: table.call.user
         ) {
             (known: inout CurrentOffsets?) in
             let scan: CurrentOffsets =
                 known.flatMap { $0.range.lowerBound <= range.lowerBound ? $0 : nil }
-                ?? CurrentOffsets(of: partition, in: range, for: user, table.keyed.workspace)
+                ?? CurrentOffsets(of: partition, in: range, from: table.source)
             known = scan
             do {
                 let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.sliceMs)
                 guard try scan.proceed(in: table, logStart: log.lowerBound, until: deadline) else {
                     return nil
                 }
-                guard try scan.isChecked || facts().compactedOffset <= range.upperBound.rawValue
+                guard
+                    try scan.isChecked
+                        || table.source.describe(partition).compactedOffset
+                            <= range.upperBound.rawValue
                 else {
                     throw overtaken(range.upperBound)
                 }
@@ -92,23 +92,22 @@ extension PartitionRows {
                 return try scan.offsets(from: range.lowerBound)
             } catch let error as SpoolError {
                 known = nil
-                throw ApiError(
-                    507, "the current rows of \(name) cannot be found: \(error)",
-                    advice: ApiError.roomAdvice)
+                throw TableReadError(
+                    .noRoom, "the current rows of \(name) cannot be found: \(error)")
             }
         }
     }
 
-    private func overtaken(_ snapshot: Offset) -> ApiError {
-        ApiError(
-            410, "compaction may have removed rows that \(name) had at offset \(snapshot)",
+    private func overtaken(_ snapshot: Offset) -> TableReadError {
+        TableReadError(
+            .offsetsLost, "compaction may have removed rows that \(name) had at offset \(snapshot)",
             advice: "Read the topic again. A higher min.compaction.lag.ms gives readers more time.")
     }
 
     private func storedRows(
         in range: Range<Int64>, of wanted: Set<Int64>, _ log: Range<Offset>, _ snapshot: Offset
     )
-        throws -> HttpAnswer
+        throws -> ArrowRows
     {
         guard
             let stored = try table.upsertTable(
@@ -123,7 +122,7 @@ extension PartitionRows {
 
     /// Fetches only around the wanted offsets, which may lie far apart.
     private func rows(at wanted: ArraySlice<Int64>, in range: Range<Int64>, _ snapshot: Offset)
-        throws -> HttpAnswer
+        throws -> ArrowRows
     {
         try answer { page in
             var rest: ArraySlice<Int64> = wanted.prefix { $0 < range.upperBound }
@@ -142,10 +141,7 @@ extension PartitionRows {
                     guard let offset = rest.first else { return false }
                     guard found.offset.rawValue <= offset else { throw overtaken(snapshot) }
                     guard found.offset.rawValue == offset else { return true }
-                    let place: RowPlace = RowPlace(found, in: partition)
-                    if try !page.deletes(record, at: place) {
-                        try page.add(record, at: place, as: .insert, causedBy: place)
-                    }
+                    try page.addCurrent(record, at: RowPlace(found, in: partition))
                     rest.removeFirst()
                     return !page.isFull
                 }

@@ -1,0 +1,238 @@
+import ServiceToolkit
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import KeyedService
+import KeyedTables
+import LakeColumns
+import LakeService
+import SchemaClient
+import SchemaFormats
+import SchemaRegistry
+import SchemaService
+import Security
+import ServiceMessages
+import Spooling
+import Syscalls
+import TableReading
+
+/// Lets a `TableReader` read a topic through the Kafka client of a call, and through this broker's services.
+private final class CallerTableSource: TableSource {
+    let columns: ColumnsCache
+    private let call: ApiCall
+    private let topic: TopicImage
+    private let keyed: KeyedTopics
+
+    init(of topic: TopicImage, for call: ApiCall, _ columns: ColumnsCache) throws {
+        guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
+        self.keyed = keyed
+        self.topic = topic
+        self.call = call
+        self.columns = columns
+    }
+
+    var caller: any TableCaller { call }
+    var masks: [[String]] { call.masks(of: topic.name) }
+    var clusterVersion: Int { Int(call.broker.image.clusterVersion) }
+    var wallTime: Timestamp { call.broker.wallTime }
+    var inputName: String? { call.broker.image.input(of: topic.name)?.name }
+    var plans: PlanPool { keyed.plans }
+    var scans: ScanCache { keyed.workspace.scans }
+    var comparisonBytes: Int { keyed.workspace.comparisonBytes }
+
+    /// The listener between brokers is named only if there is no other.
+    var listeners: [JSON] {
+        let broker: BrokerCore = call.broker
+        let all = Dictionary(
+            grouping: broker.image.brokers.values.sorted { $0.id < $1.id }.flatMap(\.endpoints),
+            by: \.name)
+        return all.sorted { $0.key < $1.key }.filter {
+            all.count == 1 || $0.key != broker.configuration.brokerListenerName
+        }.map { name, endpoints in
+            let security: String? = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"].dropFirst(
+                max(0, Int(endpoints[0].securityProtocol))
+            ).first
+            let brokers: [JSON] = endpoints.map {
+                .object([("host", .string($0.host)), ("port", JSON($0.port))])
+            }
+            return .object([
+                ("name", .string(name)), ("securityProtocol", JSON(security)),
+                ("brokers", .array(brokers)),
+            ])
+        }
+    }
+
+    func newSpool() -> Spool { keyed.workspace.newSpool(for: call.user) }
+
+    func leaders() throws -> any TableLeaders { try TopicLeaders(of: topic.name, by: call.client) }
+
+    func topicID() throws -> Uuid { try call.client.topic(topic.name).topicId }
+
+    func fetch(
+        _ partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
+        reusing spare: SpareFrame?, admits: @escaping (Int) -> Bool
+    ) throws -> FetchedRecords {
+        try call.client.fetch(
+            topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
+            maxBytes: Int32(maxBytes), isolation: .readCommitted, reusing: spare, admits: admits)
+    }
+
+    func suspend(
+        fetching partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
+        resume: @escaping (PendingFetch) throws -> PartitionPage
+    ) throws {
+        guard call.beginPoll() else { return }
+        let posted: PostedRequest<FetchRequest> = try call.client.postFetch(
+            topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
+            maxBytes: Int32(maxBytes), isolation: .readCommitted)
+        throw LongPoll(
+            descriptor: posted.descriptor,
+            deadline: Instant.now().advanced(byMilliseconds: Int64(maxWaitMs) + 1000)
+        ) { [call] in HttpAnswer(try resume { try call.client.finish(posted, admits: $0) }) }
+    }
+
+    func sharedEnd(of partition: Int32, before end: Offset, in version: LogVersion) throws -> Offset
+    {
+        try call.client.restart(from: end, of: version, in: PartitionName(topic.name, partition))
+    }
+
+    private func name(of partition: Int32) -> String { "partition \(partition) of \(topic.name)" }
+
+    func describe(_ partition: Int32) throws -> DescribeTableResponse.Partitions {
+        var request: DescribeTableRequest = DescribeTableRequest()
+        request.topic = topic.name
+        return try call.client.withLeader(of: partition, topic: request.topic) {
+            broker, _ throws(ClientError) in
+            let response: DescribeTableResponse = try broker.ask(request)
+            try call.client.check(response.errorCode, name(of: partition), nil)
+            guard let own = response.partitions.first(where: { $0.index == partition }) else {
+                throw .refused(.notLeaderOrFollower, subject: name(of: partition), message: nil)
+            }
+            return own
+        }
+    }
+
+    func describe(at leader: Int32) throws -> DescribeTableResponse {
+        var request: DescribeTableRequest = DescribeTableRequest()
+        request.topic = topic.name
+        let response: DescribeTableResponse = try call.client.ask(request, of: .broker(leader))
+        try call.client.check(response.errorCode, "topic \(topic.name)", nil)
+        return response
+    }
+
+    func ask(_ request: LookUpKeysRequest, in partition: Int32) throws -> LookUpKeysResponse {
+        try call.client.withLeader(
+            of: partition, topic: request.topic
+        ) { broker, _ throws(ClientError) in
+            let response: LookUpKeysResponse = try broker.ask(request)
+            if response.errorCode == ErrorCode.notLeaderOrFollower.rawValue {
+                try call.client.check(response.errorCode, name(of: partition), nil)
+            }
+            return response
+        }
+    }
+
+    func askLeaders(_ request: LookUpKeysRequest, partitioner: KeyPartitioner?) throws
+        -> [LookUpKeysResponse]
+    {
+        try KeyCalls.ask(request, for: call, partitioner: partitioner)
+    }
+
+    func snapshot(of table: LakeTable) throws -> (any LakeSnapshot)? {
+        try call.broker.service(LakeService.self)?.snapshot(of: table, on: call.broker)
+    }
+
+    func registry() throws -> (schemas: RecordSchemas, revision: Int) {
+        (try currentSchemas(), call.broker.service(RegistryService.self)?.revision ?? 0)
+    }
+
+    private func currentSchemas() throws -> RecordSchemas {
+        if let known = call.broker.service(RegistryService.self)?.currentSchemas(on: call.broker) {
+            return known
+        }
+        try call.requireThread()
+        guard
+            case .success(let registry)? = call.answerOfRegistry({ $0.schemas(on: call.broker, $1) }
+            )
+        else {
+            throw ApiError(
+                503, "the schema registry is not available",
+                advice: "GET /api/v1/cluster shows what is wrong.")
+        }
+        return registry
+    }
+
+    func connect(
+        _ supplier: SubjectSupplier, for part: RecordPart, to registry: RecordSchemas, mapping: Int
+    ) {
+        supplier.use(registry, for: part, of: topic, mapping: mapping, on: call.broker)
+    }
+
+    func lineages(ofSchemas ids: [Int32], _ schemas: PartSchemas) throws -> [[CompiledSchema]]? {
+        let masked: MaskedSchemas = MaskedSchemas(of: topic.name, call)
+        var all: [[CompiledSchema]] = []
+        for id in ids {
+            guard let own = try masked.lineages(of: .id(id), schemas) else { return nil }
+            all += own
+        }
+        return all
+    }
+
+    /// The caller, whose rights an examination of all keys may need.
+    private var reader: KeyWatch.Reader { (call.request.principal, call.request.address) }
+
+    func note(_ notes: KeyNotes) { keyed.watch.take(notes, of: topic.id) }
+
+    func warningOfKeys(recounts: Bool) -> String? {
+        keyed.watch.warning(of: topic, on: call.broker, for: reader, recounts: recounts)
+    }
+
+    func keyForms(needsCensus: Bool, sample: () throws -> Void) throws -> (
+        forms: KeyForms, isComplete: Bool
+    ) {
+        try keyed.watch.forms(
+            of: topic, on: call.broker, for: reader, isNeeded: needsCensus, sample: sample)
+    }
+}
+
+extension TableReader {
+    /// Opens the topic that a call names; READ on the topic suffices, as it does for its lake table.
+    init(for call: ApiCall, _ cache: ColumnsCache) throws {
+        let name: String = call.parameters[0]
+        try call.requireRead(of: name)
+        let given: QueryParameters = call.query
+        let query: RowQuery = try RowQuery(
+            columns: given.text("columns"), filter: given.text("filter"),
+            badRecords: given.choice("badRecords", of: RowQuery.BadRecords.allCases, \.rawValue),
+            twins: given.text("twins"))
+        let image: MetadataImage = call.broker.image
+        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
+        let overrides: [String: String] = image.overrides(of: .topic(name))
+        let settings: TableConfiguration = cache.settings(of: topic.id, overrides)
+        let lakeTable: LakeTable? = image.lakeTables[topic: topic.id].flatMap {
+            $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
+        }
+        try self.init(
+            of: (
+                topic, overrides, call.broker.configuration(of: topic), settings,
+                ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset
+            ), query, topicID: given.text("topicId"), readsPartition: call.parameters.count > 1,
+            from: CallerTableSource(of: topic, for: call, cache))
+    }
+}
+
+extension ApiCall: TableCaller {
+    var user: String { request.user }
+}
+
+extension TopicLeaders: TableLeaders {
+    package func require(_ partition: Int32) throws { try check(partition) }
+}
+
+extension TableSnapshot: LakeSnapshot {}

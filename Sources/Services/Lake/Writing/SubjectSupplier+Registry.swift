@@ -1,0 +1,23 @@
+package import ClusterBroker
+package import ClusterMetadata
+import Configuration
+package import KeyedTables
+import SchemaClient
+package import SchemaFormats
+package import SchemaRegistry
+
+extension SubjectSupplier {
+    /// Takes the registry, after it has caught up; only tables of mapping 2 follow a subject name strategy.
+    package func use(
+        _ registry: RecordSchemas, for part: RecordPart, of topic: TopicImage, mapping: Int,
+        on broker: BrokerCore
+    ) {
+        let settings = broker.configuration(of: topic).validation
+        let wanted = part == .key ? settings.keyStrategy : settings.valueStrategy
+        let strategy = mapping > 1 && TableSchemas.follows(wanted, on: broker) ? wanted : .topicName
+        schemas = .success(
+            PartSchemas(
+                part, of: broker.image.mergedTable(of: topic.name) ?? topic.name, strategy,
+                registry.catalog))
+    }
+}

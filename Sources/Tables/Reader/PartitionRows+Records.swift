@@ -1,0 +1,108 @@
+import ClusterMetadata
+import Configuration
+import Fields
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import KeyedTables
+import LakeColumns
+import Parquet
+import RecordText
+import RowPages
+import SchemaFormats
+import Syscalls
+
+/// A row for each record, from the log or, below the log's start, from the lake table.
+extension PartitionRows {
+    /// Tries the log first, and the lake only if that fails, because retention can move the log's start at any time.
+    func records() throws -> ArrowRows {
+        let start: Offset =
+            try from ?? table.start(of: partition, log: logRange())
+        let range: Range<Offset> = start..<max(start, end)
+        if origin == nil, request.snapshot == nil, table.hasOrigins {
+            let log: Range<Offset> = try logRange()
+            // Only a reader who has seen nothing yet can begin with the rows of the upsert table.
+            let last: Offset = min(end, log.upperBound)
+            origin = ReadOrigin(
+                compactedEnd: Offset(
+                    rawValue: try table.source.describe(partition).compactedOffset),
+                log: (start == .zero ? min(log.lowerBound, last) : .zero)..<last)
+        }
+        do {
+            let count: Int = Int(
+                min(
+                    range.upperBound.rawValue - start.rawValue,
+                    Int64(Self.fetchBytes / Self.recordBytes)))
+            let spare: SpareFrame =
+                table.source.plans.take(of: table.topic.id) { _ in true } ?? SpareFrame()
+            let fetched: FetchedRecords = try fetch(
+                from: start, maxBytes: max(1, count * Self.recordBytes), reusing: spare)
+            let page: ArrowRows = try rows(of: fetched, in: range)
+            spare.keep(fetched)
+            table.source.plans.keep(spare, of: table.topic.id, byteCount: spare.byteCount)
+            return page
+        } catch ClientError.refused(.offsetOutOfRange, _, _) {
+            let log: Range<Offset> = try logRange()
+            guard start < log.lowerBound else { throw gone("ends before offset \(start)") }
+            return try storedRows(
+                in: start.rawValue..<min(range.upperBound, log.lowerBound).rawValue,
+                before: log.lowerBound)
+        }
+    }
+
+    private func rows(of fetched: borrowing FetchedRecords, in range: Range<Offset>) throws
+        -> ArrowRows
+    {
+        try table.loadColumns()
+        if !fetched.isEmpty { try checkDeletes(before: fetched, from: range.lowerBound) }
+        return try answer { next = try table.add(fetched, in: range, of: partition, to: $0) }
+    }
+
+    /// Reads what only the lake table still has.
+    private func storedRows(in range: Range<Int64>, before logStart: Offset) throws -> ArrowRows {
+        let lost: TableReadError = table.gone(
+            partition, lacks: Offset(rawValue: range.lowerBound), logStart: logStart)
+        guard !table.isKeyed else {
+            // A reader who has had records of the log would miss the deletes that the table has applied since.
+            guard let log = origin?.log, range.lowerBound < log.lowerBound.rawValue,
+                let stored = try table.upsertTable(
+                    of: partition, below: log.lowerBound, before: log.upperBound)
+            else { throw lost }
+            return try rows(of: stored, in: range.clamped(to: 0..<log.lowerBound.rawValue))
+        }
+        guard let stored = try table.snapshot(),
+            let offsets = try stored.offsets(of: partition, since: .min),
+            offsets ~= range.lowerBound
+        else { throw lost }
+        // Files may have been written under other settings, with other names for masked fields.
+        guard table.masks.isEmpty else {
+            throw TableReadError(
+                .masked,
+                "strom.api.masked.fields applies to \(name), so it is read only from its log, which begins at \(logStart)"
+            )
+        }
+        return try rows(of: stored, in: range.clamped(to: offsets))
+    }
+
+    /// Answers with the first rows of a range of the lake table.
+    func rows(
+        of stored: any LakeSnapshot, in range: Range<Int64>,
+        only isWanted: (Int64) -> Bool = { _ in true }
+    )
+        throws -> ArrowRows
+    {
+        try table.loadColumns(likeSnapshot: true)
+        return try answer { page in
+            try table.addStored(to: page, from: stored) { rows in
+                let found = try stored.read(
+                    range, of: partition, maxBytes: RowPage.usualBytes, only: isWanted, into: &rows)
+                if stored.hasLostOffsets, Set(found.offsets).count < found.next - range.lowerBound {
+                    throw gone(
+                        "may lack records before offset \(found.next), because some were deleted before its table had them"
+                    )
+                }
+                next = Offset(rawValue: found.next)
+            }
+        }
+    }
+}

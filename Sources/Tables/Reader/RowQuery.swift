@@ -1,0 +1,34 @@
+import Security
+import Filtering
+import RowPages
+
+/// The columns and rows that a request asks for, checked as far as that is possible without the table.
+package struct RowQuery: Equatable {
+    /// What happens to a record that cannot be decoded.
+    package enum BadRecords: String, CaseIterable {
+        case fail, skip, keep
+    }
+
+    /// Nil for the usual columns.
+    let columns: [ColumnName]?
+    @ExactName var filter: String
+    let badRecords: BadRecords?
+    /// The columns of the value for which the caller takes the key's fields of the same names.
+    let twins: Set<ColumnName>
+
+    static let repetition: TableReadError = TableReadError(
+        .invalidRequest, "a column is named twice")
+
+    /// `columns` and `twins` are lists of names, separated by commas.
+    package init(
+        columns names: String? = nil, filter text: String? = nil, badRecords: BadRecords? = nil,
+        twins: String? = nil
+    ) throws {
+        columns = names.map(ColumnName.list)
+        guard Set(columns ?? []).count == columns?.count ?? 0 else { throw Self.repetition }
+        _filter = ExactName(text ?? "")
+        self.badRecords = badRecords
+        self.twins = Set(ColumnName.list(twins ?? ""))
+        do { _ = try FilterReader(filter) } catch { throw TableReadError(inFilter: error) }
+    }
+}

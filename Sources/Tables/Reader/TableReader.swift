@@ -1,0 +1,51 @@
+package import Encoding
+
+/// Reads a topic as a table of typed rows, for one request of one caller.
+///
+/// The rows come from the topic's log, from its key index, or from its lake table, all through a ``TableSource``.
+/// ``CurrentOffsets`` states which row of a key is current. A reader refuses a request with a ``TableReadError``, and
+/// passes on the errors of its source. Only one thread at a time may use it.
+package struct TableReader {
+    private let table: OpenTable
+
+    /// Opens a topic; `topicID`, from its description, makes sure that it is still the topic that was described.
+    ///
+    /// With `readsPartition`, an id from before a rescaling is refused too, since its owner would miss the new partitions.
+    package init(
+        of topic: TableTopic, _ query: RowQuery, topicID: String? = nil,
+        readsPartition: Bool = false, from source: any TableSource
+    ) throws {
+        table = OpenTable(topic, query, source)
+        if let topicID { try table.require(planID: topicID, readsPartition: readsPartition) }
+    }
+
+    /// Returns the table's columns, key, offsets and size; with `time`, also the first offsets at or after it.
+    package func describe(at time: Int64? = nil, withStatistics: Bool = false) throws -> JSON {
+        try TableDescription(table, at: time, withStatistics: withStatistics).json()
+    }
+
+    /// Returns one page of a partition's records, of its changes, or of the rows that were current at an offset.
+    package func read(_ request: PageRequest) throws -> PartitionPage {
+        try PartitionRows(table, request).page()
+    }
+
+    /// Returns the current rows of some keys, or of some values of an indexed column.
+    package func lookUp(_ question: KeyQuestion) throws -> ArrowRows {
+        try RowLookup(table, question).answer()
+    }
+
+    /// Returns the bytes and the partition with which a writer replaces the row of each key.
+    package func locate(_ question: KeyQuestion) throws -> JSON {
+        try KeyPlacer(table, question).json()
+    }
+}
+
+/// The rows of an answer.
+package struct ArrowRows {
+    /// An Arrow IPC stream.
+    package let bytes: [UInt8]
+    /// How many records were left out because they cannot be decoded.
+    package let skippedCount: Int
+    /// Why the rows may be incomplete or out of date.
+    package let warning: String?
+}
