@@ -1,3 +1,4 @@
+import ServiceMessages
 import ClusterMetadata
 import Configuration
 import Fields
@@ -68,7 +69,17 @@ extension PartitionRows {
                 let stored = try table.upsertTable(
                     of: partition, below: log.lowerBound, before: log.upperBound)
             else { throw lost }
-            return try rows(of: stored, in: range.clamped(to: 0..<log.lowerBound.rawValue))
+            let older: Range<Int64> = range.clamped(to: 0..<log.lowerBound.rawValue)
+            guard table.topic.placement(of: partition) != nil else {
+                return try rows(of: stored, in: older)
+            }
+            // Only their keys tell which rows a rescaling has moved away.
+            try table.loadColumns()
+            var own: Set<Int64> = []
+            let end: Int64 = try table.readKeys(
+                of: stored, older, in: partition, by: TopicKeys(table.supplier(of: .key))
+            ) { row, _ in own.insert(row.offset) }
+            return try rows(of: stored, in: older.lowerBound..<end, only: own.contains)
         }
         guard let stored = try table.snapshot(),
             let offsets = try stored.offsets(of: partition, since: .min),
