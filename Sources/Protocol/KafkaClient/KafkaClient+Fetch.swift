@@ -181,15 +181,17 @@ package struct FetchedRecords: ~Copyable {
         frame = answer.intoFrame()
     }
 
-    /// The batches of one partition in the answer to a ShareFetch.
-    package init(copying batches: RawSpan, of topic: String, _ partition: Int32) {
+    /// Batches that no Fetch has brought, such as those of one partition in the answer to a ShareFetch.
+    package init(
+        copying batches: RawSpan, of topic: String, _ partition: Int32, from offset: Offset = .zero
+    ) {
         var copy = ByteBuffer(capacity: batches.byteCount)
         copy.append(batches)
         frame = copy
         self.topic = topic
         self.partition = partition
         range = 0..<batches.byteCount
-        offset = .zero
+        self.offset = offset
         aborted = []
         isolation = .readUncommitted
         isUnstable = false
