@@ -1,5 +1,4 @@
-package import Bytes
-package import Configuration
+import Bytes
 import Encoding
 import KafkaProtocol
 import LakeColumns
@@ -35,7 +34,6 @@ package final class ColumnsCache: Sendable {
 
     struct Entry {
         let origin: Origin
-        let settings: TableConfiguration
         let columns: TableColumns
         let learned: Learned
     }
@@ -47,12 +45,6 @@ package final class ColumnsCache: Sendable {
     package init() {}
 
     func entry(of topic: Uuid) -> Entry? { entries.withLock { $0[topic]?.entry } }
-
-    /// Parses a topic's settings, unless its entry has them.
-    package func settings(of topic: Uuid, _ overrides: [String: String]) -> TableConfiguration {
-        entry(of: topic).flatMap { $0.origin.settings == overrides ? $0.settings : nil }
-            ?? TableConfiguration(assuming: overrides)
-    }
 
     /// Makes room by dropping arbitrary others, because readers of many topics take turns.
     func keep(_ entry: Entry, of topic: Uuid) {

@@ -33,7 +33,7 @@ final class OpenTable {
     /// The warning that the rows of the answer will carry.
     var warning: String?
     let lakeTable: LakeTable?
-    private let settings: TableConfiguration
+    private var settings: TableConfiguration { configuration.definition.rows }
     private let metadataOffset: Offset
     private var origin: ColumnsCache.Origin?
     private var loadedSnapshot: (any LakeSnapshot)?
@@ -47,7 +47,7 @@ final class OpenTable {
     static let columnBytes: Int = 2048
 
     init(_ known: TableTopic, _ query: RowQuery, _ source: any TableSource) {
-        (topic, overrides, configuration, settings, modes, lakeTable, metadataOffset) = known
+        (topic, overrides, configuration, modes, lakeTable, metadataOffset) = known
         isKeyed = configuration.isKeyed
         let call: any TableCaller = source.caller
         plan = TablePlan(nil, query)
@@ -68,7 +68,8 @@ final class OpenTable {
         guard count <= topic.partitions.count else { throw rescaling }
         guard topic.isRescaled, count < topic.partitions.count, readsPartition else { return }
         throw TableReadError(
-            .topicChanged, "topic \(topic.name) was rescaled to \(topic.partitions.count) partitions",
+            .topicChanged,
+            "topic \(topic.name) was rescaled to \(topic.partitions.count) partitions",
             advice:
                 "Read it again. A reader that knows `rescalings` in the table's description goes on in the new partitions."
         )
@@ -187,7 +188,7 @@ final class OpenTable {
         guard let origin else { return }
         source.columns.keep(
             ColumnsCache.Entry(
-                origin: origin, settings: settings, columns: columns, learned: learned),
+                origin: origin, columns: columns, learned: learned),
             of: topic.id)
     }
 

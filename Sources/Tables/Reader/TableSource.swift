@@ -18,7 +18,7 @@ package import Syscalls
 /// A topic as one version of the cluster's metadata has it.
 package typealias TableTopic = (
     image: TopicImage, overrides: [String: String], configuration: TopicConfiguration,
-    settings: TableConfiguration, modes: ColumnModes, lakeTable: LakeTable?, metadataOffset: Offset
+    modes: ColumnModes, lakeTable: LakeTable?, metadataOffset: Offset
 )
 
 /// Everything that a ``TableReader`` reads of one topic, under the rights and quotas of its caller.

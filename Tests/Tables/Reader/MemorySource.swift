@@ -53,7 +53,7 @@ final class MemorySource: TableSource, TableCaller {
         return try TableReader(
             of: (
                 topic.image, topic.overrides, topic.configuration,
-                columns.settings(of: topic.id, topic.overrides), Self.modes,
+                Self.modes,
                 LakeTable(id: topic.id, of: topic.id, called: "t", pointer),
                 Offset(rawValue: Int64(topic.lake.count + topic.partitions.count))
             ), RowQuery(columns: "__offset"), topicID: topicID, readsPartition: true, from: self)

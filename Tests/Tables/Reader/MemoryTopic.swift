@@ -48,9 +48,9 @@ final class MemoryTopic {
 
     var image: TopicImage {
         var image = TopicImage(name: "t", id: id)
-        image.scaling = scaling
+        image.definition.state.scaling = scaling
         for _ in partitions {
-            image.partitions.append(
+            image.allPartitions.append(
                 PartitionImage(
                     replicas: [1], isr: [1], leader: 1, leaderEpoch: .none, partitionEpoch: 0,
                     directories: []))

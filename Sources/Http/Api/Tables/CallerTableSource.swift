@@ -214,13 +214,13 @@ extension TableReader {
         let image: MetadataImage = call.broker.image
         guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         let overrides: [String: String] = image.overrides(of: .topic(name))
-        let settings: TableConfiguration = cache.settings(of: topic.id, overrides)
+        let settings: TableConfiguration = topic.definition.rows
         let lakeTable: LakeTable? = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
         }
         try self.init(
             of: (
-                topic, overrides, call.broker.configuration(of: topic), settings,
+                topic, overrides, call.broker.configuration(of: topic),
                 ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset
             ), query, topicID: given.text("topicId"), readsPartition: call.parameters.count > 1,
             from: CallerTableSource(of: topic, for: call, cache))

@@ -29,7 +29,9 @@ package enum RecordLoss: Hashable, Comparable {
             $0.isCompacted ? $0.deleteRetentionMs : nil
         }
         let tier = lowered { !$0.remoteStorageEnable && $0.remoteLogDeleteOnDisable ? 0 : nil }
-        let rows = lowered { $0.table?.isMaintained == true ? $0.table?.retentionMs : nil }
+        let rows = lowered {
+            $0.definition.lake?.isMaintained == true ? $0.definition.lake?.retentionMs : nil
+        }
         let found: [RecordLoss?] = [
             time.map(Self.time), size.map(Self.size), (replaced ?? tombstones).map(Self.compaction),
             tier.map { _ in .tier }, rows.map(Self.table),
