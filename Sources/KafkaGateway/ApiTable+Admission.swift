@@ -37,7 +37,7 @@ extension LoopContext {
         guard let login = connection.login else { return true }
         guard login.allows(api, now: now) else {
             if !login.hasSession {
-                warn(of: connection, "a client sent a request without a login", "\(api)")
+                warn(of: connection, "a client sent a request without authentication", "\(api)")
             }
             return false
         }

@@ -229,7 +229,7 @@ def test_an_address_that_tries_passwords_learns_nothing_and_keeps_nobody_out():
         until(lambda: len(wait(guesses, 0)) == 6, "six guesses get no place")
         assert status_of(begin(broker, "GET /subjects", basic("ann:a:b"), "127.0.0.2")) == 503
         assert ask(broker, headers=basic("root:root-secret"))[0] == 200
-        assert broker.says("too many logins wait")
+        assert broker.says("too many authentications wait")
 
 
 def test_a_refused_request_is_not_asked_for_its_body(enter):

@@ -20,7 +20,7 @@ def test_a_login_opens_every_page_until_the_logout(site, tab):
     Shop(site, 24)
     tab.page.goto(f"{site.url}/console/#/topics/orders")
     tab.log_in("admin", "wrong")
-    tab.sees("The login was refused")
+    tab.sees("The credentials were refused")
     assert not (found := tab.violations()), found
     tab.log_in("admin")
     expect(tab.page).to_have_title("orders · Strom")

@@ -63,7 +63,7 @@ def test_the_chosen_theme_stays(site, tab):
 
 def test_a_topic_says_what_it_is_and_how_to_query_it(site, tab):
     tab.open("topics")
-    tab.submit("Create topic", {"Name": "all-kinds", "Storage": "diskless.enable", "Table": "iceberg", "Look-ups": "key"}, "Create")
+    tab.submit("Create topic", {"Name": "all-kinds", "Storage": "diskless.enable", "Lake table": "iceberg", "Lookups": "key"}, "Create")
     site.create("defined", ["tea"], configs={"strom.table.definition": "{}"})
     for topic, kinds in ("all-kinds", ["diskless", "table", "indexed"]), ("defined", ["made by Flink"]):
         for route in f"topics?q={topic}", f"topics/{topic}/query":

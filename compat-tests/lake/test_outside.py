@@ -415,7 +415,7 @@ def test_a_topic_that_is_created_again_has_the_same_name_in_both_catalogs(gate, 
     for told, value in ((new, "new"), (old, "old")):
         name = f"strom.{told['table']}"
         assert told["outsideName"] == name and values_in(outside(gate).load_table(name)) == values_in(catalog(broker).load_table(name)) == [value]
-    assert f"as_in_glue_again is {kept['outsideName']} in the outside catalog" in strom(broker, "lake", "status").stdout
+    assert f"as_in_glue_again is {kept['outsideName']} in the external catalog" in strom(broker, "lake", "status").stdout
     strom(broker, "config", "delete", "--topic", "again", "strom.lake")
     strom(broker, "lake", "drop", "again")
     strom(broker, "topic", "delete", "again")
@@ -517,7 +517,7 @@ def test_wrong_settings_are_named_without_their_secrets(gate):
     url, store, signed = f"strom.lake.catalog={gate.url}", gate.catalog.settings, "strom.lake.catalog.sigv4=glue:eu-central-1"
     bucket = ["strom.lake.store=s3://tables", f"strom.tier.endpoint=http://127.0.0.1:{gate.server_port}"]
     for settings, words in [
-        ([url], "needs strom.lake.store"), ([*store, url.replace("//", "//a:b@")], "without a login"),
+        ([url], "needs strom.lake.store"), ([*store, url.replace("//", "//a:b@")], "without credentials"),
         ([*store, url, "strom.lake.catalog.credential=wrong-secret"], "must be ID:SECRET"),
         ([*store, "strom.lake.catalog.token=wrong-secret"], "has no effect without"), ([store[0] + "/a#b"], "without ? and #"),
         ([*store, url, f"strom.lake.catalog.token.url={gate.url}"], "needs strom.lake.catalog.credential"),

@@ -12,7 +12,7 @@ def test_into_an_open_cluster():
     """Both commands say that the new cluster has no authorizer and no login."""
     with protected_source() as source, Broker() as target:
         said = mirror(source, target, "--until-caught-up", user="admin")
-        assert "ACLs are not copied" in said.stderr and "with a login" in said.stderr, said
+        assert "ACLs are not copied" in said.stderr and "with authentication" in said.stderr, said
         gaps = json.loads(mirror(source, target, "finish", "--json", user="admin").stdout)["missingProtections"]
         assert len(gaps) == 2 and "no authorizer" in gaps[0], gaps
 

@@ -39,7 +39,7 @@ def test_the_login_of_the_settings_counts_only_between_nodes() -> None:
         expect(remove(admin, "alice")["ErrorCode"], NONE)
         with at(inside) as stranger:
             assert is_closed_by(lambda: stranger.call("Metadata", 1))
-        assert broker.says("a client sent a request without a login", 60)
+        assert broker.says("a client sent a request without authentication", 60)
 
 
 def test_a_listener_for_clients_does_not_serve_the_controller() -> None:

@@ -87,7 +87,7 @@ def test_the_doctor_names_a_wrong_or_missing_login():
             assert finding in done.stdout and done.returncode == (password != "alice-secret"), done
     with Broker(["listeners=SASL_PLAINTEXT://127.0.0.1:0"]) as broker:
         found = run("doctor", broker.bootstrap).stdout
-        assert "failed   login: the listener requires a login by SCRAM" in found and "addresses" not in found, found
+        assert "failed   login: the listener requires authentication by SCRAM" in found and "addresses" not in found, found
         path = pathlib.Path(broker.home, "client.properties")
         path.write_text("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.username=a\nsasl.password=b\n")
         found = run("doctor", broker.bootstrap, "--command-config", path).stdout

@@ -101,7 +101,8 @@ extension BrokerLog {
         guard error != .clusterAuthorizationFailed else {
             return log.error(
                 "the controller does not take this node for a broker; add the principal with which it connects "
-                    + "to super.users on all nodes (User:ANONYMOUS if the listener has no login)")
+                    + "to super.users on all nodes (User:ANONYMOUS if the listener has no authentication)"
+            )
         }
         log.error(
             "the controller rejects this broker; it tries again", ["error": "\(error)"])

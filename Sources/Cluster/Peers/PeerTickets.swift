@@ -32,7 +32,7 @@ final class PeerTickets {
             return done(.failure(failure.error))
         }
         guard waiting.count < Self.maxThreads else {
-            return done(.failure(KerberosError("too many logins wait for the KDC")))
+            return done(.failure(KerberosError("too many authentications wait for the KDC")))
         }
         lastID += 1
         waiting.append((lastID, host, done))

@@ -212,7 +212,9 @@ package final class HttpExchange: Sendable {
                 follow(decided)
                 wake()
             }
-            if !hasSlot { finish(with: shortage("too many logins wait to be checked; try again")) }
+            if !hasSlot {
+                finish(with: shortage("too many authentications wait to be checked; try again"))
+            }
         }
     }
 

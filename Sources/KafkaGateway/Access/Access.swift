@@ -70,7 +70,7 @@ package struct Access {
         -> ErrorCode?
     {
         guard let right = rights.first(where: { $0.type == type }) else {
-            preconditionFailure("the row of \(api) names no right on \(type)")
+            preconditionFailure("the row of \(api) names no permission on \(type)")
         }
         return allows(right, name) ? nil : type.refusal
     }

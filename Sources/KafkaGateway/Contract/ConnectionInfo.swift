@@ -17,7 +17,7 @@ package final class ConnectionInfo {
     package let publishedPort: UInt16?
     /// Whether the listener is one of `controller.listener.names`.
     package let isForControllers: Bool
-    /// How far the client has logged in; nil if the listener requires no login.
+    /// How far the client has logged in; nil if the listener requires no authentication.
     package let login: SaslLogin?
     /// Who makes the requests of this connection.
     package var principal: Principal {

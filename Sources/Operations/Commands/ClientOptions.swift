@@ -25,7 +25,7 @@ package final class ClientOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The profile with the brokers, the login and the registry; see `strom profile`.",
+            "The profile with the brokers, the credentials and the registry; see `strom profile`.",
             valueName: "name"))
     var profile: String?
 

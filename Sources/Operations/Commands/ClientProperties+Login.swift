@@ -26,7 +26,7 @@ extension ClientProperties {
         return (ClientLogin(token: "", extensions: source.extensions), ClientTokens(source))
     }
 
-    /// How to log in, in the properties of Kafka or librdkafka; nil if the listener requires no login.
+    /// How to log in, in the properties of Kafka or librdkafka; nil if the listener requires no authentication.
     func login() throws(Failure) -> ClientLogin? {
         guard self["security.protocol"]?.uppercased().hasPrefix("SASL_") ?? false else {
             return nil

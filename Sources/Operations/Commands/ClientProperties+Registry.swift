@@ -23,7 +23,7 @@ extension ClientProperties {
         where (login != nil || address.hasLogin) && ResourceAddress(address.url)?.isPrivate == false
         {
             Notice.print(
-                "the login for \(address.url) is sent without encryption; use https:// if the registry has it"
+                "the credentials for \(address.url) are sent without encryption; use https:// if the registry has it"
             )
         }
         return try RegistryConnection(

@@ -98,7 +98,8 @@ package struct ClusterChoice {
         guard own.isGiven(servers), own[servers] != brokers else { return }
         throw Failure(
             "the properties of the command name other brokers than profile \(profile.name)",
-            advice: "Leave out --profile, or say with --bootstrap where its login may be sent.",
+            advice:
+                "Leave out --profile, or say with --bootstrap where its credentials may be sent.",
             exitCode: ExitStatus.usage)
     }
 

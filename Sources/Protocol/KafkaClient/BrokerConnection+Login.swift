@@ -86,7 +86,7 @@ extension BrokerConnection {
                     + answer.mechanisms.joined(separator: ", "))
         case .illegalSaslState:
             throw .loginFailed(
-                address: address.description, reason: "the listener requires no login")
+                address: address.description, reason: "the listener requires no authentication")
         case let code:
             throw .loginFailed(address: address.description, reason: "\(code)")
         }

@@ -9,7 +9,7 @@ package enum ClientError: Error, Equatable, Sendable {
     case notReachable(address: String, reason: String)
     /// The broker rejected the login, or could not prove its own identity.
     case loginFailed(address: String, reason: String)
-    /// The listener requires a login by one of these mechanisms, and the client has none.
+    /// The listener requires authentication by one of these mechanisms, and the client has none.
     case loginRequired(address: String, mechanisms: [String], usesTLS: Bool)
     /// The two sides do not agree on an encrypted connection.
     case notSecure(address: String, reason: String, TLSFailure.Advice?)
@@ -45,7 +45,7 @@ package enum ClientError: Error, Equatable, Sendable {
         case .notReachable(let address, let reason): "cannot connect to \(address): \(reason)"
         case .loginFailed(let address, let reason): "cannot log in to \(address): \(reason)"
         case .loginRequired(let address, let mechanisms, _):
-            "the listener requires a login by \(mechanisms.joined(separator: ", ")) at \(address)"
+            "the listener requires authentication by \(mechanisms.joined(separator: ", ")) at \(address)"
         case .notSecure(let address, let reason, _): "cannot connect to \(address): \(reason)"
         case .connectionLost(let address, let reason):
             "the connection to \(address) was lost: \(reason)"

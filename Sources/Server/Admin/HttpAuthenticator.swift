@@ -65,7 +65,7 @@ final class HttpAuthenticator: Sendable {
         guard !rules.isRequired, !address.isLoopback else { return }
         log.warning(
             "everybody who can connect can use the services of strom.admin.services, because no listener "
-                + "for Kafka's clients requires a login", ["address": bound])
+                + "for Kafka's clients requires authentication", ["address": bound])
     }
 
     /// Decides on a request by its headers, before the body is read.
@@ -172,7 +172,7 @@ final class HttpAuthenticator: Sendable {
     }
 
     private static let unknown = Admission.refused(
-        status: 401, reason: "the login is missing or wrong")
+        status: 401, reason: "the credentials are missing or wrong")
 
     private func known(_ key: [UInt8], to policy: Policy) -> LoginCache.Login? {
         policy.cache.login(key, now: .now()) { broker.image.credential(of: $0, $1) }

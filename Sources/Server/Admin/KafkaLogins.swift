@@ -34,7 +34,7 @@ struct KafkaLogins: Sendable {
         _ authorization: String, _ certificates: [UInt8], by methods: [LoginRules.Method]
     ) throws(SaslRefusal) -> LoginCache.Login {
         let usesHeader = !authorization.isEmpty && methods.contains { $0.sasl != nil }
-        var refusal = SaslRefusal("the login is missing")
+        var refusal = SaslRefusal("the credentials are missing")
         for way in methods where (way.sasl != nil) == usesHeader {
             do throws(SaslRefusal) {
                 let owner = way.needsCertificate ? try owner(of: certificates, way.listener) : nil

@@ -92,7 +92,8 @@ final class SingleSignOn: Sendable {
             return true
         }
         guard isAdmitted else {
-            return reply.send(Self.refusal(503, "too many logins wait for the identity provider"))
+            return reply.send(
+                Self.refusal(503, "too many authentications wait for the identity provider"))
         }
         queue.add { [self] in
             defer { waiting.withLock { $0 -= 1 } }

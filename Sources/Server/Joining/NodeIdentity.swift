@@ -42,7 +42,7 @@ package enum NodeIdentity {
         switch error {
         case .refused(.clusterAuthorizationFailed, _, _):
             "Add the principal with which this node connects to super.users on all nodes: "
-                + "User:ANONYMOUS if the listener has no login."
+                + "User:ANONYMOUS if the listener has no authentication."
         case .refused(.invalidConfig, _, _): "Then start this node again."
         case .loginFailed, .loginRequired:
             "Check sasl.mechanism.inter.broker.protocol, and the user and password in the "

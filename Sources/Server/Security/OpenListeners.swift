@@ -14,7 +14,7 @@ enum OpenListeners {
         if hasOpenMetrics(configuration) {
             log.warning(
                 "everybody who can connect to strom.admin.listener can read the names of topics and "
-                    + "groups in /metrics; strom.admin.users requires a login")
+                    + "groups in /metrics; strom.admin.users requires authentication")
         }
         let open = configuration.listeners.first { !$0.isLoopback && $0.security == .plaintext }
         guard let open else { return }
@@ -59,7 +59,7 @@ enum OpenListeners {
         return configuration.controllerListeners.filter { !$0.isLoopback }.compactMap { listener in
             let lack: String
             if isProtected, !identifies(listener, configuration) {
-                lack = "asks for no login and no certificate"
+                lack = "asks for no credentials and no certificate"
             } else if isEncrypted, !listener.security.usesTLS {
                 lack = "is not encrypted"
             } else {

@@ -56,7 +56,8 @@ struct SecurityChanges: Sendable {
             }
             if let problem = wanted.kerberosLockout(at: name, after: started) { return problem }
             if old?.own != nil, new?.own == nil {
-                return "this node would have no login for the listener \(name) of the other nodes: "
+                return
+                    "this node would have no credentials for the listener \(name) of the other nodes: "
                     + "its sasl.jaas.config needs the options username and password"
             }
         }

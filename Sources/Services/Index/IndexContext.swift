@@ -38,7 +38,7 @@ final class IndexContext: Sendable {
         let hasChanged: Bool = alerts.set(
             .failingIndex, subject: subject, problem: problem,
             advice:
-                "Look-ups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on.",
+                "Lookups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on.",
             log: log, isError: true)
         if hasChanged, problem == nil { log.info("an index no longer fails", ["of": subject]) }
     }

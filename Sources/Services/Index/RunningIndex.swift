@@ -99,7 +99,7 @@ final class RunningIndex: Sendable {
         guard hasRoom else {
             var refusal = LookUpKeysResponse()
             refusal.errorCode = ErrorCode.requestTimedOut.rawValue
-            refusal.errorMessage = "too many look-ups wait"
+            refusal.errorMessage = "too many lookups wait"
             return done(refusal)
         }
         let time = readers.next(request.waitMs)

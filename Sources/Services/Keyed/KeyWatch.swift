@@ -109,7 +109,7 @@ package final class KeyWatch: Sendable {
         }
         guard known.isInDoubt(configuration) else { return nil }
         return
-            "the keys of topic \(topic.name) are spelled or partitioned in several ways, so a key may have several rows; "
+            "the keys of topic \(topic.name) are encoded or partitioned in several ways, so a key may have several rows; "
             + "`\(command) --dry-run` counts them"
     }
 

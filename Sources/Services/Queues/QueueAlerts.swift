@@ -26,7 +26,7 @@ struct QueueAlerts: Sendable {
                 problem:
                     "share group \(group) cannot write to its dead-letter topic: \(callFailure.fault.reason)",
                 advice:
-                    "The records wait, and will stop the group. Mend the topic, or delete the group's errors.deadletterqueue.topic.name to drop them."
+                    "The records wait, and will stop the group. Repair the topic, or delete the group's errors.deadletterqueue.topic.name to drop them."
             )
         }
     }

@@ -78,7 +78,7 @@ struct ChangeRouter: Sendable {
         for right in needed where change.rights[right] == nil {
             change.rights[right] = right.isGranted(by: rights)
         }
-        return .transient(.timedOut("The rights for the change were not settled in time"))
+        return .transient(.timedOut("The permissions for the change were not settled in time"))
     }
 
     // MARK: The first change

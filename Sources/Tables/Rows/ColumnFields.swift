@@ -121,7 +121,7 @@ final class ColumnFields: PartFields {
     static let gapReason: String =
         "may have a zero, a default or another name in records whose rows lack it"
     private static let spellingReason: String =
-        "has a zero, a time or a number that its record may spell otherwise; name the field"
+        "has a zero, a time or a number that its record may write otherwise; name the field"
 
     /// Returns what the column has lost of a value, if `body` might give another result than `holds` for the original record.
     private static func loss(
@@ -137,7 +137,8 @@ final class ColumnFields: PartFields {
         if case .floating(let number) = value, let whole = Int64(exactly: number),
             column.kind == .double, whole.magnitude < 1 << 53, test("\(whole)", body) != holds
         {
-            return "is a number whose spelling the table does not keep; compare it without quotes"
+            return
+                "is a number whose original text the table does not keep; compare it without quotes"
         }
         if !column.parts.isEmpty,
             case let text = value.verbatim(among: column.parts).text(in: column),

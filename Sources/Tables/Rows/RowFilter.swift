@@ -79,12 +79,13 @@ package final class RowFilter {
                 filter.texts(of: index).contains(where: Self.hasFractionOrTime)
             {
                 objection =
-                    "the table does not keep the spelling of the fractions and times in \(name); name the field"
+                    "the table does not keep the original text of the fractions and times in \(name); name the field"
             }
             for column in value.ways[index].all.map(\.end) {
                 let kind = column.kind
                 if filter.hasPattern(for: index), !path.steps.isEmpty, column.losesSpelling {
-                    objection = "the table does not keep the spelling of \(name); use =, < or >"
+                    objection =
+                        "the table does not keep the original text of \(name); use =, < or >"
                 } else if hasNumber, kind.unit != nil {
                     objection = "the table has \(name) as a time; compare it with one in quotes"
                 } else if table.mapping == 1,

@@ -34,7 +34,10 @@ struct OpenListenersTests {
 
     @Test(
         arguments: [
-            ("SASL_PLAINTEXT://:1,C://:2", "C", "the listener C for controllers asks for no login"),
+            (
+                "SASL_PLAINTEXT://:1,C://:2", "C",
+                "the listener C for controllers asks for no credentials"
+            ),
             ("SASL_PLAINTEXT://:1,C://localhost:2", "C", nil),
             ("PLAINTEXT://:1,C://:2", "C", nil),
             ("SSL://:1,C://:2", "C", "the listener C for controllers is not encrypted"),

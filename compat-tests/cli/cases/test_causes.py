@@ -18,7 +18,7 @@ def test_a_missing_login_and_the_wrong_encryption_are_named(broker):
         encrypted = ("--command-config", file.name)
         for command in (("topic", "list"), ("produce", "t"), ("cluster", "status")):
             said = strom(*command, *encrypted, "--timeout", "10", input=b"x\n", broker=secured, code=1)
-            assert "requires a login by PLAIN" in said and "security.protocol=SASL_SSL" in said, said
+            assert "requires authentication by PLAIN" in said and "security.protocol=SASL_SSL" in said, said
         said = strom("topic", "list", broker=secured, code=1)
         assert "the broker uses TLS" in said and "security.protocol" in said, said
         said = strom("topic", "list", *encrypted, broker=broker, code=1)

@@ -148,7 +148,7 @@ def test_erased_rows_are_never_guessed(shop) -> None:
     put("whole", "JSON", typed, {"phone": 4915112345678}, {"born": "unknown"})
     same_rows(broker, "whole", "born = 'unknown'")
     refuses("whole", "phone != '4915112345678'", "without quotes")
-    refuses("whole", "phone like '49%'", "the spelling")
+    refuses("whole", "phone like '49%'", "the original text")
 
     second = record("R", uid="double", full="string", weight="double", ok=("boolean", True))
     second["fields"][0]["aliases"], second["fields"][1]["aliases"] = ["id"], ["name"]

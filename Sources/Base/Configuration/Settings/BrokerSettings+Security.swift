@@ -3,7 +3,7 @@ extension BrokerSettings {
     static let security: [Setting] = [
         Setting(
             "connections.max.reauth.ms", .long, "0",
-            "Maximum time in milliseconds for which a SASL login counts. Then the client must log in again. 0 means no limit."
+            "Maximum time in milliseconds for which a SASL authentication is valid. Then the client must authenticate again. 0 means no limit."
         ),
         Setting(
             "sasl.server.max.receive.size", .int, "524288", in: .atLeast(1),
@@ -111,11 +111,11 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.sasl.jaas.file", .string, nil,
-            "File with logins in JAAS format, in sections called KafkaServer or listener.KafkaServer. KAFKA_OPTS=-Djava.security.auth.login.config=FILE sets it too."
+            "File with login modules in JAAS format, in sections called KafkaServer or listener.KafkaServer. KAFKA_OPTS=-Djava.security.auth.login.config=FILE sets it too."
         ),
         Setting(
             "strom.admin.users", .password, nil,
-            "Users who may read the metrics of strom.admin.listener, by HTTP Basic: NAME:PASSWORD,NAME:PASSWORD. If it is not set, everybody may. The health pages need no login."
+            "Users who may read the metrics of strom.admin.listener, by HTTP Basic: NAME:PASSWORD,NAME:PASSWORD. If it is not set, everybody may. The health pages need no authentication."
         ),
         Setting(
             "strom.ssl.kernel.enable", .boolean, "true",
@@ -147,10 +147,10 @@ extension BrokerSettings {
             "No effect. Java class for callbacks of SASL clients."),
         Setting(
             "sasl.login.class", .class, nil,
-            "No effect. Java class for logins."),
+            "No effect. Java class for authentication."),
         Setting(
             "sasl.login.callback.handler.class", .class, nil,
-            "No effect. Java class for callbacks of logins."),
+            "No effect. Java class for authentication callbacks."),
         Setting(
             "sasl.kerberos.service.name", .string, nil, update: .perBroker,
             "First part of the Kerberos principals of the other nodes. The default is the option serviceName of the login module, or kafka."
@@ -166,7 +166,7 @@ extension BrokerSettings {
             "No effect. Random share that Kafka adds to the time of renewal."),
         Setting(
             "sasl.kerberos.min.time.before.relogin", .long, "60000", update: .perBroker,
-            "No effect. Minimum time in milliseconds between two logins."),
+            "No effect. Minimum time in milliseconds between two Kerberos authentications."),
         Setting(
             "sasl.login.refresh.window.factor", .double, "0.8", update: .perBroker,
             "Share of a credential's lifetime after which the broker refreshes it."),

@@ -49,7 +49,7 @@ extension BrokerSettings {
         ),
         Setting(
             "connection.failed.authentication.delay.ms", .int, "100", in: .atLeast(0),
-            "Time in milliseconds before the broker answers a failed login and closes the connection."
+            "Time in milliseconds before the broker answers a failed authentication and closes the connection."
         ),
         Setting(
             "queued.max.requests", .int, "500", in: .atLeast(1),

@@ -49,7 +49,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.api.masked.tables", .string, "serve", in: .oneOf(["serve", "refuse"]),
-            "Whether the catalog of this broker serves or refuses the tables of topics that strom.api.masked.fields applies to. Their files have all fields in the clear."
+            "Whether the catalog of this broker serves or refuses the lake tables of topics that strom.api.masked.fields applies to. Their files have all fields in the clear."
         ),
         Setting(
             "strom.sso.client.id", .string, "",
@@ -75,7 +75,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.admin.hosts", .string, "",
-            "Host names by which clients without a login may call strom.admin.services. IP addresses, names without a dot and advertised names need no entry."
+            "Host names by which unauthenticated clients may call strom.admin.services. IP addresses, names without a dot and advertised names need no entry."
         ),
         Setting(
             "strom.admin.kafka.metrics", .boolean, "false",

@@ -23,7 +23,7 @@ package struct DivergedKeys: Equatable, Sendable {
     package func problem(of topic: String) -> String {
         let kinds: [String] = [
             (splitCount, "in more than one partition"),
-            (respelledCount, "in more than one spelling"),
+            (respelledCount, "in more than one encoding"),
         ].filter { $0.0 > 0 }.map { "\($0) \($0 == 1 ? "key" : "keys") \($1)" }
         return "topic \(topic) has \(kinds.joined(separator: " and "))"
     }

@@ -19,7 +19,7 @@ package struct AdminConfiguration: Sendable, Equatable {
     package var services: [AdminService] = []
     /// Who may read the metrics; empty for everybody.
     package var users: [BasicLogin] = []
-    /// More names by which clients without a login may call the services, in small letters.
+    /// More names by which unauthenticated clients may call the services, in small letters.
     package var hosts: [String] = []
     /// Whether other machines may send passwords without TLS.
     package var takesClearPasswords = false
@@ -52,7 +52,7 @@ package struct AdminConfiguration: Sendable, Equatable {
             throw .badValue(
                 "strom.admin.advertised.url",
                 value: text.contains { $0 == "@" } ? "[hidden]" : text,
-                allowed: "one URL without a login, such as https://broker-1.example.com:9644")
+                allowed: "one URL without credentials, such as https://broker-1.example.com:9644")
         }
         return parts[0].lowercased() + "//" + parts.dropFirst().joined(separator: "/")
     }

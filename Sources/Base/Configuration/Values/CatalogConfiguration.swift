@@ -45,7 +45,9 @@ package struct CatalogConfiguration: Sendable, Equatable {
         let parts = given.split(separator: "/")
         guard parts.count >= 2, !given.contains(where: { "?# ".contains($0) }),
             let server = TierConfiguration.serverAddress("\(parts[0])//\(parts[1])")
-        else { throw .conflict([name], "\(name) must be a URL of http or https, without a login") }
+        else {
+            throw .conflict([name], "\(name) must be a URL of http or https, without credentials")
+        }
         url = ([server[...]] + parts.dropFirst(2)).joined(separator: "/")
         warehouse = text(name + ".warehouse")
         scope = text(name + ".scope")
@@ -75,7 +77,8 @@ package struct CatalogConfiguration: Sendable, Equatable {
         let key = "strom.lake.catalog.token.url"
         guard let given = text(key) else { return nil }
         guard let address = ResourceAddress(given) else {
-            throw .conflict([key], "\(key) must be a URL of http, https or file, without a login")
+            throw .conflict(
+                [key], "\(key) must be a URL of http, https or file, without credentials")
         }
         let logins = ["credential", "token", "sigv4"].map { "strom.lake.catalog.\($0)" }
         if address.scheme == .file, let other = logins.first(where: { text($0) != nil }) {

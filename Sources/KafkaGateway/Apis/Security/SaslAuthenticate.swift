@@ -19,7 +19,7 @@ package enum SaslAuthenticate: Api {
             response.errorCode = ErrorCode.illegalSaslState.rawValue
             response.errorMessage =
                 context.connection.login == nil
-                ? "The listener requires no login." : "The client has logged in already."
+                ? "The listener requires no authentication." : "The client has logged in already."
             return .reply(context.reply(response))
         }
         do throws(SaslRefusal) {

@@ -63,7 +63,7 @@ package enum DeleteTopics: Api {
             response.responses[index].errorCode = ErrorCode.policyViolation.rawValue
             response.responses[index].errorMessage =
                 image.protection(ofTopic: name)?.message
-                ?? "The topic is kept, because its table has not got the last records: the table "
+                ?? "The topic is kept, because its lake table has not got the last records: the table "
                 + "fails or lags (`strom lake status \(name)`), or a transaction is open. Try again, "
                 + "or give them up with `strom config delete --topic \(name) strom.lake` first."
         }

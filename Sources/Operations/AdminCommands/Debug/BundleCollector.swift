@@ -118,7 +118,7 @@ struct BundleCollector {
         } catch {
             let hint: String =
                 target.isAtControllerListener
-                ? "; if its listener has another login, use --controller-config" : ""
+                ? "; if its listener needs other credentials, use --controller-config" : ""
             return contents.lack(target.name, because: error.message + hint)
         }
         let cluster = node.cluster()

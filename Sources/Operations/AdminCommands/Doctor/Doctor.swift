@@ -11,9 +11,9 @@ struct Doctor: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Find out why a client cannot connect, or what production lacks.",
         discussion: """
-            Checks one step after the other: the name, the port, TLS, the protocol, the
-            login, and the addresses that the brokers tell their clients. The first step
-            that fails is the cause.
+            Checks one step after the other: the name, the port, TLS, the protocol,
+            authentication, and the addresses that the brokers tell their clients. The
+            first step that fails is the cause.
 
             --production goes through the checklist for production instead. It changes
             nothing, and needs DESCRIBE and DESCRIBE_CONFIGS on the cluster and its topics.

@@ -50,7 +50,7 @@ struct ProductionChecklist {
             ("records", "acknowledged records are on two disks", records),
             ("topics", "no topic is less safe than the brokers' settings", ownSettings),
             ("disks", "a dead broker is replaced, and a missing disk is noticed", disks),
-            ("security", "listeners have TLS and logins, and ACLs apply", security),
+            ("security", "listeners have TLS and authentication, and ACLs apply", security),
             ("monitoring", "the brokers serve metrics", monitoring),
         ]
         let found: [Finding] = checks.flatMap { name, fine, gaps -> [Finding] in
@@ -230,7 +230,7 @@ struct ProductionChecklist {
                 : Gap(
                     verdict: .failed,
                     sentence:
-                        "listeners of \(review.names(of: open)) lack TLS or a login: \(names)",
+                        "listeners of \(review.names(of: open)) lack TLS or authentication: \(names)",
                     advice:
                         "Give each SASL_SSL, or SSL with ssl.client.auth=required, as examples/secure.properties shows.",
                     remedy: BrokerReview.editing),
@@ -241,7 +241,7 @@ struct ProductionChecklist {
             ) { $0.isEmpty },
             review.setting(
                 "super.users", .failed,
-                "A client without a login may do everything. Give the nodes a login, and remove User:ANONYMOUS."
+                "An unauthenticated client may do everything. Give the nodes credentials, and remove User:ANONYMOUS."
             ) {
                 $0.contains("user:anonymous")
             },

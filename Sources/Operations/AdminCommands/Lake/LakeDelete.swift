@@ -17,7 +17,7 @@ import Telemetry
 struct LakeDelete: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "delete",
-        abstract: "Erase rows from a table, its histories and its files.",
+        abstract: "Erase rows from a lake table, its histories and its files.",
         discussion: """
             It flushes the table, and ends when readers no longer get the rows. After
             --grace, all earlier snapshots and their files are deleted. This cannot be

@@ -10,11 +10,11 @@ import Syscalls
 struct LakeDrop: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drop",
-        abstract: "Delete tables with all their rows, snapshots and files.",
+        abstract: "Delete lake tables with all their rows, snapshots and files.",
         discussion: """
             This cannot be undone, and a table may have rows that its topic no longer has.
             The topic must be gone, or be without strom.lake; its records stay. A table
-            of a restore or an outside catalog is only forgotten, and its files stay.
+            of a restore or an external catalog is only forgotten, and its files stay.
             A changelog and a binlog go with their table.
 
             EXAMPLES

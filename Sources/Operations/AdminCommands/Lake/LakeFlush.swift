@@ -10,7 +10,7 @@ import Syscalls
 struct LakeFlush: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "flush",
-        abstract: "Commit the newest records of topics to their tables now.",
+        abstract: "Commit the newest records of topics to their lake tables now.",
         discussion: """
             The command ends when the table has every record that a read_committed consumer
             could read at its start. After --timeout the broker goes on without it.

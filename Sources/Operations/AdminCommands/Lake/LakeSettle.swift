@@ -10,7 +10,7 @@ import Syscalls
 struct LakeSettle: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "settle",
-        abstract: "Accept a table as it is, after its topic has lost records.",
+        abstract: "Accept a lake table as it is, after its topic has lost records.",
         discussion: """
             A table keeps the rows of records that an unclean election, a damaged log or a
             restored backup has taken from its topic, and raises an alert. So does a change

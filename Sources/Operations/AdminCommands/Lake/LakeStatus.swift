@@ -10,7 +10,7 @@ import Syscalls
 struct LakeStatus: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show tables, how far they lag behind their topics, and what fails.",
+        abstract: "Show lake tables, how far they lag behind their topics, and what fails.",
         discussion: """
             LAG counts the stable offsets that the table lacks. BAD counts the rows whose
             key or value could not be decoded. For tables that are named, the command also
@@ -83,7 +83,7 @@ struct LakeStatus: ParsableCommand {
                 notes.append("\(report.name) lies in \(report.location)")
             }
             if let name = report.outsideName, !name.hasSuffix("." + report.name) {
-                notes.append("\(report.name) is \(name) in the outside catalog")
+                notes.append("\(report.name) is \(name) in the external catalog")
             }
             notes += report.warnings
         }

@@ -11,7 +11,7 @@ import Syscalls
 struct LakeVerify: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
-        abstract: "Check that tables have each committed record exactly once.",
+        abstract: "Check that lake tables have each committed record exactly once.",
         discussion: """
             A broker reads the partition, leader epoch and offset of every row. COMPARED
             counts the rows whose records it has found in the log or the tier. It compares

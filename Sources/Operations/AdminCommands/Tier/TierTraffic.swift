@@ -56,7 +56,7 @@ struct TierTraffic {
             throw Failure(
                 "cannot read \(url): \(error.reason.prefix { !$0.isNewline })",
                 advice: address.isPrivate
-                    ? "--command-config FILE has the authority (ssl.truststore.location) and the login (sasl.username, sasl.password)."
+                    ? "--command-config FILE has the authority (ssl.truststore.location) and the credentials (sasl.username, sasl.password)."
                     : "A password is sent only over HTTPS, or to this machine.")
         }
     }

@@ -21,7 +21,7 @@ package struct MigrationStep {
     var command: String?
 
     static let reachingControllers: String =
-        "Run it where their listener is reached; --controller-config takes the login and the certificates for it."
+        "Run it where their listener is reached; --controller-config takes the credentials and the certificates for it."
 
     package var lines: [String] {
         ["\(action.rawValue): \(sentence)", advice.map { "  \($0)" }, command.map { "    \($0)" }]

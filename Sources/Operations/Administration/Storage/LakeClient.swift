@@ -65,7 +65,7 @@ package struct LakeClient {
             (try? ask(.flush, about: topic)) == nil, try status(of: topic)?.lag != 0
         {
             throw Failure(
-                "the topic \(topic) is kept, because its table has not got the last records",
+                "the topic \(topic) is kept, because its lake table has not got the last records",
                 advice: "Run `strom lake flush \(topic)`, or give them up with "
                     + "`strom config delete --topic \(topic) strom.lake`. Then delete it again.")
         }

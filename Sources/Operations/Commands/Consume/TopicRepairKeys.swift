@@ -11,10 +11,10 @@ import Syscalls
 struct TopicRepairKeys: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "repair-keys",
-        abstract: "Give each key of a compacted topic one spelling and one partition.",
+        abstract: "Give each key of a compacted topic one encoding and one partition.",
         discussion: """
             Stop the topic's producers first. A key gets tombstones for its old places,
-            and a copy of its newest record in the spelling and the partition that
+            and a copy of its newest record in the encoding and the partition that
             producers use now. Consumers get these records too. For a large topic, the
             alert divergedTable may stay for up to an hour afterwards.
 
@@ -75,7 +75,7 @@ struct TopicRepairKeys: ParsableCommand {
             throw Failure(
                 census.diverged.problem(of: topic),
                 advice:
-                    "Only its table has their rows. Write these keys again, and repeat the command."
+                    "Only its lake table has their rows. Write these keys again, and repeat the command."
             )
         }
     }
@@ -93,9 +93,9 @@ struct TopicRepairKeys: ParsableCommand {
         }
         guard dryRun || !keys.configuration.definition.isMerged else {
             throw Failure(
-                "topic \(topic) is a merged table, in which each spelling of a key has a row of its own",
+                "topic \(topic) is a merged table, in which each encoding of a key has a row of its own",
                 advice:
-                    "Send a tombstone for the wrong spelling to its input, and its changes again in the right one."
+                    "Send a tombstone for the wrong encoding to its input, and its changes again in the right one."
             )
         }
     }

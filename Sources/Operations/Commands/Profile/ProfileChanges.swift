@@ -109,7 +109,8 @@ struct ProfileChanges: ParsableArguments {
             let hasLogin = try properties.identity().login != nil
             guard !hasLogin, properties["sasl.username"] ?? properties["sasl.jaas.config"] != nil
             else { return }
-            Notice.print("the login is used only with security.protocol=SASL_SSL or SASL_PLAINTEXT")
+            Notice.print(
+                "the credentials are used only with security.protocol=SASL_SSL or SASL_PLAINTEXT")
         } catch {
             Notice.print("profile \(profile.name) cannot be used yet: \(error.sentence)")
         }

@@ -49,7 +49,9 @@ struct ServedBucket: Sendable {
             table.resourceNames(in: broker.image).allSatisfy({ rights.allows(.read, onTopic: $0) })
         else {
             throw BucketError(
-                403, "the user of these keys has lost the login or the right to read the table")
+                403,
+                "the user of these keys can no longer authenticate, or has lost the permission to read the table"
+            )
         }
         return (files, folder)
     }

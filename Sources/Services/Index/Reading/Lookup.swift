@@ -149,7 +149,7 @@ struct Lookup {
             request.keys.allSatisfy({ $0.key.count <= size || $0.key.count == size + 32 })
         else {
             throw .refused(
-                .invalidRequest, "a look-up has at most \(limit) keys of at most \(size) bytes")
+                .invalidRequest, "a lookup has at most \(limit) keys of at most \(size) bytes")
         }
         guard !request.field.isEmpty || request.term.count <= size else {
             throw .refused(.invalidRequest, "a prefix has at most \(size) bytes")

@@ -64,7 +64,7 @@ extension TableStatus {
         guard !others.isEmpty else { return }
         formats = ["iceberg"]
         remarks.append(
-            "an outside catalog takes only Iceberg, so \(others.joined(separator: ", ")) in strom.lake has no effect"
+            "an external catalog takes only Iceberg, so \(others.joined(separator: ", ")) in strom.lake has no effect"
         )
     }
 

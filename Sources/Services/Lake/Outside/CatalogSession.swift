@@ -77,7 +77,7 @@ struct CatalogSession: Sendable {
             return try tokens.token()
         } catch {
             if let held = tokens.heldToken(now: .now()) { return held }
-            throw .permanent("the login to the catalog fails: \(error.reason)")
+            throw .permanent("authentication with the catalog fails: \(error.reason)")
         }
     }
 

@@ -23,7 +23,7 @@ struct OutsideTable: Sendable {
     let catalog: CatalogClient
 
     static let noCatalog: LakeError = .permanent(
-        "the table is in an outside catalog; set strom.lake.catalog on every broker")
+        "the table is in an external catalog; set strom.lake.catalog on every broker")
     /// Some stores of tables take data files only in this folder.
     static let dataFolder: String = "data"
     private static let epochsName: String = "strom.epochs"

@@ -46,7 +46,7 @@ struct MirroredProtections {
     func otherGaps() -> [String] {
         var gaps: [String] = []
         if source.logsIn, !target.logsIn {
-            gaps.append("the old cluster is reached with a login, and the new one without")
+            gaps.append("the old cluster is reached with authentication, and the new one without")
         }
         if source.usesTLS, !target.usesTLS {
             gaps.append("the old cluster is reached with TLS, and the new one without")

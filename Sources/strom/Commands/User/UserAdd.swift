@@ -13,8 +13,8 @@ struct UserAdd: ParsableCommand {
             The command asks for the password, or reads it from a file or from standard
             input.
 
-            If all listeners require a login, nobody can add the first user. --data-dir
-            adds one while the broker is stopped.
+            If all listeners require authentication, nobody can add the first user.
+            --data-dir adds one while the broker is stopped.
 
             EXAMPLES
               strom user add alice

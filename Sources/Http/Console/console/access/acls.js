@@ -72,7 +72,7 @@ export async function acls(view) {
 function rightsTable(view, { principal, superUser, openWithoutAcl, rights }) {
     if (superUser) return notice("warn", `${principal} is a super user, and may do everything`, "No ACL limits that.");
     const rest = `Where no row matches, ${openWithoutAcl ? "everything" : "nothing"} is allowed. ` +
-        "ACLs for groups count only for yourself, since only a login tells the groups of a user.";
+        "ACLs for groups count only for yourself, since only authentication tells the groups of a user.";
     return [
         table(view, "rights", rights, [
             { title: "Resource", value: (r) => r.resource_type },

@@ -9,6 +9,6 @@ export const show = (view, tab = "users") =>
     showTabs(view, "#/access", tab, () => () => heading("Access"), {
         Users: users,
         ACLs: acls,
-        Rights: rights,
+        Permissions: rights,
         Quotas: quotas,
-    });
+    }, { Permissions: "rights" });

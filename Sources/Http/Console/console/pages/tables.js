@@ -65,7 +65,7 @@ export function show(view, name = "") {
     if (name) return view.show(() => view.get("tables/{table}", [name]), (found) => one(view, found), 15_000);
     const command = "strom config set --topic orders strom.lake=iceberg";
     return view.show(() => view.get("tables"), (tables) => [
-        heading("Tables"),
+        heading("Lake tables"),
         table(view, "tables", tables, [
             { title: "Table", value: (t) => t.table, cell: (t) => link("tables", t.table) },
             { title: "State", value: (t) => t.state, cell: stateOf },
@@ -73,7 +73,7 @@ export function show(view, name = "") {
             { title: "Formats", value: (t) => t.formats.join(", ") },
         ], {
             none: empty(
-                "No tables yet",
+                "No lake tables yet",
                 "With one setting a topic is also an Iceberg table, for DuckDB, Spark and Trino.",
                 command,
             ),

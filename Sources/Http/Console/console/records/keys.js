@@ -1,4 +1,4 @@
-// Look-ups in the index of a topic.
+// Lookups in the index of a topic.
 /** @import {View} from "../ui/view.js" */
 import { Failure, path, request } from "../lib/api.js";
 import { h } from "../lib/dom.js";

@@ -30,14 +30,14 @@ export function create() {
                 "diskless.enable": "Diskless: all in the object store",
             }),
             row(
-                choice("Table", "strom.lake", {
+                choice("Lake table", "strom.lake", {
                     "": "none",
                     iceberg: "Iceberg",
                     delta: "Delta Lake",
                     hudi: "Hudi",
                     paimon: "Paimon",
                 }),
-                choice("Look-ups", "strom.index", { "": "none", key: "By key" }),
+                choice("Lookups", "strom.index", { "": "none", key: "By key" }),
             ),
             field("More settings", "more", {
                 rows: 2,

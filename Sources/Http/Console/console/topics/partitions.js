@@ -17,7 +17,7 @@ export const traits = ({ configs, defined }) => [
     configs?.["cleanup.policy"]?.includes("compact") && badge("compacted"),
     configs?.["diskless.enable"]?.toLowerCase() === "true" && badge("diskless"),
     configs?.["remote.storage.enable"] === "true" && badge("tiered"),
-    configs?.["strom.lake"] && badge("table"),
+    configs?.["strom.lake"] && badge("lake table"),
     configs?.["strom.index"] && badge("indexed"),
     configs?.["strom.merge"] && badge("merged"),
     (defined || configs?.["strom.table.definition"]) && badge("made by Flink"),

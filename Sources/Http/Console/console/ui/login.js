@@ -75,7 +75,7 @@ function show(succeed, hasSignOn) {
             dim(
                 session
                     ? "Your session has ended. Log in to go on where you were."
-                    : `Use ${hasSignOn ? "your identity provider, or " : ""}the login of a Kafka client.`,
+                    : `Use ${hasSignOn ? "your identity provider, or " : ""}the credentials of a Kafka client.`,
             ),
             hasSignOn && button("Log in with single sign-on", () => beginSignOn().catch(draw), "primary"),
             usesToken ? field("Token of your identity provider", "token", secret) : [
@@ -91,7 +91,7 @@ function show(succeed, hasSignOn) {
         event.preventDefault();
         const { user, password, token } = valuesOf(form);
         const Authorization = usesToken ? `Bearer ${token.trim()}` : `Basic ${toBase64(`${user}:${password}`)}`;
-        const refused = new Failure(401, "The login was refused", "Check what you typed, and try again.");
+        const refused = new Failure(401, "The credentials were refused", "Check what you typed, and try again.");
         trade(Authorization).then(() => {
             dialog.onclose = () => dialog.remove();
             dialog.close();

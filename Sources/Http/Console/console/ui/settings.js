@@ -14,7 +14,7 @@ const CAUSES = {
     size: "beyond the size",
     compaction: "unless the last of their key",
     tier: "only in the object store",
-    table: "old rows of its table",
+    table: "old rows of its lake table",
 };
 const DELETING = /retention|cleanup\.policy|compaction\.lag|^remote\.|^strom\.lake/;
 
