@@ -84,7 +84,7 @@ final class ColumnsProbe: TableSupplier {
         return bad
     }
 
-    private func prepare(_ record: borrowing Record, at place: RowPlace, _ writer: inout RowWriter)
+    private func prepare(_ record: borrowing Record, at place: RowOrigin, _ writer: inout RowWriter)
         -> SchemaUse?
     {
         do { try writer.prepare(record, at: place) } catch {
@@ -107,7 +107,7 @@ final class ColumnsProbe: TableSupplier {
 
     func versions() -> [SubjectVersion] { schemas.enumerated().map { ($1, Int32($0 + 1), 0) } }
 
-    private func forEachRecord(_ body: (borrowing Record, RowPlace) -> Void) throws {
+    private func forEachRecord(_ body: (borrowing Record, RowOrigin) -> Void) throws {
         let all = batches
         var position = 0
         while position < batches.count {
@@ -116,7 +116,7 @@ final class ColumnsProbe: TableSupplier {
             let offset = batch.header.baseOffset.rawValue
             let time = batch.header.baseTimestamp
             try batch.forEachRecord { record in
-                let place = RowPlace(
+                let place = RowOrigin(
                     partition: 3, leaderEpoch: 7, offset: offset + Int64(record.offsetDelta),
                     timestamp: time + record.timestampDelta)
                 body(record, place)

@@ -4,7 +4,7 @@
 /// a field costs a call, not a copy of the checks.
 struct FieldCoder {
     /// The fields, in the order of the wire.
-    let places: [Place]
+    let places: [FieldContext]
 
     /// The versions in which the struct exists.
     let around: Versions
@@ -16,8 +16,8 @@ struct FieldCoder {
     private var isFlexible: Condition { flexible.condition(within: around) }
 
     /// The fields that stand in line, with what must be asked before; neighbours share a question.
-    private var runs: [(condition: Condition, places: [Place])] {
-        var runs: [(condition: Condition, places: [Place])] = []
+    private var runs: [(condition: Condition, places: [FieldContext])] {
+        var runs: [(condition: Condition, places: [FieldContext])] = []
         for place in places {
             let condition = place.inLine.condition(within: around)
             if runs.last?.condition == condition {
@@ -30,7 +30,7 @@ struct FieldCoder {
     }
 
     /// The fields that stand in the tag section of some version, by tag.
-    private var taggedPlaces: [Place] {
+    private var taggedPlaces: [FieldContext] {
         places.filter { !$0.tagged.isEmpty }.sorted { ($0.field.tag ?? 0) < ($1.field.tag ?? 0) }
     }
 
@@ -78,7 +78,7 @@ extension FieldCoder {
         }
     }
 
-    private func writeTagReader(_ place: Place, _ text: inout SwiftText) {
+    private func writeTagReader(_ place: FieldContext, _ text: inout SwiftText) {
         let within = flexible.intersection(around)
         let question: String
         switch place.tagged.condition(within: within) {
@@ -91,7 +91,7 @@ extension FieldCoder {
     }
 
     /// The expression that reads a field in these versions.
-    private func read(_ place: Place, in versions: Versions, isTagged: Bool = false) -> String {
+    private func read(_ place: FieldContext, in versions: Versions, isTagged: Bool = false) -> String {
         let field = place.field
         let compact = compact(in: versions)
         let nullable = field.nullable.condition(within: versions).expression
@@ -121,7 +121,7 @@ extension FieldCoder {
     }
 
     /// The name under which reader and writer know the type.
-    private func functionName(_ place: Place) -> String {
+    private func functionName(_ place: FieldContext) -> String {
         let name = place.field.type == .fields ? "struct" : place.field.type.rawValue
         return place.field.isArray ? name + "s" : name
     }
@@ -150,7 +150,7 @@ extension FieldCoder {
         }
     }
 
-    private func writeTagWriter(_ place: Place, _ text: inout SwiftText) {
+    private func writeTagWriter(_ place: FieldContext, _ text: inout SwiftText) {
         let within = flexible.intersection(around)
         var question = place.differsFromDefault
         if case .when(let expression) = place.tagged.condition(within: within) {
@@ -164,7 +164,7 @@ extension FieldCoder {
     }
 
     /// The statement that writes a field in these versions.
-    private func write(_ place: Place, in versions: Versions, isTagged: Bool = false) -> String {
+    private func write(_ place: FieldContext, in versions: Versions, isTagged: Bool = false) -> String {
         let field = place.field
         let compact = compact(in: versions)
         let nullable = field.nullable.condition(within: versions).expression

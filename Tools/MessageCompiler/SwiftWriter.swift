@@ -78,7 +78,7 @@ struct SwiftWriter {
         text.line()
         text.line("/// \(kind.summary)")
         let flexible = message.flexible.intersection(message.valid)
-        let places = Place.all(message.fields, around: message.valid, flexible: flexible)
+        let places = FieldContext.all(message.fields, around: message.valid, flexible: flexible)
         text.block("package struct \(name): \(kind.conformance)") { text in
             for line in kind.statics { text.line(line) }
             text.line(
@@ -105,11 +105,11 @@ extension SwiftWriter {
             case .group(_, let messages): messages
             }
         return messages.flatMap {
-            Place.all($0.fields, around: $0.valid, flexible: $0.flexible.intersection($0.valid))
+            FieldContext.all($0.fields, around: $0.valid, flexible: $0.flexible.intersection($0.valid))
         }.flatMap(sharedStructs(in:))
     }
 
-    private static func sharedStructs(in place: Place) -> [File] {
+    private static func sharedStructs(in place: FieldContext) -> [File] {
         let inner = place.children.flatMap(sharedStructs(in:))
         guard let name = place.field.sharedName else { return inner }
         var text = SwiftText()
@@ -127,7 +127,7 @@ extension SwiftWriter {
 
     /// What stands in a struct: its fields, how it is decoded and encoded, and the structs in it.
     private static func body(
-        _ places: [Place], around: Versions, _ flexible: Versions, isDefaultAsked: Bool,
+        _ places: [FieldContext], around: Versions, _ flexible: Versions, isDefaultAsked: Bool,
         _ text: inout SwiftText
     ) {
         for place in places {

@@ -8,7 +8,7 @@ package import Parquet
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
 package struct ArrowWriter: ~Copyable {
-    package let columns: [PlacedField]
+    package let columns: [LeveledField]
     /// The message that describes the columns.
     private let schema: [UInt8]
     private var takesAllRows: Bool = false
@@ -23,7 +23,7 @@ package struct ArrowWriter: ~Copyable {
     private var values: ByteBuffer = ByteBuffer()
 
     /// Prepares the streams of some columns.
-    package init(_ columns: [PlacedField]) {
+    package init(_ columns: [LeveledField]) {
         var head: ByteBuffer = ByteBuffer()
         Self.append(
             message: 1, [nil, .tables(columns.map(\.description))], bodyBytes: 0, to: &head)
@@ -67,9 +67,9 @@ package struct ArrowWriter: ~Copyable {
     }
 
     private mutating func add(
-        _ column: PlacedField, of rows: borrowing RowGroup, _ isChosen: [Bool]
+        _ column: LeveledField, of rows: borrowing RowGroup, _ isChosen: [Bool]
     ) {
-        let children: [PlacedField] = column.children
+        let children: [LeveledField] = column.children
         if children.isEmpty, takesAllRows, addUnchanged(column, of: rows) { return }
         var nullCount: Int = 0
         validity.removeAll()
@@ -95,7 +95,7 @@ package struct ArrowWriter: ~Copyable {
     }
 
     /// Numbers without nulls have the same bytes in both formats; it returns false for any other leaf.
-    private mutating func addUnchanged(_ column: PlacedField, of rows: borrowing RowGroup) -> Bool {
+    private mutating func addUnchanged(_ column: LeveledField, of rows: borrowing RowGroup) -> Bool {
         if case .decimal = column.field.type { return false }
         var isAdded: Bool = false
         rows.withEntries(of: column.leaf) { levels, plain in
@@ -110,7 +110,7 @@ package struct ArrowWriter: ~Copyable {
     }
 
     /// Collects the slots of a struct, a list or a map, and returns how many are null.
-    private mutating func collect(nested column: PlacedField, _ levels: RawSpan, _ isChosen: [Bool])
+    private mutating func collect(nested column: LeveledField, _ levels: RawSpan, _ isChosen: [Bool])
         -> Int
     {
         var row: Int = -1
@@ -135,7 +135,7 @@ package struct ArrowWriter: ~Copyable {
 
     /// Does the same for a leaf, with its values; a null takes the room of a value in Arrow, and none in Parquet.
     private mutating func collect(
-        leaf column: PlacedField, _ levels: RawSpan, _ plain: PlainValues, _ isChosen: [Bool]
+        leaf column: LeveledField, _ levels: RawSpan, _ plain: PlainValues, _ isChosen: [Bool]
     ) -> Int {
         let isDecimal: Bool = if case .decimal = column.field.type { true } else { false }
         if plain.width == 0, takesAllRows, column.entry.definition == 0 {

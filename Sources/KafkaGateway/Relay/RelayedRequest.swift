@@ -13,7 +13,7 @@ final class RelayedRequest: Waiting {
 
     private enum Stage {
         /// The store is to have the frame by this time.
-        case packing([UInt8], Answer<ParcelWriter.Place?>, until: Instant)
+        case packing([UInt8], Answer<ParcelWriter.ContentLocation?>, until: Instant)
         case ready(RelayedFrame)
         case sent
         case reading(RelayResponse, FrameReading)
@@ -63,20 +63,20 @@ final class RelayedRequest: Waiting {
             prepare(bytes, at: nil)
             return
         }
-        let place: Answer<ParcelWriter.Place?> = Answer(to: context.loop)
+        let location: Answer<ParcelWriter.ContentLocation?> = Answer(to: context.loop)
         let waitMs: Int64 = parts.parcels.add(
             .frame(bytes), for: line.target,
             isAwaited: connection.producerLimits.isLastRequest(behind: connection.waitCount),
-            place.give)
-        stage = .packing(bytes, place, until: context.loop.now.advanced(byMilliseconds: waitMs))
+            location.give)
+        stage = .packing(bytes, location, until: context.loop.now.advanced(byMilliseconds: waitMs))
     }
 
     deinit { if hasRecords { service.writeCount.add(-1) } }
 
-    private func prepare(_ bytes: [UInt8], at place: ParcelWriter.Place?) {
+    private func prepare(_ bytes: [UInt8], at location: ParcelWriter.ContentLocation?) {
         var frame: RelayedFrame = RelayedFrame()
-        if let place {
-            frame.append(place.start..<place.start + bytes.count, of: place.extent)
+        if let location {
+            frame.append(location.start..<location.start + bytes.count, of: location.extent)
             frameByteCount = 0
         } else {
             frame.append(plain: .bytes(bytes))
@@ -104,8 +104,8 @@ final class RelayedRequest: Waiting {
 
     var watched: [ObjectIdentifier] {
         switch stage {
-        case .packing(_, let place, _):
-            [ObjectIdentifier(place), ObjectIdentifier(line), imageWatch]
+        case .packing(_, let location, _):
+            [ObjectIdentifier(location), ObjectIdentifier(line), imageWatch]
         case .announced: []
         case .ready, .sent, .taking:
             [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
@@ -137,13 +137,13 @@ final class RelayedRequest: Waiting {
     private func proceed(in loop: LoopContext) -> Reply? {
         switch stage {
         case .packing(let bytes, let answer, let end):
-            let place: ParcelWriter.Place?? = answer.current
+            let location: ParcelWriter.ContentLocation?? = answer.current
             guard line.isTargetLive(in: loop) else { return fail(in: loop) }
-            if place == nil {
+            if location == nil {
                 guard loop.now >= end else { return nil }
                 parts.store.noteFailure(RelayStore.slowness, at: loop.now)
             }
-            prepare(bytes, at: place ?? nil)
+            prepare(bytes, at: location ?? nil)
             line.sendReady(in: loop)
             return nil
         case .announced(let response, let byteCount, _):

@@ -12,13 +12,13 @@ struct ReplyReferences {
     /// The slices that were not found, in their order.
     private(set) var missing: [FileSlice] = []
     /// For each slice, its ranges in the write-ahead log; nil if it is missing.
-    private var found: [[(object: WalPlaces.Object, range: Range<Int>)]?] = []
+    private var found: [[(object: WalLocations.Object, range: Range<Int>)]?] = []
 
     /// A relay downloads whole objects, so a few bytes in each of many are cheaper in a parcel.
     private static let maxObjectBytes: Int = 32 << 20
 
     /// Without `places`, all slices are missing.
-    init(_ reply: Reply, in places: WalPlaces?) {
+    init(_ reply: Reply, in places: WalLocations?) {
         self.reply = reply
         var sizes: [String: Int] = [:]
         for slice in reply.slices {
@@ -37,7 +37,7 @@ struct ReplyReferences {
     var missingBytes: Int { missing.reduce(0) { $0 + $1.count } }
 
     /// Returns the pieces of the reply; without a parcel, the missing slices are spliced in as plain bytes.
-    func frame(withMissingAt parcel: ParcelWriter.Place?) -> RelayedFrame {
+    func frame(withMissingAt parcel: ParcelWriter.ContentLocation?) -> RelayedFrame {
         var frame: RelayedFrame = RelayedFrame()
         var position: Int = 0
         var start: Int = parcel?.start ?? 0

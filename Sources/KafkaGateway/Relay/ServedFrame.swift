@@ -18,7 +18,7 @@ final class ServedFrame: Waiting {
         /// There is no memory for the parcel of its reply yet.
         case unpacked(Reply, until: Instant)
         /// The store is to have the records that the write-ahead log lacks by this time.
-        case packing(ReplyReferences, Answer<ParcelWriter.Place?>, until: Instant)
+        case packing(ReplyReferences, Answer<ParcelWriter.ContentLocation?>, until: Instant)
     }
 
     private var stage: Stage
@@ -63,7 +63,7 @@ final class ServedFrame: Waiting {
         case .reading(let reading): reading.watched
         case .postponed, .unpacked: []
         case .serving(let waiting): waiting.watched
-        case .packing(_, let place, _): [ObjectIdentifier(place)]
+        case .packing(_, let location, _): [ObjectIdentifier(location)]
         }
     }
 
@@ -83,9 +83,9 @@ final class ServedFrame: Waiting {
     var canEndEarly: Bool { waiting?.canEndEarly ?? false }
     var allowsPipelining: Bool { waiting?.allowsPipelining ?? false }
 
-    func noteMove(of place: Int) {
+    func noteMove(of location: Int) {
         guard var waiting = takeWaiting() else { return }
-        waiting.noteMove(of: place)
+        waiting.noteMove(of: location)
         stage = .serving(waiting)
     }
 
@@ -125,12 +125,12 @@ final class ServedFrame: Waiting {
         case .serving: return nil
         case .unpacked(let reply, _): return pack(reply, in: loop)
         case .packing(let references, let answer, let end):
-            let place: ParcelWriter.Place?? = answer.current
-            if place == nil {
+            let location: ParcelWriter.ContentLocation?? = answer.current
+            if location == nil {
                 guard loop.now >= end else { return nil }
                 parts.store.noteFailure(RelayStore.slowness, at: loop.now)
             }
-            return wrap(references, parcel: place ?? nil, in: loop)
+            return wrap(references, parcel: location ?? nil, in: loop)
         }
     }
 
@@ -176,14 +176,14 @@ final class ServedFrame: Waiting {
         }
         charged = references.missingBytes
         loop.memory.ledger.enter(charged, in: .replies)
-        let place: Answer<ParcelWriter.Place?> = Answer(to: loop)
-        let waitMs: Int64 = parts.parcels.add(.slices(references.missing), for: relay, place.give)
-        stage = .packing(references, place, until: loop.now.advanced(byMilliseconds: waitMs))
+        let location: Answer<ParcelWriter.ContentLocation?> = Answer(to: loop)
+        let waitMs: Int64 = parts.parcels.add(.slices(references.missing), for: relay, location.give)
+        stage = .packing(references, location, until: loop.now.advanced(byMilliseconds: waitMs))
         return nil
     }
 
     private func wrap(
-        _ references: ReplyReferences, parcel: ParcelWriter.Place?, in loop: LoopContext
+        _ references: ReplyReferences, parcel: ParcelWriter.ContentLocation?, in loop: LoopContext
     ) -> Reply {
         let reply: Reply = references.reply
         let isPlain: Bool = parcel == nil && !references.missing.isEmpty

@@ -15,7 +15,7 @@ package struct BatchRetention {
     private let mappedEnd: Offset
     /// Tombstones and markers from this offset on stay.
     private let purgeLimit: Offset
-    private let placement: KeyPlacement?
+    private let keyFilter: PartitionKeyFilter?
     /// The producers whose current transaction still has batches in the log.
     private var writing: Set<ProducerID> = []
     /// The offsets of the markers whose transactions still have batches in the log.
@@ -32,7 +32,7 @@ package struct BatchRetention {
         let hasCopies: Bool =
             !configuration.definition.state.divergedKeys.isEmpty || configuration.definition.state.scaling?.attempt != nil
         self.purgeLimit = hasCopies ? .zero : purgeLimit
-        placement = configuration.removalOfLeftovers(in: partition, now: now)
+        keyFilter = configuration.removalOfLeftovers(in: partition, now: now)
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
@@ -49,7 +49,7 @@ package struct BatchRetention {
         /// The horizon that the batch gets if it needs one.
         let horizon: Int64?
         /// The records that it does not have are the leftovers of a rescaling, and are removed.
-        var placement: KeyPlacement?
+        var keyFilter: PartitionKeyFilter?
 
         /// Whether compacting this batch may remove a tombstone or a marker.
         func mayPurge(from header: RecordBatchHeader) -> Bool {
@@ -72,7 +72,7 @@ package struct BatchRetention {
             if header.isTransactional { writing.insert(header.producerID) }
             return Records(
                 allGo: isAborted, tombstonesGo: isOver,
-                horizon: mayGetHorizon ? horizon : nil, placement: placement)
+                horizon: mayGetHorizon ? horizon : nil, keyFilter: keyFilter)
         }
         let isSpent = header.hasProducerID && writing.remove(header.producerID) == nil
         if !isSpent { unspentMarkers.insert(header.lastOffset) }

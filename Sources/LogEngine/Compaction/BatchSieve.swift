@@ -75,7 +75,7 @@ package struct BatchSieve {
             ) { record in
                 let offset = header.baseOffset.advanced(by: record.offsetDelta)
                 guard offset < end, !header.isControl else { return true }
-                guard let key = record.key, records.placement?.has(key) != false else {
+                guard let key = record.key, records.keyFilter?.has(key) != false else {
                     return false
                 }
                 if let newest = latest.offset(of: key), newest > offset { return false }

@@ -9,11 +9,11 @@ extension TopicScaling {
     /// Says which records of a partition are no leftovers; nil if there can be none.
     ///
     /// With `steps` only so many of the first rescalings count.
-    package func placement(of partition: Int32, afterSteps count: Int = .max) -> KeyPlacement? {
+    package func keyFilter(of partition: Int32, afterSteps count: Int = .max) -> PartitionKeyFilter? {
         guard let step = steps.prefix(count).last, partition < step.children.lowerBound,
             let hash = KeyPartitioner(rawValue: partitioner)
         else { return nil }
-        return KeyPlacement(hash, partition: partition, of: Int(step.children.upperBound))
+        return PartitionKeyFilter(hash, partition: partition, of: Int(step.children.upperBound))
     }
 }
 
@@ -22,11 +22,11 @@ extension TopicConfiguration {
     ///
     /// A consumer that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
     /// delay an erasure.
-    package func removalOfLeftovers(in partition: Int32, now: Timestamp) -> KeyPlacement? {
+    package func removalOfLeftovers(in partition: Int32, now: Timestamp) -> PartitionKeyFilter? {
         guard let scaling = definition.state.scaling else { return nil }
         let latestMs: Int64 = now.rawValue.subtractingSaturated(
             min(deleteRetentionMs, maxCompactionLagMs))
-        return scaling.placement(
+        return scaling.keyFilter(
             of: partition, afterSteps: scaling.steps.count { $0.timeMs <= latestMs })
     }
 }

@@ -12,7 +12,7 @@ extension TieredLog {
         enum Part {
             case page(ManifestPage)
             case segment(TieredSegment)
-            case chunk(Place)
+            case chunk(ChunkLocation)
         }
 
         let part: Part
@@ -25,10 +25,10 @@ extension TieredLog {
             largestTimestamp = span.largestTimestamp
         }
 
-        init(_ place: Place) {
-            let chunk = place.details.chunks[place.chunk]
-            part = .chunk(place)
-            offsets = chunk.baseOffset..<place.details.end(of: place.chunk, in: place.segment)
+        init(_ location: ChunkLocation) {
+            let chunk = location.details.chunks[location.chunk]
+            part = .chunk(location)
+            offsets = chunk.baseOffset..<location.details.end(of: location.chunk, in: location.segment)
             largestTimestamp = chunk.largestTimestamp
         }
     }
@@ -46,11 +46,11 @@ extension TieredLog {
             guard next.largestTimestamp >= timestamp.rawValue, next.offsets.overlaps(offsets) else {
                 continue
             }
-            guard case .chunk(let place) = next.part else {
+            guard case .chunk(let location) = next.part else {
                 left += try parts(of: next, for: reader).reversed()
                 continue
             }
-            let found = try search(place, from: offsets.lowerBound, for: reader) {
+            let found = try search(location, from: offsets.lowerBound, for: reader) {
                 view throws(LogError) in
                 try view.offset(
                     atOrAfter: timestamp, upTo: offsets.upperBound, expandingTo: limit,
@@ -81,12 +81,12 @@ extension TieredLog {
                     < (left[$1].largestTimestamp, left[$0].offsets.lowerBound)
             }
             guard let next = first.map({ left.remove(at: $0) }) else { return best }
-            guard case .chunk(let place) = next.part else {
+            guard case .chunk(let location) = next.part else {
                 left += try parts(of: next, for: reader)
                 continue
             }
             let part = next.offsets.clamped(to: offsets)
-            if let found = try latestRecord(in: place, among: part, for: reader, limit, memory),
+            if let found = try latestRecord(in: location, among: part, for: reader, limit, memory),
                 best.isBeaten(by: found.timestamp.rawValue, at: found.offset)
             {
                 best = found
@@ -98,12 +98,12 @@ extension TieredLog {
     ///
     /// A lookup starts over after each load, and its chunks may not all fit into the chunk cache.
     private func latestRecord(
-        in place: Place, among offsets: Range<Offset>, for reader: TierReader, _ limit: Int,
+        in location: ChunkLocation, among offsets: Range<Offset>, for reader: TierReader, _ limit: Int,
         _ memory: Decompression.Memory
     ) throws(ReadPending) -> TimedOffset? {
-        let key = Tier.SegmentPart(segment: place.segment.id, offsets: offsets)
+        let key = Tier.SegmentPart(segment: location.segment.id, offsets: offsets)
         if let known = tier.latestRecords.withLock({ $0[key] }) { return known }
-        let found = try search(place, from: offsets.lowerBound, for: reader) {
+        let found = try search(location, from: offsets.lowerBound, for: reader) {
             view throws(LogError) in
             try view.offsetOfMaxTimestamp(
                 upTo: offsets.upperBound, expandingTo: limit, taking: memory)
@@ -117,12 +117,12 @@ extension TieredLog {
 
     /// A lookup needs a chunk only for a moment, so it does not wait for room in the cache.
     private func search(
-        _ place: Place, from start: Offset, for reader: TierReader,
+        _ location: ChunkLocation, from start: Offset, for reader: TierReader,
         _ body: (LogView) throws(LogError) -> TimedOffset?
     ) throws(ReadPending) -> TimedOffset? {
-        let file = try chunk(place, for: reader, within: .max)
-        defer { tier.chunks.release(place.key) }
-        return try use(place, for: reader) { () throws(LogError) in
+        let file = try chunk(location, for: reader, within: .max)
+        defer { tier.chunks.release(location.key) }
+        return try use(location, for: reader) { () throws(LogError) in
             try body(LogView(of: file, from: max(start, file.baseOffset)))
         }
     }
@@ -145,7 +145,7 @@ extension TieredLog {
         case .segment(let segment):
             let details = try details(of: segment, for: reader)
             return details.chunks.indices.map {
-                Candidate(Place(segment: segment, details: details, chunk: $0))
+                Candidate(ChunkLocation(segment: segment, details: details, chunk: $0))
             }
         case .chunk: return []
         }

@@ -21,8 +21,8 @@ package struct TieredLog: Sendable {
     /// So many chunks behind the one that is read are loaded too.
     private static let readAhead = 3
 
-    /// A place in the object store.
-    struct Place {
+    /// A chunk of a segment in the object store.
+    struct ChunkLocation {
         let segment: TieredSegment
         let details: SegmentDetails
         var chunk: Int
@@ -44,16 +44,16 @@ package struct TieredLog: Sendable {
         let manifest = try manifest(pointer, for: reader)
         var next = offset
         while next < min(end, pointer.endOffset) {
-            let place = try place(of: next, in: manifest, for: reader)
+            let location = try location(of: next, in: manifest, for: reader)
             guard maxBytes > 0 || wholeFirstBatch else {
                 // The fetch is full, or the reader is sent to another broker.
-                tier.chunks.renew(place.key)
+                tier.chunks.renew(location.key)
                 return nil
             }
-            let chunk = try chunk(place, for: reader, within: tier.cacheCapacity)
-            readAhead(of: place, in: manifest)
+            let chunk = try chunk(location, for: reader, within: tier.cacheCapacity)
+            readAhead(of: location, in: manifest)
             let view = LogView(of: chunk, from: chunk.baseOffset)
-            let found = try use(place, for: reader) { () throws(LogError) in
+            let found = try use(location, for: reader) { () throws(LogError) in
                 try view.slice(
                     from: max(next, chunk.baseOffset), upTo: end, maxBytes: maxBytes,
                     wholeFirstBatch: wholeFirstBatch)
@@ -61,20 +61,20 @@ package struct TieredLog: Sendable {
             if let (batches, behind) = found {
                 if batches.offset + batches.count == chunk.size {
                     let now = tier.clock()
-                    tier.freshChunks.withLock { $0.notePassed(place.key, at: now) }
-                    tier.chunks.release(place.key)
+                    tier.freshChunks.withLock { $0.notePassed(location.key, at: now) }
+                    tier.chunks.release(location.key)
                 }
-                let aborted = place.details.aborted.filter {
+                let aborted = location.details.aborted.filter {
                     $0.lastOffset >= offset && $0.firstOffset < behind
                 }
                 return RemoteBatches(slice: batches, end: behind, aborted: aborted)
             }
             // The last records of a chunk may have been compacted away.
-            let isBehindAll = try use(place, for: reader) { () throws(LogError) in
+            let isBehindAll = try use(location, for: reader) { () throws(LogError) in
                 try view.batch(at: max(next, chunk.baseOffset)) == nil
             }
             guard isBehindAll else { return nil }
-            tier.chunks.release(place.key)
+            tier.chunks.release(location.key)
             next = chunk.endOffset
         }
         return nil
@@ -82,13 +82,13 @@ package struct TieredLog: Sendable {
 
     /// Reads a chunk; one whose file is gone is loaded again.
     func use<Result>(
-        _ place: Place, for reader: TierReader, _ body: () throws(LogError) -> Result
+        _ location: ChunkLocation, for reader: TierReader, _ body: () throws(LogError) -> Result
     ) throws(ReadPending) -> Result {
         do throws(LogError) {
             return try body()
         } catch {
-            tier.chunks.forget(place.key)
-            _ = try chunk(place, for: reader, within: .max)
+            tier.chunks.forget(location.key)
+            _ = try chunk(location, for: reader, within: .max)
             throw .failed(.unavailable("the cached segment cannot be read: \(error)"))
         }
     }
@@ -168,15 +168,15 @@ package struct TieredLog: Sendable {
         return try contents(of: page, for: reader)
     }
 
-    private func place(
+    private func location(
         of offset: Offset, in manifest: TierManifest, for reader: TierReader?
-    ) throws(ReadPending) -> Place {
+    ) throws(ReadPending) -> ChunkLocation {
         let list = try list(holding: offset, in: manifest, for: reader)
         guard let segment = list.segment(holding: offset) else {
             throw .failed(.damaged("the manifest has no segment with offset \(offset)"))
         }
         let details = try details(of: segment, for: reader)
-        return Place(segment: segment, details: details, chunk: details.chunk(holding: offset))
+        return ChunkLocation(segment: segment, details: details, chunk: details.chunk(holding: offset))
     }
 
     func details(
@@ -199,22 +199,22 @@ package struct TieredLog: Sendable {
 
     /// A chunk, which stays claimed until it is released; the claims of all readers may have `limit` bytes.
     func chunk(
-        _ place: Place, for reader: TierReader?, within limit: Int
+        _ location: ChunkLocation, for reader: TierReader?, within limit: Int
     ) throws(ReadPending) -> ClosedSegment {
-        let byteCount = place.details.range(of: place.chunk, in: place.segment).count
+        let byteCount = location.details.range(of: location.chunk, in: location.segment).count
         return try tier.chunks.value(
-            of: place.key, for: reader, claiming: .init(byteCount: byteCount, limit: limit)
+            of: location.key, for: reader, claiming: .init(byteCount: byteCount, limit: limit)
         ) { () throws(ObjectStoreError) in
-            let chunk = try download(place)
+            let chunk = try download(location)
             let now = tier.clock()
-            tier.freshChunks.withLock { $0.noteStored(place.key, at: now) }
+            tier.freshChunks.withLock { $0.noteStored(location.key, at: now) }
             return (chunk, chunk.size)
         }
     }
 
-    private func download(_ place: Place) throws(ObjectStoreError) -> ClosedSegment {
-        let key = folder.key(of: place.segment)
-        let range = place.details.range(of: place.chunk, in: place.segment)
+    private func download(_ location: ChunkLocation) throws(ObjectStoreError) -> ClosedSegment {
+        let key = folder.key(of: location.segment)
+        let range = location.details.range(of: location.chunk, in: location.segment)
         guard tier.throttle(range.count) else { throw .unavailable("the broker stops") }
         tier.noteMemory(range.count)
         defer { tier.noteMemory(-range.count) }
@@ -223,8 +223,8 @@ package struct TieredLog: Sendable {
         let stored: ClosedSegment?
         do throws(Errno) {
             stored = try tier.cache.store(
-                bytes, from: place.details.chunks[place.chunk].baseOffset,
-                to: place.details.end(of: place.chunk, in: place.segment))
+                bytes, from: location.details.chunks[location.chunk].baseOffset,
+                to: location.details.end(of: location.chunk, in: location.segment))
         } catch {
             throw .unavailable("\(key) cannot be cached on the disk: \(error)")
         }
@@ -234,22 +234,22 @@ package struct TieredLog: Sendable {
 
     /// Starts to load the next chunks, also those of the next segment, as long as half of the cache
     /// is unclaimed.
-    private func readAhead(of place: Place, in manifest: TierManifest) {
+    private func readAhead(of location: ChunkLocation, in manifest: TierManifest) {
         // In a small cache the next chunks would take the place of the one that is read.
         let capacity = tier.cacheCapacity
         guard capacity >= 4 * Self.readAhead * SegmentDetails.maxChunkBytes else { return }
-        var place = place
+        var location = location
         for _ in 0..<Self.readAhead {
-            if place.chunk + 1 < place.details.chunks.count {
-                place.chunk += 1
+            if location.chunk + 1 < location.details.chunks.count {
+                location.chunk += 1
             } else {
-                let end = place.segment.endOffset
+                let end = location.segment.endOffset
                 guard end != manifest.endOffset,
-                    let next = try? self.place(of: end, in: manifest, for: nil)
+                    let next = try? self.location(of: end, in: manifest, for: nil)
                 else { return }
-                place = next
+                location = next
             }
-            _ = try? chunk(place, for: nil, within: capacity / 2)
+            _ = try? chunk(location, for: nil, within: capacity / 2)
         }
     }
 }

@@ -18,7 +18,7 @@ final class PartitionScan {
     }
 
     private struct Match {
-        let place: RecordPlace
+        let place: RecordPosition
         let text: [UInt8]
     }
 
@@ -113,7 +113,7 @@ final class PartitionScan {
         quota = min(4 * quota, count)
     }
 
-    private func passes(_ record: borrowing Record, at place: RecordPlace) throws -> Bool {
+    private func passes(_ record: borrowing Record, at place: RecordPosition) throws -> Bool {
         tools.budget.countRecord(
             of: (record.key?.byteCount ?? 0) + (record.value?.byteCount ?? 0),
             open: tools.lens.openByteCount(of: record))
@@ -178,8 +178,8 @@ final class PartitionScan {
         _ window: Range<Offset>, of fetched: borrowing FetchedRecords, _ maxMatches: Int,
         _ room: Int
     ) throws -> Bool {
-        var found: ArraySlice<RecordPlace> = []
-        var (firstTime, leftOut): (Int64?, RecordPlace?)
+        var found: ArraySlice<RecordPosition> = []
+        var (firstTime, leftOut): (Int64?, RecordPosition?)
         let end = try tools.source.read(fetched, window) { place, record in
             firstTime = firstTime ?? place.timestamp
             if try passes(record, at: place) { found.append(place) }

@@ -19,7 +19,7 @@ package struct RecordSource {
     /// Calls `body` with the record at an offset, if there is one.
     package func find(
         _ offset: Offset, in partition: Int32,
-        _ body: (RecordPlace, borrowing Record) throws -> Void
+        _ body: (RecordPosition, borrowing Record) throws -> Void
     ) throws {
         guard
             try leaders.ranges(of: [partition], isolation)[partition]?.get().contains(offset)
@@ -34,7 +34,7 @@ package struct RecordSource {
     }
 
     /// Looks up a place in the partitions that have these logs.
-    func offsets(at place: Place, in logs: [Int32: Range<Offset>]) -> [Int32: Result<
+    func offsets(at place: OffsetSpecifier, in logs: [Int32: Range<Offset>]) -> [Int32: Result<
         Offset, ClientError
     >] {
         let offsets = logs.mapValues { Result<Offset, ClientError>.success(place.offset(in: $0)) }
@@ -84,13 +84,13 @@ package struct RecordSource {
     @discardableResult
     func read(
         _ fetched: borrowing FetchedRecords, _ range: Range<Offset>,
-        _ body: (RecordPlace, borrowing Record) throws -> Bool
+        _ body: (RecordPosition, borrowing Record) throws -> Bool
     ) throws -> Offset {
         try fetched.read(range, marks: isolation == .readUncommitted, reserving: memory, body)
     }
 }
 
-extension Place {
+extension OffsetSpecifier {
     /// The offset in a partition that has no record of the time.
     fileprivate func offset(in range: Range<Offset>) -> Offset {
         switch self {

@@ -12,7 +12,7 @@ import Syscalls
 package struct ScanCursor: Equatable, Sendable {
     package let topic: Uuid
     /// The position at which the scan began, kept for partitions whose offsets could not be looked up then.
-    private let origin: Place
+    private let origin: OffsetSpecifier
     private let beganMs: Int64
     /// The offset of the record after the position in each partition; `Offset.none` if it is not known yet.
     var offsets: [Offset]
@@ -25,7 +25,7 @@ package struct ScanCursor: Equatable, Sendable {
     private static let formats: (plain: UInt8, versioned: UInt8) = (1, 2)
 
     /// A cursor whose offsets the first scan looks up.
-    package init(at origin: Place, topic: Uuid, partitionCount: Int) {
+    package init(at origin: OffsetSpecifier, topic: Uuid, partitionCount: Int) {
         self.topic = topic
         self.origin = origin
         beganMs = Timestamp.now().rawValue
@@ -35,8 +35,8 @@ package struct ScanCursor: Equatable, Sendable {
     /// Where a partition without an offset begins: a place, and a number of offsets before it.
     ///
     /// A partition that the first page could not read begins at the time of that page, so that it misses no record.
-    func origin(isLate: Bool) -> (place: Place, back: Int) {
-        let began = Place.time(PointInTime(milliseconds: beganMs))
+    func origin(isLate: Bool) -> (place: OffsetSpecifier, back: Int) {
+        let began = OffsetSpecifier.time(PointInTime(milliseconds: beganMs))
         return switch origin {
         case .end where isLate: (began, 0)
         case .beforeEnd(let count) where isLate: (began, Int(count))

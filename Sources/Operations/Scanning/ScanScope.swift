@@ -9,10 +9,10 @@ package struct ScanScope {
     /// The partitions in which a record can match.
     let partitions: [Int32]
     private var bounds: [Int32: RecordBounds] = [:]
-    private let until: Place?
+    private let until: OffsetSpecifier?
 
     /// Narrows partitions that exist by a filter, and by the place at which the scan ends in its direction.
-    package init(_ partitions: [Int32], _ filter: Filter?, until: Place?) {
+    package init(_ partitions: [Int32], _ filter: Filter?, until: OffsetSpecifier?) {
         for partition in partitions {
             bounds[partition] = filter == nil ? .all : filter?.bounds(in: partition)
         }

@@ -112,7 +112,7 @@ extension FetchRequest {
 }
 
 /// The offset, timestamp and leader epoch of a fetched record, derived from its batch's header.
-package struct RecordPlace: Equatable, Sendable {
+package struct RecordPosition: Equatable, Sendable {
     /// Why a reader of committed records does not get a record of a transaction.
     package enum Uncommitted: String, Sendable {
         case aborted
@@ -233,7 +233,7 @@ package struct FetchedRecords: ~Copyable {
     ///
     /// - Returns: the offset to continue from; the requested one if nothing came.
     package func forEachRecord(
-        _ body: (RecordPlace, borrowing Record) -> Bool
+        _ body: (RecordPosition, borrowing Record) -> Bool
     ) throws(ClientError) -> Offset {
         try forEachRecord(in: offset..<Offset(rawValue: .max), admits: { _ in true }, body)
     }
@@ -241,10 +241,10 @@ package struct FetchedRecords: ~Copyable {
     /// The same for a range, which may begin anywhere in the first batch.
     ///
     /// It stops where `admits` has no memory for expanding a batch. With `marks`, aborted records are not left out, and
-    /// places have ``RecordPlace/uncommitted``.
+    /// places have ``RecordPosition/uncommitted``.
     package func forEachRecord(
         in wanted: Range<Offset>, marks: Bool = false, admits: (Int) -> Bool,
-        _ body: (RecordPlace, borrowing Record) -> Bool
+        _ body: (RecordPosition, borrowing Record) -> Bool
     ) throws(ClientError) -> Offset {
         var next = offset
         var rest = range
@@ -265,7 +265,7 @@ package struct FetchedRecords: ~Copyable {
                     topic: topic, partition: partition, offset: next, next: next.advanced(by: 1))
             }
             let isLeftOut = filter.skips(header, endsAborted: header.abortsTransaction(bytes))
-            var mark: RecordPlace.Uncommitted?
+            var mark: RecordPosition.Uncommitted?
             if marks, header.isTransactional, !header.isControl {
                 mark = isolation == .readUncommitted ? .pending : isLeftOut ? .aborted : nil
             }
@@ -320,8 +320,8 @@ package struct FetchedRecords: ~Copyable {
     /// memory.
     private func show(
         _ bytes: RawSpan, _ wanted: Range<Offset>, comingTo next: Offset,
-        _ mark: RecordPlace.Uncommitted?, _ admits: (Int) -> Bool,
-        _ body: (RecordPlace, borrowing Record) -> Bool
+        _ mark: RecordPosition.Uncommitted?, _ admits: (Int) -> Bool,
+        _ body: (RecordPosition, borrowing Record) -> Bool
     ) throws(ClientError) -> Offset? {
         var position = wanted.lowerBound
         var goesOn = true
@@ -334,7 +334,7 @@ package struct FetchedRecords: ~Copyable {
                     return max(position, next)
                 }
                 try batch.forEachRecord(expandingTo: limit) { record in
-                    var place = RecordPlace(
+                    var place = RecordPosition(
                         offset: Offset(
                             rawValue: header.baseOffset.rawValue &+ Int64(record.offsetDelta)),
                         timestamp: header.timestamp(ofDelta: record.timestampDelta),

@@ -5,7 +5,7 @@ import Syscalls
 extension Startup {
     /// Returns why a store cannot take the place of disks; nil if it can.
     static func problem(with store: TierConfiguration?) -> String? {
-        guard case .folder(let path)? = store?.place, let type = NetworkFileSystem.type(at: path)
+        guard case .folder(let path)? = store?.location, let type = NetworkFileSystem.type(at: path)
         else { return nil }
         return
             "\(path) is on a network file system (\(type)), where a node may not see the new files of another"

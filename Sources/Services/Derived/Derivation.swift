@@ -64,7 +64,7 @@ struct Derivation {
             !topic.isRescaled,
             let hash = KeyPartitioner(rawValue: topic.definition.partitioning.rawValue)
         else { return nil }
-        return PlacementCheck(KeyPlacement(hash, partition: partition.sourceIndex, of: Int(count)))
+        return PlacementCheck(PartitionKeyFilter(hash, partition: partition.sourceIndex, of: Int(count)))
     }
 
     /// Whether the input of a partition has lost records since it was last resumed.

@@ -82,10 +82,10 @@ struct SourcePage {
     }
 
     /// Returns the batches with the records whose keys belong in a child.
-    func copies(placedBy placement: KeyPlacement) throws(ReadError) -> DerivedBatches {
+    func copies(placedBy keyFilter: PartitionKeyFilter) throws(ReadError) -> DerivedBatches {
         var batches: DerivedBatches = DerivedBatches(from: log.end)
         let next: Offset = try read { record, header, offset in
-            guard let key = record.key, placement.has(key) else { return true }
+            guard let key = record.key, keyFilter.has(key) else { return true }
             batches.codec = header.attributes.compression ?? .none
             batches.add(
                 like: record, at: offset,

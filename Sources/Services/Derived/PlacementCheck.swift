@@ -11,7 +11,7 @@ import ServiceToolkit
 struct PlacementCheck {
     /// The offset below which the parent's records are checked.
     private(set) var next: Offset = .zero
-    private let placement: KeyPlacement
+    private let keyFilter: PartitionKeyFilter
     private let maxKeys: Int
     /// The hashes of the misplaced keys; nil once there were too many to remember.
     private var misplaced: Set<Int>? = []
@@ -21,9 +21,9 @@ struct PlacementCheck {
     /// The checks of a topic remember so many keys together, which takes about 64 MiB.
     static let usualKeys: Int = 4 << 20
 
-    init(_ placement: KeyPlacement, maxKeys: Int = usualKeys) {
-        self.placement = placement
-        self.maxKeys = maxKeys / placement.partitionCount
+    init(_ keyFilter: PartitionKeyFilter, maxKeys: Int = usualKeys) {
+        self.keyFilter = keyFilter
+        self.maxKeys = maxKeys / keyFilter.partitionCount
     }
 
     /// Checks a page that begins at ``next`` or before it, and returns whether no key up to its end is misplaced.
@@ -34,8 +34,8 @@ struct PlacementCheck {
         let read = try? CommittedPage(batches: page.batches, isValidated: true).forEachRecord(
             from: start
         ) {
-            [placement, maxKeys] record, _, _ in
-            guard let key = record.key, !placement.has(key) else { return true }
+            [keyFilter, maxKeys] record, _, _ in
+            guard let key = record.key, !keyFilter.has(key) else { return true }
             let hash: Int = key.array.hashValue
             if record.value == nil { keys?.remove(hash) } else { keys?.insert(hash) }
             if keys?.count ?? 0 > maxKeys { keys = nil }
@@ -57,6 +57,6 @@ struct PlacementCheck {
         }
         guard hasSeenAll, !misplaced.isEmpty else { return nil }
         return
-            "its parent has \(misplaced.count) key(s) that \(placement.partitioner) puts into another partition; run \(repair)"
+            "its parent has \(misplaced.count) key(s) that \(keyFilter.partitioner) puts into another partition; run \(repair)"
     }
 }

@@ -235,7 +235,7 @@ final class SourceFollower {
             guard let hash = KeyPartitioner(rawValue: derivation.topic.scaling?.partitioner ?? "")
             else { throw ReadError.permanent("its partitioner is not known") }
             batches = try page.copies(
-                placedBy: KeyPlacement(
+                placedBy: PartitionKeyFilter(
                     hash, partition: partition.index, of: Int(attempt.children.upperBound)))
         } else {
             try await merger.merge(page, with: oldRows, into: &batches, &merged)

@@ -31,7 +31,7 @@ package final class DisklessService: Service {
     }
 
     /// Where the newest batches lie in the WAL, for the relays of other zones.
-    package let places: WalPlaces = WalPlaces()
+    package let places: WalLocations = WalLocations()
 
     private let store: (any ObjectStore)?
     private let limits: WalLimits

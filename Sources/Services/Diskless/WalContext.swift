@@ -23,7 +23,7 @@ final class WalContext: Sendable {
     let cluster: String
     let limits: WalLimits
     let room: CacheRoom
-    let places: WalPlaces
+    let places: WalLocations
     let metrics: WalMetrics = WalMetrics()
     let memory: ServiceAccount
     let log: Log
@@ -36,7 +36,7 @@ final class WalContext: Sendable {
 
     init(
         _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, _ room: CacheRoom,
-        _ places: WalPlaces, on broker: BrokerCore, _ context: ServiceContext
+        _ places: WalLocations, on broker: BrokerCore, _ context: ServiceContext
     ) {
         let problem: String? = context.configuration.diskless.storeProblem
         if let store, problem == nil {

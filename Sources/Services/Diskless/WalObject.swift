@@ -25,7 +25,7 @@ final class WalObject: @unchecked Sendable {
     /// It returns nil if there is nothing new. The last batch may exceed `maxBytes`.
     init?(
         _ number: Int64, of wal: Uuid, confirmedEnd: Int64, from queue: inout [LedPartition],
-        maxBytes: Int, at now: Instant, noting places: (WalPlaces, WalFolder)? = nil
+        maxBytes: Int, at now: Instant, noting places: (WalLocations, WalFolder)? = nil
     ) {
         var index = WalIndex(confirmedEnd: confirmedEnd)
         var parts: [[UInt8]] = []

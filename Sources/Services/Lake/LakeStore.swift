@@ -26,11 +26,11 @@ package struct LakeStore: Sendable {
     /// `own` and `tier` are the opened stores of `strom.lake.store` and `strom.tier`.
     init?(_ configuration: BrokerConfiguration, own: (any ObjectStore)?, tier: (any ObjectStore)?) {
         isServed = false
-        if let own, let place = configuration.lake.store?.place {
+        if let own, let place = configuration.lake.store?.location {
             objects = own
             url = place.url
             catalog = configuration.lake.catalog.map { CatalogClient($0, store: own) }
-        } else if let tier, let place = configuration.tier?.place {
+        } else if let tier, let place = configuration.tier?.location {
             objects = Subfolder(store: tier, prefix: Self.folder + "/")
             url = "\(place.url)/\(Self.folder)"
         } else {
@@ -195,7 +195,7 @@ package struct LakeStore: Sendable {
     }
 }
 
-extension TierConfiguration.Place {
+extension TierConfiguration.StoreLocation {
     fileprivate var url: String {
         func join(_ scheme: String, _ path: String) -> String {
             scheme + path.split(separator: "/").joined(separator: "/")

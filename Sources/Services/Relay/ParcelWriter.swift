@@ -30,7 +30,7 @@ package final class ParcelWriter: Sendable {
     }
 
     /// Where the store has a content.
-    package struct Place: Sendable {
+    package struct ContentLocation: Sendable {
         package let extent: StoreExtent
         /// Counted from the beginning of the extent.
         package let start: Int
@@ -39,7 +39,7 @@ package final class ParcelWriter: Sendable {
     private struct Item {
         let content: Content
         let receiver: Int32
-        let done: @Sendable (Place?) -> Void
+        let done: @Sendable (ContentLocation?) -> Void
     }
 
     private struct State {
@@ -78,7 +78,7 @@ package final class ParcelWriter: Sendable {
     /// `done` is called on any thread, and gets nil if the content is not in the store.
     package func add(
         _ content: Content, for receiver: Int32, isAwaited: Bool = false,
-        _ done: @escaping @Sendable (Place?) -> Void
+        _ done: @escaping @Sendable (ContentLocation?) -> Void
     ) -> Int64 {
         let size: Int = content.byteCount
         let fullBytes: Int = if case .slices = content { Self.fullReplyBytes } else { .max }
@@ -121,7 +121,7 @@ package final class ParcelWriter: Sendable {
         }
         guard let (key, items) = parcel else { return }
         store.uploads.add { [self] in
-            let places: [Place?] = store.isFailing ? [] : upload(items, as: key)
+            let places: [ContentLocation?] = store.isFailing ? [] : upload(items, as: key)
             for (index, item) in items.enumerated() {
                 item.done(places.isEmpty ? nil : places[index])
             }
@@ -129,13 +129,13 @@ package final class ParcelWriter: Sendable {
     }
 
     /// Returns the place of each item, or none after a failure; an item whose file cannot be read has no place.
-    private func upload(_ items: [Item], as key: String) -> [Place?] {
+    private func upload(_ items: [Item], as key: String) -> [ContentLocation?] {
         let size: Int = items.reduce(0) { $0 + $1.content.byteCount }
         store.memory.enter(size)
         defer { store.memory.enter(-size) }
         var bytes: [UInt8] = []
         bytes.reserveCapacity(size)
-        var places: [Place?] = items.map { _ in nil }
+        var places: [ContentLocation?] = items.map { _ in nil }
         for receiver in Set(items.map(\.receiver)).sorted() {
             let first: Int = bytes.count
             var starts: [Int: Int] = [:]
@@ -147,7 +147,7 @@ package final class ParcelWriter: Sendable {
             let extent: StoreExtent = StoreExtent(
                 key, first..<bytes.count,
                 checksum: CRC32C.checksum(unsafe bytes.span.bytes.extracting(droppingFirst: first)))
-            for (index, start) in starts { places[index] = Place(extent: extent, start: start) }
+            for (index, start) in starts { places[index] = ContentLocation(extent: extent, start: start) }
         }
         let hasHome: Bool = broker?.image.hasWalHome ?? true
         if case .failure(let error) = store.put(key, bytes, hasHome: hasHome) {

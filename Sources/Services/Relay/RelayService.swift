@@ -20,7 +20,7 @@ package final class RelayService: Service {
         package let store: RelayStore
         package let parcels: ParcelWriter
         package let extents: ExtentCache
-        package let places: WalPlaces
+        package let places: WalLocations
         /// Each client costs a handshake and a login there, so these are not the connections that the quorum uses.
         package let peers: any PeerNetwork
     }

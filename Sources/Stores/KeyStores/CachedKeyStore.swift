@@ -49,15 +49,15 @@ package final class CachedKeyStore<Store: KeyStore>: KeyStore {
 
     private static func value(of key: [UInt8], _ finding: Finding) -> [UInt8]? {
         var bytes: [UInt8]
-        let place: KeyCache.Place
+        let location: KeyCache.EntryLocation
         switch finding {
         case .none: return nil
-        case .unwritten(let found, let copy): (place, bytes) = (found, copy)
+        case .unwritten(let found, let copy): (location, bytes) = (found, copy)
         case .written(let found, let file, let offset):
-            place = found
-            bytes = (try? file.bytes(in: offset..<offset + place.byteCount)) ?? []
+            location = found
+            bytes = (try? file.bytes(in: offset..<offset + location.byteCount)) ?? []
         }
-        guard let range = KeyCache.value(of: key, in: bytes, at: place) else { return nil }
+        guard let range = KeyCache.value(of: key, in: bytes, at: location) else { return nil }
         bytes.removeLast(bytes.count - range.upperBound)
         bytes.removeFirst(range.lowerBound)
         return bytes
@@ -114,8 +114,8 @@ package final class CachedKeyStore<Store: KeyStore>: KeyStore {
 
 /// What a cache has for a key.
 private enum Finding {
-    case unwritten(KeyCache.Place, [UInt8])
-    case written(KeyCache.Place, any DiskFile, offset: Int)
+    case unwritten(KeyCache.EntryLocation, [UInt8])
+    case written(KeyCache.EntryLocation, any DiskFile, offset: Int)
     case none
 }
 
@@ -128,10 +128,10 @@ private struct State: ~Copyable {
     var syncCount: Int = 0
 
     func find(_ hash: UInt32) -> Finding {
-        guard let place = cache.place(of: hash) else { return .none }
-        if let bytes = cache.unwritten(at: place) { return .unwritten(place, bytes) }
+        guard let location = cache.location(of: hash) else { return .none }
+        if let bytes = cache.unwritten(at: location) { return .unwritten(location, bytes) }
         return cache.file.map {
-            .written(place, $0, offset: place.position % cache.limits.ringBytes)
+            .written(location, $0, offset: location.position % cache.limits.ringBytes)
         } ?? .none
     }
 

@@ -25,7 +25,7 @@ package struct KeyCacheLimits: Sendable {
 /// miss: damage, a write that has failed, or an entry of another lap. A hash has at most one slot, so no older value of a key can be found.
 struct KeyCache: ~Copyable {
     /// Where an entry is, or was.
-    struct Place {
+    struct EntryLocation {
         let position: Int
         /// At least the size of the entry.
         let byteCount: Int
@@ -67,30 +67,30 @@ struct KeyCache: ~Copyable {
 
     // MARK: Reading
 
-    func place(of hash: UInt32) -> Place? {
+    func location(of hash: UInt32) -> EntryLocation? {
         guard let index = index(of: hash), let position = position(in: slots[index]) else {
             return nil
         }
         let size: Int = Self.unitBytes << Int(slots[index] >> 28 & 15)
-        return Place(position: position, byteCount: size)
+        return EntryLocation(position: position, byteCount: size)
     }
 
     /// Returns the bytes at a place, if they are not in the file yet.
-    func unwritten(at place: Place) -> [UInt8]? {
-        guard place.position >= pieceStart else { return nil }
-        return piece.bytes.extracting(droppingFirst: place.position - pieceStart)
-            .extracting(first: place.byteCount).array
+    func unwritten(at location: EntryLocation) -> [UInt8]? {
+        guard location.position >= pieceStart else { return nil }
+        return piece.bytes.extracting(droppingFirst: location.position - pieceStart)
+            .extracting(first: location.byteCount).array
     }
 
     /// Returns where the value lies in bytes that were read at a place; nil unless they are that entry of this key.
-    static func value(of key: [UInt8], in bytes: [UInt8], at place: Place) -> Range<Int>? {
+    static func value(of key: [UInt8], in bytes: [UInt8], at location: EntryLocation) -> Range<Int>? {
         guard bytes.count >= headBytes else { return nil }
         let entry: RawSpan = unsafe bytes.span.bytes
         let start: Int = headBytes + Int(entry.integer(at: 4, as: UInt16.self))
         let end: Int = start + Int(entry.integer(at: 6, as: UInt16.self))
         guard end <= bytes.count, bytes[headBytes..<start] == key[...],
             entry.integer(at: 0, as: UInt32.self)
-                == checksum(entry.extracting(4..<end), at: place.position)
+                == checksum(entry.extracting(4..<end), at: location.position)
         else { return nil }
         return start..<end
     }

@@ -10,7 +10,7 @@ package struct MonitoredStore: ObjectStore {
         case upload, read, list
     }
 
-    private struct Place: Hashable {
+    private struct StreakKey: Hashable {
         let call: Call
         let folder: String
     }
@@ -32,7 +32,7 @@ package struct MonitoredStore: ObjectStore {
 
     private let store: any ObjectStore
     private let clock: @Sendable () -> Instant
-    private let streaks = Lock<[Place: Streak]>([:])
+    private let streaks = Lock<[StreakKey: Streak]>([:])
 
     package init(_ store: any ObjectStore, clock: @escaping @Sendable () -> Instant) {
         self.store = store
@@ -96,31 +96,31 @@ package struct MonitoredStore: ObjectStore {
         _ body: () throws(ObjectStoreError) -> Value
     ) throws(ObjectStoreError) -> Value {
         let folder = key[..<(key.lastIndex(of: "/") ?? key.startIndex)]
-        let place = Place(call: call, folder: "\(folder)/\(suffix)")
+        let streakKey = StreakKey(call: call, folder: "\(folder)/\(suffix)")
         do throws(ObjectStoreError) {
             let value = try body()
-            note(nil, at: place)
+            note(nil, at: streakKey)
             return value
         } catch {
             // A store that reports a lost object is itself working.
-            note(error.isLoss ? nil : error, at: place)
+            note(error.isLoss ? nil : error, at: streakKey)
             throw error
         }
     }
 
-    private func note(_ error: ObjectStoreError?, at place: Place) {
-        guard let error else { return streaks.withLock { $0[place] = nil } }
+    private func note(_ error: ObjectStoreError?, at streakKey: StreakKey) {
+        guard let error else { return streaks.withLock { $0[streakKey] = nil } }
         let now = clock()
         streaks.withLock { streaks in
-            guard var streak = streaks[place] else {
+            guard var streak = streaks[streakKey] else {
                 guard streaks.count < Self.maxPlaces else { return }
-                return streaks[place] = Streak(first: now, last: now, reason: error.reason)
+                return streaks[streakKey] = Streak(first: now, last: now, reason: error.reason)
             }
             streak.last = now
             streak.reason = error.reason
             if case .refused = error { streak.isLasting = true }
             if now.milliseconds(since: streak.first) >= Self.outageMs { streak.isLasting = true }
-            streaks[place] = streak
+            streaks[streakKey] = streak
         }
     }
 }

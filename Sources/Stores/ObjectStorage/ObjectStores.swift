@@ -12,7 +12,7 @@ package enum ObjectStores {
         environment: [String: String] = Environment.all()
     ) throws(SettingError) -> any ObjectStore {
         let environment = environment.filter { !$0.value.isEmpty }
-        switch configuration.place {
+        switch configuration.location {
         // A broken lake stops no producer, so it must not stop a start.
         case .folder(let path) where setting == "strom.lake.store":
             return FolderStore(whenPossible: path)

@@ -42,7 +42,7 @@ package final class KeyComparison<Facts: SpooledFacts> {
 
     package var byteCount: Int { Self.keyBytes * (piles.isEmpty ? entries.count : maxKeys) }
 
-    /// About the memory that it holds now, which is mostly for the places of its piles after a ``pause()``.
+    /// About the memory that it holds now, which is mostly for the locations of its piles after a ``pause()``.
     package var heldBytes: Int {
         (piles + waiting.map(\.pile)).reduce(Self.keyBytes * entries.count) {
             $0 + 64 + 16 * $1.pieces.count

@@ -66,10 +66,10 @@ package final class KeyCensus {
     package func run() throws { try run { _ in } }
 
     /// Counts the keys, and passes the locations of each decoded key to `take` once ``forms`` is complete.
-    func run(_ take: (IdentityPlaces) throws -> Void) throws {
-        let identities: KeyComparison<IdentityPlaces> = comparison()
+    func run(_ take: (IdentityLocations) throws -> Void) throws {
+        let identities: KeyComparison<IdentityLocations> = comparison()
         for partition in leaders.partitions {
-            let places: KeyComparison<IdentifiedPlace> = comparison()
+            let places: KeyComparison<IdentifiedLocation> = comparison()
             let log: Range<Offset> = ranges[Int(partition)]
             var next: Offset = readsTable ? .zero : log.lowerBound
             while next < log.upperBound {
@@ -84,11 +84,11 @@ package final class KeyCensus {
                 try memory.need(places.byteCount + identities.byteCount, for: .key)
             }
             // Only a partition's last record of a key competes with other partitions, whatever the timestamps of earlier ones.
-            let own: KeyComparison<IdentityPlaces> = comparison()
+            let own: KeyComparison<IdentityLocations> = comparison()
             while !places.isDone {
                 try proceed()
                 for each in try places.nextKeys().values {
-                    let place: KeyPlace = each.place
+                    let place: KeyLocation = each.place
                     if place.isLive {
                         if let declared, !place.traits.contains(KeyTraits(placedBy: declared)) {
                             misplacedCount += 1
@@ -96,7 +96,7 @@ package final class KeyCensus {
                         families[family(of: place), default: KeyForms()].note(
                             form(of: place), place.traits, timeMs: place.timeMs)
                     }
-                    try own.note(IdentityPlaces(place), of: each.identity)
+                    try own.note(IdentityLocations(place), of: each.identity)
                 }
                 try memory.need(places.byteCount + own.byteCount + identities.byteCount, for: .key)
             }
@@ -118,24 +118,24 @@ package final class KeyCensus {
     }
 
     /// Returns the encoding of the key at a location; nil if the topic has too many encodings to track.
-    func form(of place: KeyPlace) -> KeyForm? {
+    func form(of place: KeyLocation) -> KeyForm? {
         numberedForms.dropFirst(Int(place.form)).first?.form
     }
 
     /// Returns the encoding family of the key at a location; nil if the topic has too many encodings to track.
-    func family(of place: KeyPlace) -> KeyFamily? {
+    func family(of place: KeyLocation) -> KeyFamily? {
         numberedForms.dropFirst(Int(place.form)).first?.family
     }
 
     /// Passes the records of one fetch to `take`, and returns the offset at which the next fetch begins.
     func read(
         _ partition: Int32, from start: Offset,
-        _ take: (RecordPlace, borrowing Record) throws -> Void
+        _ take: (RecordPosition, borrowing Record) throws -> Void
     ) throws -> Offset {
         let begun: Instant = .now()
         // Skips the keys that a rescaling has moved to another partition.
-        let placement: KeyPlacement? = declared.flatMap {
-            leaders.isRescaled ? KeyPlacement($0, partition: partition, of: ranges.count) : nil
+        let keyFilter: PartitionKeyFilter? = declared.flatMap {
+            leaders.isRescaled ? PartitionKeyFilter($0, partition: partition, of: ranges.count) : nil
         }
         try memory.need(Int(Self.fetchBytes), for: .fetched)
         repeat {
@@ -144,7 +144,7 @@ package final class KeyCensus {
                 topic: leaders.name, partition: partition, from: start, maxWaitMs: 500,
                 maxBytes: Self.fetchBytes, isolation: .readCommitted
             ).read(start..<ranges[Int(partition)].upperBound, reserving: memory) { place, record in
-                if placement?.has(record) != false { try take(place, record) }
+                if keyFilter?.has(record) != false { try take(place, record) }
                 return true
             }
             if next > start { return next }
@@ -154,7 +154,7 @@ package final class KeyCensus {
     }
 
     /// Whether a location is below the log start offset, so that only the lake table has its row.
-    func isRetired(_ place: KeyPlace) -> Bool {
+    func isRetired(_ place: KeyLocation) -> Bool {
         place.offset < ranges[Int(place.partition)].lowerBound.rawValue
     }
 
@@ -196,8 +196,8 @@ package final class KeyCensus {
     }
 
     private func note(
-        _ record: borrowing Record, at found: RecordPlace, of partition: Int32,
-        in places: KeyComparison<IdentifiedPlace>
+        _ record: borrowing Record, at found: RecordPosition, of partition: Int32,
+        in places: KeyComparison<IdentifiedLocation>
     ) throws {
         guard let key = record.key else { return }
         totals.bytes += record.value?.byteCount ?? 0
@@ -207,7 +207,7 @@ package final class KeyCensus {
     }
 
     private func note(
-        _ row: RetiredKey, of partition: Int32, in places: KeyComparison<IdentifiedPlace>
+        _ row: RetiredKey, of partition: Int32, in places: KeyComparison<IdentifiedLocation>
     )
         throws
     {
@@ -222,7 +222,7 @@ package final class KeyCensus {
     private func note(
         _ key: RawSpan, as rowKey: [UInt8], of partition: Int32,
         at found: (offset: Int64, timeMs: Int64), isLive: Bool,
-        in places: KeyComparison<IdentifiedPlace>
+        in places: KeyComparison<IdentifiedLocation>
     ) throws {
         totals = (totals.records + 1, totals.bytes + key.byteCount)
         var identity: [UInt8] = rowKey
@@ -232,12 +232,12 @@ package final class KeyCensus {
         if number == numberedForms.count, number < 64 {
             numberedForms.append((form, KeyFamily(of: form)))
         }
-        let place: KeyPlace = KeyPlace(
+        let place: KeyLocation = KeyLocation(
             partition: partition, offset: found.offset, timeMs: found.timeMs,
             isLive: isLive, form: UInt8(number),
             traits: KeyTraits(of: key, form, in: partition, of: ranges.count))
         try places.note(
-            IdentifiedPlace(identity: KeyHash(of: identity), place: place),
+            IdentifiedLocation(identity: KeyHash(of: identity), place: place),
             of: KeyHash(of: key.array))
     }
 }

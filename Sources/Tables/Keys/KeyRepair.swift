@@ -88,7 +88,7 @@ package final class KeyRepair {
 
     private var mayMove: Bool { configuration.definition.partitioning != .custom }
 
-    private func home(of place: KeyPlace) throws -> KeyHome? {
+    private func home(of place: KeyLocation) throws -> KeyHome? {
         guard mayMove, place.isLive, !census.isRetired(place) else { return nil }
         if homes == nil {
             homes = try census.families.compactMapValues {
@@ -98,7 +98,7 @@ package final class KeyRepair {
         return homes?[census.family(of: place)]
     }
 
-    private func isAwayFromHome(_ place: KeyPlace) throws -> Bool {
+    private func isAwayFromHome(_ place: KeyLocation) throws -> Bool {
         guard let home = try home(of: place) else { return false }
         return census.form(of: place) != home.form
             || !place.traits.contains(KeyTraits(placedBy: home.partitioner))
@@ -111,10 +111,10 @@ package final class KeyRepair {
             hasAppendTimes: configuration.messageTimestampType == .logAppendTime)
         for pile in 0..<due.count {
             let numbers: [Int64] = try due.numbers(in: pile)
-            let keys: [IdentityPlaces] = stride(
-                from: 0, to: numbers.count, by: IdentityPlaces.width
+            let keys: [IdentityLocations] = stride(
+                from: 0, to: numbers.count, by: IdentityLocations.width
             ).map {
-                IdentityPlaces(numbers[$0..<$0 + IdentityPlaces.width])
+                IdentityLocations(numbers[$0..<$0 + IdentityLocations.width])
             }
             let records: [RecordID: Move] = try read(keys)
             let moves: [[Move]] = try keys.map { try self.moves(of: $0, records) }
@@ -124,7 +124,7 @@ package final class KeyRepair {
         }
     }
 
-    private func read(_ keys: [IdentityPlaces]) throws -> [RecordID: Move] {
+    private func read(_ keys: [IdentityLocations]) throws -> [RecordID: Move] {
         let newest: Set<RecordID> = Set(keys.map { Self.id(of: $0.newest) })
         let wanted: Set<RecordID> = newest.union(keys.compactMap(\.stale).map(Self.id))
         var records: [RecordID: Move] = [:]
@@ -160,12 +160,12 @@ package final class KeyRepair {
         return records
     }
 
-    private static func id(of place: KeyPlace) -> RecordID {
+    private static func id(of place: KeyLocation) -> RecordID {
         RecordID(partition: place.partition, offset: place.offset)
     }
 
     /// Returns the records that repair a key: its tombstones, and then a copy of its newest record; empty if none is needed.
-    private func moves(of places: IdentityPlaces, _ records: [RecordID: Move])
+    private func moves(of places: IdentityLocations, _ records: [RecordID: Move])
         throws
         -> [Move]
     {

@@ -5,6 +5,6 @@ extension TopicImage {
     /// Returns empty key statistics for a partition; nil for a partition that a rescaling has not made visible yet.
     package func newNotes(_ partition: Int32) -> KeyNotes? {
         guard partition < partitions.count else { return nil }
-        return KeyNotes(partition: partition, of: partitions.count, only: placement(of: partition))
+        return KeyNotes(partition: partition, of: partitions.count, only: keyFilter(of: partition))
     }
 }

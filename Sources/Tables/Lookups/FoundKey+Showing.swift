@@ -18,9 +18,9 @@ extension FoundKey {
     }
 
     /// Calls `look` with the key's current record, its position and its partition, if the key has such a record.
-    package func show(_ look: (borrowing Record, RecordPlace, Int32) throws -> Void) throws {
+    package func show(_ look: (borrowing Record, RecordPosition, Int32) throws -> Void) throws {
         guard let hit = current else { return }
-        let place = RecordPlace(
+        let place = RecordPosition(
             offset: Offset(rawValue: hit.offset), timestamp: hit.timestamp, hasAppendTime: false,
             leaderEpoch: .none)
         guard

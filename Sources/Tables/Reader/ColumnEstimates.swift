@@ -75,12 +75,12 @@ struct ColumnEstimates {
     }
 
     /// The columns of the value and the fields of the key that have no parts and no mask.
-    private static func plainColumns(of table: OpenTable) throws -> [(String, PlacedField)] {
+    private static func plainColumns(of table: OpenTable) throws -> [(String, LeveledField)] {
         let masked: Set<Int> = try MaskedColumns(of: table).ids
         let values: [Int: Column] = table.columns[.value].byID
         let keys: [Int: Column] = table.columns[.key].byID
-        return PlacedField.all(of: table.columns.fields).filter { !masked.contains($0.field.id) }
-            .flatMap { placed -> [(String, PlacedField)] in
+        return LeveledField.all(of: table.columns.fields).filter { !masked.contains($0.field.id) }
+            .flatMap { placed -> [(String, LeveledField)] in
                 let name: String = placed.field.name
                 if case .struct = placed.field.type, keys[placed.field.id] != nil {
                     return placed.children.map { ("\(name).\($0.field.name)", $0) }
@@ -100,7 +100,7 @@ struct ColumnEstimates {
         let page: RowPage = try table.page { page in
             count = 0
             try fetched.read(range, reserving: table.memory) { found, record in
-                let place: RowPlace = RowPlace(found, in: partition)
+                let place: RowOrigin = RowOrigin(found, in: partition)
                 guard try !table.isKeyed || !page.deletes(record, at: place) else { return true }
                 try page.add(record, at: place, as: .insert, causedBy: place)
                 count += 1

@@ -60,8 +60,8 @@ extension OpenTable {
 
     /// Fills the key's field of each pair from the value's column, and returns a field in which a record has two values.
     func joinTwins(_ pairs: [(key: Column, value: Column)], in page: RowPage) -> String? {
-        let top: [PlacedField] = PlacedField.all(of: columns.fields)
-        let fields: [PlacedField] =
+        let top: [LeveledField] = LeveledField.all(of: columns.fields)
+        let fields: [LeveledField] =
             top + top.filter { $0.field.id == columns[.key].first?.id }.flatMap(\.children)
         let apart: [String] = pairs.filter { key, value in
             guard let own = fields.first(where: { $0.field.id == key.id }),

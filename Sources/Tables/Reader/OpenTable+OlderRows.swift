@@ -113,14 +113,14 @@ extension OpenTable {
         var notes: KeyNotes = newNotes(partition)
         defer { source.note(notes) }
         try memory.need(RowGroup.fullByteCount, for: .fetched)
-        let placement: KeyPlacement? = topic.placement(of: partition)
+        let keyFilter: PartitionKeyFilter? = topic.keyFilter(of: partition)
         var byteCount: Int = 0
         defer { call.charge(read: byteCount) }
         return try snapshot.readKeys(range, of: partition, maxBytes: RowPage.usualBytes) {
             // Its offset and its time count too.
             byteCount += 16 + ($0.key?.count ?? 0)
             guard let key = $0.key else { return try take($0, nil) }
-            guard placement?.has(key) != false else { return }
+            guard keyFilter?.has(key) != false else { return }
             try take($0, keys.rowKey(of: key, header: $0.header))
             unsafe notes.add(key.span.bytes, keys.form, at: $0.offset)
         }

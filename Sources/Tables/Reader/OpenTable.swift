@@ -275,12 +275,12 @@ final class OpenTable {
     /// It skips keys that a rescaling has moved to another partition, whose records stay here until compaction.
     func read(
         _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
-        _ body: (RowPlace, borrowing Record) throws -> Bool
+        _ body: (RowOrigin, borrowing Record) throws -> Bool
     ) throws -> Offset {
-        let placement: KeyPlacement? = topic.placement(of: partition)
+        let keyFilter: PartitionKeyFilter? = topic.keyFilter(of: partition)
         return try fetched.read(range, reserving: memory) { found, record in
-            guard placement?.has(record) != false else { return true }
-            return try body(RowPlace(found, in: partition), record)
+            guard keyFilter?.has(record) != false else { return true }
+            return try body(RowOrigin(found, in: partition), record)
         }
     }
 
@@ -300,15 +300,15 @@ final class OpenTable {
 
 extension RowPage {
     /// Adds the last record of a key as an insert, unless it deletes the key.
-    func addCurrent(_ record: borrowing Record, at place: RowPlace) throws {
+    func addCurrent(_ record: borrowing Record, at place: RowOrigin) throws {
         if try !deletes(record, at: place) {
             try add(record, at: place, as: .insert, causedBy: place)
         }
     }
 }
 
-extension RowPlace {
-    init(_ found: RecordPlace, in partition: Int32) {
+extension RowOrigin {
+    init(_ found: RecordPosition, in partition: Int32) {
         self.init(
             partition: partition, leaderEpoch: found.leaderEpoch.rawValue,
             offset: found.offset.rawValue, timestamp: found.timestamp)

@@ -113,9 +113,9 @@ extension LookUpKeysResponse {
 extension LookUpKeysResponse.Hits {
     /// Shows its record; an index does not keep leader epochs.
     func show(
-        key: [UInt8]?, in partition: Int32, _ look: (borrowing Record, RowPlace) throws -> Void
+        key: [UInt8]?, in partition: Int32, _ look: (borrowing Record, RowOrigin) throws -> Void
     ) throws {
-        let place: RowPlace = RowPlace(
+        let place: RowOrigin = RowOrigin(
             partition: partition, leaderEpoch: -1, offset: offset, timestamp: timestamp)
         guard try Record.show(key: key, body: body, to: { try look($0, place) }) else {
             throw TableReadError(

@@ -70,7 +70,7 @@ extension PartitionRows {
                     of: partition, below: log.lowerBound, before: log.upperBound)
             else { throw lost }
             let older: Range<Int64> = range.clamped(to: 0..<log.lowerBound.rawValue)
-            guard table.topic.placement(of: partition) != nil else {
+            guard table.topic.keyFilter(of: partition) != nil else {
                 return try rows(of: stored, in: older)
             }
             // Only their keys tell which rows a rescaling has moved away.

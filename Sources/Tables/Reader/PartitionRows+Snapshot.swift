@@ -141,7 +141,7 @@ extension PartitionRows {
                     guard let offset = rest.first else { return false }
                     guard found.offset.rawValue <= offset else { throw overtaken(snapshot) }
                     guard found.offset.rawValue == offset else { return true }
-                    try page.addCurrent(record, at: RowPlace(found, in: partition))
+                    try page.addCurrent(record, at: RowOrigin(found, in: partition))
                     rest.removeFirst()
                     return !page.isFull
                 }

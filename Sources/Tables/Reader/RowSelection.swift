@@ -22,9 +22,9 @@ final class RowSelection {
 
     /// The columns of the table or the fields of a struct, by their names and by those that schemas have given them.
     private struct Level {
-        private(set) var members: [ExactName: (placed: PlacedField, parts: [Column])] = [:]
+        private(set) var members: [ExactName: (placed: LeveledField, parts: [Column])] = [:]
 
-        init(_ fields: [PlacedField], _ known: [Column]) {
+        init(_ fields: [LeveledField], _ known: [Column]) {
             let byID: [Int: Column] = known.byID
             for placed in fields.reversed() {
                 guard let column = byID[placed.field.id] else { continue }
@@ -44,13 +44,13 @@ final class RowSelection {
     /// The ids of the masked columns.
     private let masked: Set<Int>
     /// The paths to the columns and fields that were asked for.
-    private var used: [[PlacedField]] = []
+    private var used: [[LeveledField]] = []
 
     /// Only a call that shows no rows may ignore masks.
     init(of table: OpenTable, ignoringMasks: Bool = false) throws {
         self.table = table
         top = Level(
-            PlacedField.all(of: table.columns.fields + RowPage.ownFields),
+            LeveledField.all(of: table.columns.fields + RowPage.ownFields),
             table.columns[.value] + table.columns[.key])
         masked = ignoringMasks ? [] : try MaskedColumns(of: table).ids
     }
@@ -122,14 +122,14 @@ final class RowSelection {
     }
 
     /// Finds a column or a field of a struct, unless it is masked, and gives it the name by which it was asked for.
-    private func column(_ name: ColumnName) throws -> PlacedField {
-        let path: [PlacedField] = try path(to: name)
-        var found: PlacedField = path[path.count - 1]
+    private func column(_ name: ColumnName) throws -> LeveledField {
+        let path: [LeveledField] = try path(to: name)
+        var found: LeveledField = path[path.count - 1]
         found.field.name = name.description
         return found
     }
 
-    private func path(to name: ColumnName) throws -> [PlacedField] {
+    private func path(to name: ColumnName) throws -> [LeveledField] {
         guard let path = name.readings.lazy.compactMap(path(along:)).first else {
             throw UnknownColumn(name: name.description)
         }
@@ -141,9 +141,9 @@ final class RowSelection {
         return path
     }
 
-    private func path(along steps: [String]) -> [PlacedField]? {
+    private func path(along steps: [String]) -> [LeveledField]? {
         guard var found = top.members[ExactName(steps[0])] else { return nil }
-        var path: [PlacedField] = [found.placed]
+        var path: [LeveledField] = [found.placed]
         for step in steps.dropFirst() {
             guard case .struct = found.placed.field.type else { return nil }
             let level: Level =
@@ -156,12 +156,12 @@ final class RowSelection {
         return path
     }
 
-    private func chosen(extra: [String]) throws -> [PlacedField] {
+    private func chosen(extra: [String]) throws -> [LeveledField] {
         let names: [ColumnName] =
             table.query.columns
             ?? (table.columns.fields.filter { !masked.contains($0.id) }.map(\.name) + extra)
             .map { ColumnName(steps: [$0]) }
-        let chosen: [PlacedField] = try names.flatMap { name in
+        let chosen: [LeveledField] = try names.flatMap { name in
             name.isStar ? table.columns[.value].map { ColumnName(steps: [$0.name]) } : [name]
         }.map(column)
         guard Set(chosen.map(\.field.id)).count == chosen.count else { throw RowQuery.repetition }
@@ -178,8 +178,8 @@ final class RowSelection {
     }
 
     private func selected(extra: [String]) throws -> SelectedColumns {
-        let chosen: [PlacedField] = try chosen(extra: extra)
-        let shown: [[PlacedField]] = exchange(&used, with: [])
+        let chosen: [LeveledField] = try chosen(extra: extra)
+        let shown: [[LeveledField]] = exchange(&used, with: [])
         let filter: ColumnFilter = try filter()
         return SelectedColumns(
             of: table, chosen, extra: extra, shown: shown, filter, tested: used, masked: masked,

@@ -13,8 +13,8 @@ final class SelectedColumns {
     private let columns: TableColumns
     private let extra: [String]
     /// The paths to the columns and fields of the answer, and to those of the filter.
-    private let shown: [[PlacedField]]
-    private let tested: [[PlacedField]]
+    private let shown: [[LeveledField]]
+    private let tested: [[LeveledField]]
     private let filter: ColumnFilter
     private let hasMasks: Bool
     private let splits: SplitColumns
@@ -23,8 +23,8 @@ final class SelectedColumns {
     private var arrow: ArrowWriter
 
     init(
-        of table: OpenTable, _ chosen: [PlacedField], extra: [String], shown: [[PlacedField]],
-        _ filter: ColumnFilter, tested: [[PlacedField]], masked: Set<Int>, _ splits: SplitColumns
+        of table: OpenTable, _ chosen: [LeveledField], extra: [String], shown: [[LeveledField]],
+        _ filter: ColumnFilter, tested: [[LeveledField]], masked: Set<Int>, _ splits: SplitColumns
     ) {
         let ids: Set<Int> = Set((shown + tested).joined().map(\.field.id))
         columns = table.columns

@@ -11,7 +11,7 @@ import SchemaFormats
 struct SplitColumns {
     private struct Member {
         let name: String
-        let path: [PlacedField]
+        let path: [LeveledField]
         /// Whether its type says all that its values mean, unlike a `long` that counts microseconds.
         let isPlain: Bool
     }
@@ -19,7 +19,7 @@ struct SplitColumns {
     /// The columns of each split field, outside lists and maps.
     private let fields: [[Member]]
 
-    init(of table: TableColumns, masked: Set<Int>, find: ([String]) -> [PlacedField]?) {
+    init(of table: TableColumns, masked: Set<Int>, find: ([String]) -> [LeveledField]?) {
         fields = table.splitFields.map { field in
             field.columns.compactMap { name in
                 guard let path = find(name.split(separator: ".").map(String.init)) else {
@@ -40,7 +40,7 @@ struct SplitColumns {
     }
 
     /// Fills the columns on these paths, and returns for each row whose value one of them cannot hold where that is.
-    func fill(_ paths: [[PlacedField]], in page: RowPage) throws -> [Int: String] {
+    func fill(_ paths: [[LeveledField]], in page: RowPage) throws -> [Int: String] {
         guard !fields.isEmpty else { return [:] }
         let entered: Set<Int> = Set(paths.joined().map(\.field.id))
         let whole: Set<Int> = Set(paths.compactMap(\.last?.field.id))

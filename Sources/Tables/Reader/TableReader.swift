@@ -36,7 +36,7 @@ package struct TableReader {
 
     /// Returns the bytes and the partition with which a writer replaces the row of each key.
     package func locate(_ question: KeyQuestion) throws -> JSON {
-        try KeyPlacer(table, question).json()
+        try KeyRouter(table, question).json()
     }
 }
 

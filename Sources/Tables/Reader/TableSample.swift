@@ -109,7 +109,7 @@ extension OpenTable {
                     let range: Range<Offset> = next..<log.upperBound
                     _ = try page { page in
                         next = try fetched.read(range, reserving: memory) { found, record in
-                            try page.check(record, at: RowPlace(found, in: partition))
+                            try page.check(record, at: RowOrigin(found, in: partition))
                             return true
                         }
                     }

@@ -6,20 +6,20 @@ import Parquet
 /// The filter of rows, which is SQL: a subject is a column, and a constant is read in the type of that column.
 struct ColumnDialect: FilterParser {
     var reader: FilterReader
-    let find: (ColumnName) throws -> PlacedField
+    let find: (ColumnName) throws -> LeveledField
 
     static let equatesNull: Bool = false
     static let allowsNotAsName: Bool = true
 
-    func presence(of column: PlacedField) -> ColumnFilter { .isNull(column, false) }
+    func presence(of column: LeveledField) -> ColumnFilter { .isNull(column, false) }
 
     func ordering(
-        of column: PlacedField, in orders: ClosedRange<Int>, _ literals: [ColumnFilter.Literal]
+        of column: LeveledField, in orders: ClosedRange<Int>, _ literals: [ColumnFilter.Literal]
     ) -> ColumnFilter {
         .order(column, orders, literals, true)
     }
 
-    mutating func readSubject() throws -> PlacedField {
+    mutating func readSubject() throws -> LeveledField {
         var names: [String] = []
         repeat {
             names.append(String(decoding: try reader.name(), as: UTF8.self))
@@ -27,7 +27,7 @@ struct ColumnDialect: FilterParser {
         return try find(ColumnName(steps: names))
     }
 
-    mutating func readOwnTest(of column: PlacedField) throws -> ColumnFilter {
+    mutating func readOwnTest(of column: LeveledField) throws -> ColumnFilter {
         if reader.take("between") {
             let low: ColumnFilter.Literal = try readConstant(for: column)
             try reader.require("and")
@@ -45,7 +45,7 @@ struct ColumnDialect: FilterParser {
             column, try reader.pattern(inSingleQuotes: true, TextPattern.init(like:)), true)
     }
 
-    mutating func readConstant(for column: PlacedField) throws -> ColumnFilter.Literal {
+    mutating func readConstant(for column: LeveledField) throws -> ColumnFilter.Literal {
         let field: Field = column.field
         let start: Int = reader.position
         let (found, kind): (ColumnFilter.Literal?, String) =

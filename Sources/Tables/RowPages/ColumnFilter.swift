@@ -11,10 +11,10 @@ import Parquet
 package indirect enum ColumnFilter: FilterTree {
     case all([ColumnFilter])
     case any([ColumnFilter])
-    case isNull(PlacedField, Bool)
+    case isNull(LeveledField, Bool)
     /// Whether comparing the value with one of the literals gives a result (-1, 0 or 1) in the range.
-    case order(PlacedField, ClosedRange<Int>, [Literal], Bool)
-    case like(PlacedField, TextPattern, Bool)
+    case order(LeveledField, ClosedRange<Int>, [Literal], Bool)
+    case like(LeveledField, TextPattern, Bool)
 
     /// A value is so large that a pattern could take many seconds for it.
     package struct TooCostly: Error {
@@ -30,7 +30,7 @@ package indirect enum ColumnFilter: FilterTree {
     }
 
     /// Parses a filter; `find` returns the column of a name, whose errors pass through.
-    package init(_ text: String, find: @escaping (ColumnName) throws -> PlacedField) throws {
+    package init(_ text: String, find: @escaping (ColumnName) throws -> LeveledField) throws {
         var parser = ColumnDialect(reader: try FilterReader(text), find: find)
         self = try parser.filter()
     }
@@ -119,7 +119,7 @@ package indirect enum ColumnFilter: FilterTree {
 extension RowGroup {
     /// Appends for each row whether `holds` is true for its value in a column outside of lists; a null gives false.
     @inline(always) fileprivate func test(
-        _ column: PlacedField, into results: inout [Bool],
+        _ column: LeveledField, into results: inout [Bool],
         _ holds: (PlainValues, _ start: Int) throws -> Bool
     ) rethrows {
         try withEntries(of: column.leaf) { levels, values in

@@ -8,7 +8,7 @@ extension RowPage {
     ///
     /// Returns the rows whose value cannot be converted exactly. Without `mayConvert`, the two columns have different meanings,
     /// so nothing is filled, and every row that has a value only in `other` is returned.
-    package func fill(_ column: PlacedField, fromSplit other: PlacedField, mayConvert: Bool) throws
+    package func fill(_ column: LeveledField, fromSplit other: LeveledField, mayConvert: Bool) throws
         -> [Int]
     {
         let isElsewhere: [Bool] = try results(
@@ -25,7 +25,7 @@ extension RowPage {
     }
 
     /// Fills the nulls of a key field from the value column that repeats it, and returns the rows in which the two differ.
-    package func fill(_ key: PlacedField, fromTwin column: PlacedField) -> [Int] {
+    package func fill(_ key: LeveledField, fromTwin column: LeveledField) -> [Int] {
         guard column.children.isEmpty, !rows.hasEqualValues(key.leaf, column.leaf) else {
             return []
         }

@@ -35,7 +35,7 @@ package final class RowPage {
     /// The value of `__lookup` in the next rows.
     package var lookup: Int32 = 0
     private let table: TableColumns
-    private let columns: [PlacedField]
+    private let columns: [LeveledField]
     var rows: RowGroup
     private var writer: RowWriter
     let firstOwnLeaf: Int
@@ -64,7 +64,7 @@ package final class RowPage {
         self.table = table
         isNarrow = wanted != nil
         fills = (own[0], own[1], own[2], own[3])
-        columns = PlacedField.all(of: fields)
+        columns = LeveledField.all(of: fields)
         firstOwnLeaf = columns[fields.count - Self.ownFields.count].leaf
         let rows: RowGroup = RowGroup(fields: fields, only: wanted)
         let leaves: [Leaf] = rows.leaves
@@ -91,7 +91,7 @@ package final class RowPage {
     }
 
     /// Whether a record removes the row of its key; it throws like ``add(_:at:as:causedBy:)``.
-    package func deletes(_ record: borrowing Record, at place: RowPlace) throws -> Bool {
+    package func deletes(_ record: borrowing Record, at place: RowOrigin) throws -> Bool {
         guard record.key != nil else { return false }
         guard record.value != nil, table.unwraps else { return record.value == nil }
         try writer.prepare(record, at: place)
@@ -99,7 +99,7 @@ package final class RowPage {
     }
 
     /// Only checks that the table has the columns of a record; it throws like ``add(_:at:as:causedBy:)``.
-    package func check(_ record: borrowing Record, at place: RowPlace) throws {
+    package func check(_ record: borrowing Record, at place: RowOrigin) throws {
         try writer.prepare(record, at: place)
     }
 
@@ -107,7 +107,7 @@ package final class RowPage {
     ///
     /// - Throws: `MissingColumns` if the table must first evolve, ``NeedsAllColumns``, or the error of a supplier or of `reserve`.
     package func add(
-        _ record: borrowing Record, at place: RowPlace, as change: Change, causedBy cause: RowPlace
+        _ record: borrowing Record, at place: RowOrigin, as change: Change, causedBy cause: RowOrigin
     ) throws {
         try writer.prepare(record, at: place)
         try fill(change, offset: cause.offset, microseconds: cause.microseconds)
@@ -181,7 +181,7 @@ package final class RowPage {
         if fills.lookup { rows.append(lookup, to: firstOwnLeaf + 3) }
     }
 
-    func column(_ own: RecordColumn) -> PlacedField {
+    func column(_ own: RecordColumn) -> LeveledField {
         guard let found = columns.last(where: { $0.field.id == own.id }) else {
             preconditionFailure("a table lacks \(own)")
         }
@@ -263,7 +263,7 @@ package final class RowPage {
     }
 
     /// Calls `body` with the bytes of each value of a plain column that is not null.
-    package func forEachValue(of column: PlacedField, _ body: (RawSpan) -> Void) {
+    package func forEachValue(of column: LeveledField, _ body: (RawSpan) -> Void) {
         rows.forEachValue(of: column.leaf) { body($1) }
     }
 
@@ -274,10 +274,10 @@ package final class RowPage {
     }
 
     /// Estimates the size of these columns in Arrow, over all rows.
-    private func arrowBytes(of chosen: [PlacedField]) -> Int {
+    private func arrowBytes(of chosen: [LeveledField]) -> Int {
         var total: Int = 0
         for column in chosen {
-            let children: [PlacedField] = column.children
+            let children: [LeveledField] = column.children
             let slotBytes: Int = column.field.type.slotBytes
             total += arrowBytes(of: children)
             rows.withEntries(of: column.leaf) { levels, values in

@@ -6,7 +6,7 @@ extension FetchedRecords {
     @discardableResult
     package func read(
         _ range: Range<Offset>, marks: Bool = false, reserving memory: ReservedMemory,
-        _ body: (RecordPlace, borrowing Record) throws -> Bool
+        _ body: (RecordPosition, borrowing Record) throws -> Bool
     ) throws -> Offset {
         var failure: (any Error)?
         let next = try forEachRecord(in: range, marks: marks) {

@@ -8,7 +8,7 @@ package import SchemaFormats
 package struct PrintedRecord {
     package let topic: String
     package let partition: Int32
-    package let place: RecordPlace
+    package let place: RecordPosition
     package let key: [UInt8]?
     package let value: [UInt8]?
     package let headers: [(name: String, value: [UInt8]?)]
@@ -20,7 +20,7 @@ package struct PrintedRecord {
     package var deliveryCount: Int16?
 
     package init(
-        topic: String, partition: Int32, place: RecordPlace, key: [UInt8]?, value: [UInt8]?,
+        topic: String, partition: Int32, place: RecordPosition, key: [UInt8]?, value: [UInt8]?,
         headers: [(name: String, value: [UInt8]?)]
     ) {
         self.topic = topic
@@ -32,7 +32,7 @@ package struct PrintedRecord {
     }
 
     package init(
-        _ record: borrowing Record, at place: RecordPlace, of topic: String, _ partition: Int32
+        _ record: borrowing Record, at place: RecordPosition, of topic: String, _ partition: Int32
     ) {
         self.topic = topic
         self.partition = partition

@@ -91,7 +91,7 @@ package final class RecordLens {
     }
 
     /// Whether the record meets the filter.
-    package func passes(_ record: borrowing Record, at place: RecordPlace, in partition: Int32)
+    package func passes(_ record: borrowing Record, at place: RecordPosition, in partition: Int32)
         throws -> Bool
     {
         guard let filter = options.filter else { return true }

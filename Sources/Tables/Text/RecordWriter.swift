@@ -40,7 +40,7 @@ package final class RecordWriter {
 
     /// The JSON of a record.
     package func text(
-        of record: borrowing Record, at place: RecordPlace, in partition: Int32
+        of record: borrowing Record, at place: RecordPosition, in partition: Int32
     ) throws -> [UInt8] {
         defer {
             output = []

@@ -50,7 +50,7 @@ import Testing
     func `the chosen rows of a column have Arrow's layout`(
         column: Int, skipped: Int?, nodes: [Int64], body: [Int64]
     ) {
-        var writer = ArrowWriter([PlacedField.all(of: Self.fields)[column]])
+        var writer = ArrowWriter([LeveledField.all(of: Self.fields)[column]])
         // An earlier stream leaves nothing behind.
         _ = writer.stream(of: rows(), where: [true, true, false])
         let stream: [UInt8] = writer.stream(of: rows(), where: (0..<3).map { $0 != skipped })

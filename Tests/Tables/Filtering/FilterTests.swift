@@ -8,13 +8,13 @@ import Testing
 /// Calls `body` with a lens, and with a record that has this value.
 func withRecord<Answer>(
     _ value: some Sequence<UInt8>, filter: Filter? = nil, fields: FieldList? = nil,
-    _ body: (RecordLens, borrowing Record, RecordPlace) throws -> Answer
+    _ body: (RecordLens, borrowing Record, RecordPosition) throws -> Answer
 ) throws -> Answer? {
     var options = RecordLens.Options()
     options.filter = filter
     options.fields = fields
     let lens = RecordLens(options, ReservedMemory { _ in })
-    let place = RecordPlace(
+    let place = RecordPosition(
         offset: Offset(rawValue: .max), timestamp: -1, hasAppendTime: false, leaderEpoch: .none)
     var builder = RecordBatchBuilder()
     builder.append(timestamp: 0, key: nil, value: Array(value))

@@ -206,7 +206,7 @@ private final class MemorySnapshot: LakeSnapshot {
             SubjectSupplier()
         }
         _ = try FetchedRecords(chosen, in: page, of: partition).forEachRecord { found, record in
-            let place = RowPlace(
+            let place = RowOrigin(
                 partition: partition, leaderEpoch: 0, offset: found.offset.rawValue, timestamp: 0)
             try? writer.prepare(record, at: place)
             return writer.append(record, at: place, to: &rows)

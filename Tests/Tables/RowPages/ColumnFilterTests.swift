@@ -34,7 +34,7 @@ import Testing
             guard let index = fields.firstIndex(where: { $0.name == name.description }) else {
                 throw Refusal()
             }
-            return PlacedField.all(of: fields)[index]
+            return LeveledField.all(of: fields)[index]
         }
         let results: [Bool] = try filter.results(in: rows, proceed: proceed)
         return results.indices.filter { results[$0] }

@@ -21,8 +21,8 @@ import Testing
 
     init() { table.evolve(for: modes) }
 
-    private func column(_ name: ColumnName) throws -> PlacedField {
-        let found = PlacedField.all(of: table.fields + RowPage.ownFields).first {
+    private func column(_ name: ColumnName) throws -> LeveledField {
+        let found = LeveledField.all(of: table.fields + RowPage.ownFields).first {
             $0.field.name == name.description
         }
         return try #require(found)
@@ -42,8 +42,8 @@ import Testing
             builder.append(timestamp: 0, key: [1], value: value.map { Array($0.utf8) })
         }
         let buffer = builder.finish()
-        func place(_ offset: Int64) -> RowPlace {
-            RowPlace(partition: 3, leaderEpoch: 0, offset: offset, timestamp: 0)
+        func place(_ offset: Int64) -> RowOrigin {
+            RowOrigin(partition: 3, leaderEpoch: 0, offset: offset, timestamp: 0)
         }
         try RecordBatch(atFrontOf: buffer.bytes).forEachRecord { record in
             let offset = Int64(record.offsetDelta)
@@ -69,13 +69,13 @@ import Testing
     @Test(arguments: cases)
     func `a stream has the good rows that meet the filter`(text: String, offsets: [Int64]) throws {
         let page: RowPage = try page(["1", "{", nil, "2"])
-        let offset: PlacedField = try column(ColumnName("__offset"))
+        let offset: LeveledField = try column(ColumnName("__offset"))
         var rows = RowGroup(fields: [offset.field])
         for number in offsets {
             rows.append(number, to: 0)
             rows.endRow()
         }
-        var plain = ArrowWriter(PlacedField.all(of: [offset.field]))
+        var plain = ArrowWriter(LeveledField.all(of: [offset.field]))
         var writer = ArrowWriter([offset])
         let wanted: [UInt8] = plain.stream(of: rows, where: offsets.map { _ in true })
         let found: [UInt8] = try page.stream(
@@ -97,7 +97,7 @@ import Testing
         "__value",
     ])
     func `a narrow page has the same column as a whole one`(name: String) throws {
-        let chosen: PlacedField = try column(ColumnName(name))
+        let chosen: LeveledField = try column(ColumnName(name))
         let streams: [[UInt8]] = try [nil, [chosen.field.id]].map { (ids: Set<Int>?) in
             var writer = ArrowWriter([chosen])
             return try page(["1", nil, "[2]"], only: ids).stream(

@@ -10,7 +10,7 @@ struct ProducedRecordTests {
     @Test func `a record that was printed as JSON is read back`() throws {
         let printed = PrintedRecord(
             topic: "t", partition: 3,
-            place: RecordPlace(
+            place: RecordPosition(
                 offset: Offset(rawValue: 7), timestamp: 9, hasAppendTime: false, leaderEpoch: .none),
             key: [0xff, 0x00, 0x80, 0x01], value: Array("käse \"😀\"\n\u{1}".utf8),
             headers: [("a", [0xfe]), ("b", nil), ("a", [])])

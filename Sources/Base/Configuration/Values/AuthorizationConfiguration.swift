@@ -36,7 +36,7 @@ package struct AuthorizationConfiguration: Sendable, Equatable {
 extension BrokerConfiguration {
     /// Whether the broker may have passwords or keys in its memory: a setting of TLS or SASL was given, or it uses a bucket or a catalog.
     package var mayHoldSecrets: Bool {
-        for place in [tier?.place, lake.store?.place] {
+        for place in [tier?.location, lake.store?.location] {
             switch place {
             case .bucket?, .googleBucket?: return true
             case .folder?, nil: break

@@ -20,7 +20,7 @@ package struct ReaderRole: Sendable, Equatable {
         let noBucket: SettingError = .conflict(
             [setting], "\(setting) needs a bucket in strom.lake.store or strom.tier")
         guard let store else { throw noBucket }
-        switch store.place {
+        switch store.location {
         case .folder: throw noBucket
         case .bucket where !name.hasPrefix("arn:"):
             throw .badValue(setting, value: name, allowed: "arn:aws:iam::ACCOUNT:role/NAME")

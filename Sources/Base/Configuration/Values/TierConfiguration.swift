@@ -1,7 +1,7 @@
 /// Where tiered storage keeps its objects, and how the broker gets there.
 package struct TierConfiguration: Sendable, Equatable {
     /// The store that a URL names.
-    package enum Place: Sendable, Equatable {
+    package enum StoreLocation: Sendable, Equatable {
         case folder(String)
         /// The prefix has no slash at its ends, and may be empty.
         case bucket(String, prefix: String)
@@ -19,7 +19,7 @@ package struct TierConfiguration: Sendable, Equatable {
         case doubleKMS = "dsse-kms"
     }
 
-    package let place: Place
+    package let location: StoreLocation
     // This and the following properties are nil if unset; AWS variables and profile files may then supply them.
     package var endpoint: String?
     package var region: String?
@@ -37,12 +37,12 @@ package struct TierConfiguration: Sendable, Equatable {
 
     /// The place that `url` names; `setting` is the setting or flag that has it.
     package init(_ url: String, setting: String = "strom.tier") throws(SettingError) {
-        guard let place = Place(url) else {
+        guard let location = StoreLocation(url) else {
             throw .badValue(
                 setting, value: url,
                 allowed: "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER")
         }
-        self.place = place
+        self.location = location
     }
 
     /// Reads the settings of a command that uses the store itself; nil if `strom.tier` is not set.
@@ -86,7 +86,7 @@ package struct TierConfiguration: Sendable, Equatable {
         let kind = "strom.tier.encryption"
         let key = "strom.tier.kms.key"
         let problem: String
-        switch place {
+        switch location {
         case .folder: problem = "\(kind) and \(key) need a bucket: a folder is not encrypted"
         case .bucket where encryption == .s3 && kmsKey != nil:
             problem = "\(key) cannot be used with \(kind)=sse-s3"
@@ -123,7 +123,7 @@ package struct TierConfiguration: Sendable, Equatable {
     }
 }
 
-extension TierConfiguration.Place {
+extension TierConfiguration.StoreLocation {
     /// Reads `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `file:///FOLDER`.
     init?(_ url: String) {
         if url.hasPrefix("file:///"), url.count > 8 {

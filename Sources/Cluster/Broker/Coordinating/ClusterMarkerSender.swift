@@ -47,7 +47,7 @@ extension RemoteMarkers.Fate {
 // MARK: - On the wire
 
 /// Names a marker in a response.
-struct MarkerPlace: Hashable {
+struct MarkerPosition: Hashable {
     let producer: ProducerID
     let partition: TopicPartition
 }
@@ -90,12 +90,12 @@ extension WriteTxnMarkersRequest.Markers {
 }
 
 extension WriteTxnMarkersResponse {
-    var codes: [MarkerPlace: ErrorCode] {
-        var codes: [MarkerPlace: ErrorCode] = [:]
+    var codes: [MarkerPosition: ErrorCode] {
+        var codes: [MarkerPosition: ErrorCode] = [:]
         for marker in markers {
             for topic in marker.topics {
                 for partition in topic.partitions {
-                    let place = MarkerPlace(
+                    let place = MarkerPosition(
                         producer: ProducerID(rawValue: marker.producerId),
                         partition: TopicPartition(
                             topic: topic.name,

@@ -122,7 +122,7 @@ package final class TransactionDriver: Sendable {
         let now = core.clock()
         remoteMarkers.withLock { remote in
             for task in orders {
-                let place = MarkerPlace(producer: task.producer.id, partition: task.partition)
+                let place = MarkerPosition(producer: task.producer.id, partition: task.partition)
                 let fate = codes[place].map { RemoteMarkers.Fate($0, of: task) } ?? .open
                 remote.note(fate, of: task, now: now)
             }

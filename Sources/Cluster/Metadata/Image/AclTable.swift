@@ -22,7 +22,7 @@ package struct AclSubject: Hashable, Sendable {
 /// resource. Its cost does not grow with the number of other users and resources, nor with groups that no ACL names.
 package struct AclTable: Sendable {
     private var acls = ShardedTable<Uuid, Acl>()
-    private var places = ShardedTable<Place, [Entry]>()
+    private var entriesByKey = ShardedTable<EntryKey, [Entry]>()
     /// How many ACLs each pattern has, whoever they are for.
     private var counts = ShardedTable<ResourcePattern, Int>()
     /// How many ACLs have a prefix of so many bytes.
@@ -41,7 +41,7 @@ package struct AclTable: Sendable {
     /// Stands for one state of the table.
     package final class Edition: Sendable {}
 
-    private struct Place: Hashable {
+    private struct EntryKey: Hashable {
         let pattern: ResourcePattern
         @ExactName var principal: String
     }
@@ -95,7 +95,7 @@ package struct AclTable: Sendable {
                 acls[id].flatMap { filter.matches($0) ? (id, $0) : nil }
             }
         }
-        return (places[Place(pattern: pattern, principal: principal)] ?? [])
+        return (entriesByKey[EntryKey(pattern: pattern, principal: principal)] ?? [])
             .filter { filter.matches($0.acl) }.map { ($0.id, $0.acl) }
     }
 
@@ -105,15 +105,15 @@ package struct AclTable: Sendable {
         acls[id] = acl
         edition = Edition()
         guard let acl else { return }
-        places[Place(pattern: acl.pattern, principal: acl.principal), default: []]
+        entriesByKey[EntryKey(pattern: acl.pattern, principal: acl.principal), default: []]
             .append(Entry(id, acl))
         tally(acl, 1)
     }
 
     private mutating func remove(_ id: Uuid, _ acl: Acl) {
-        let place = Place(pattern: acl.pattern, principal: acl.principal)
-        let rest = places[place]?.filter { $0.id != id } ?? []
-        places[place] = rest.isEmpty ? nil : rest
+        let entryKey = EntryKey(pattern: acl.pattern, principal: acl.principal)
+        let rest = entriesByKey[entryKey]?.filter { $0.id != id } ?? []
+        entriesByKey[entryKey] = rest.isEmpty ? nil : rest
         tally(acl, -1)
     }
 
@@ -243,7 +243,7 @@ extension AclTable {
         at pattern: ResourcePattern, about operation: AclOperation, for subject: AclSubject
     ) -> [Acl] {
         func acls(of principal: String) -> [Acl] {
-            (places[Place(pattern: pattern, principal: principal)] ?? [])
+            (entriesByKey[EntryKey(pattern: pattern, principal: principal)] ?? [])
                 .filter { $0.matches(subject.network) && $0.acl.decides(about: operation) }
                 .map(\.acl)
         }

@@ -46,8 +46,8 @@ package struct TopicImage: Sendable, Equatable {
     package var isRescaled: Bool { scaling?.steps.isEmpty == false }
 
     /// Says which records of a partition are no leftovers of a rescaling; nil if there can be none.
-    package func placement(of partition: Int32) -> KeyPlacement? {
-        scaling?.placement(of: partition)
+    package func keyFilter(of partition: Int32) -> PartitionKeyFilter? {
+        scaling?.keyFilter(of: partition)
     }
 
     /// The offset below which a partition has copies of its parent's records; 0 unless it is a child that has switched.

@@ -17,14 +17,14 @@ package final class ReplicaFetchers: Sendable {
     private let state = Lock(State())
 
     private struct State {
-        var fetchers: [Place: ReplicaFetcher] = [:]
+        var fetchers: [FetcherID: ReplicaFetcher] = [:]
         /// Which fetcher has a partition, in which epoch, and for which replica.
-        var places: [PartitionKey: (place: Place, epoch: LeaderEpoch, replica: Replica)] = [:]
+        var assignments: [PartitionKey: (fetcherID: FetcherID, epoch: LeaderEpoch, replica: Replica)] = [:]
         /// Those that have got partitions since the last ``begin()``.
-        var changed: Set<Place> = []
+        var changed: Set<FetcherID> = []
     }
 
-    private struct Place: Hashable {
+    private struct FetcherID: Hashable {
         let leader: Int32
         let number: Int
     }
@@ -58,21 +58,21 @@ package final class ReplicaFetchers: Sendable {
     package func follow(_ replica: Replica, _ image: PartitionImage) {
         let key = PartitionKey(replica)
         let follows = image.hasLeader && image.leader != context.node
-        let known = state.withLock { $0.places[key] }
+        let known = state.withLock { $0.assignments[key] }
         guard follows else { return forget(key) }
-        let place = Place(leader: image.leader, number: key.share(of: context.fetcherCount))
+        let fetcherID = FetcherID(leader: image.leader, number: key.share(of: context.fetcherCount))
         if let known, known.replica === replica, known.epoch == image.leaderEpoch,
-            known.place == place
+            known.fetcherID == fetcherID
         {
             return
         }
         forget(key)
         let fetcher = state.withLock { state in
-            state.places[key] = (place, image.leaderEpoch, replica)
-            state.changed.insert(place)
-            if let fetcher = state.fetchers[place] { return fetcher }
-            let new = ReplicaFetcher(leader: place.leader, number: place.number, context)
-            state.fetchers[place] = new
+            state.assignments[key] = (fetcherID, image.leaderEpoch, replica)
+            state.changed.insert(fetcherID)
+            if let fetcher = state.fetchers[fetcherID] { return fetcher }
+            let new = ReplicaFetcher(leader: fetcherID.leader, number: fetcherID.number, context)
+            state.fetchers[fetcherID] = new
             return new
         }
         fetcher.add(replica, as: key, in: image.leaderEpoch)
@@ -80,23 +80,23 @@ package final class ReplicaFetchers: Sendable {
 
     /// Copies a partition no more.
     package func forget(_ key: PartitionKey) {
-        let (place, fetcher) = state.withLock { state in
-            let place = state.places.removeValue(forKey: key)?.place
-            return (place, place.flatMap { state.fetchers[$0] })
+        let (fetcherID, fetcher) = state.withLock { state in
+            let fetcherID = state.assignments.removeValue(forKey: key)?.fetcherID
+            return (fetcherID, fetcherID.flatMap { state.fetchers[$0] })
         }
-        guard let place, let fetcher, !fetcher.remove(key) else { return }
+        guard let fetcherID, let fetcher, !fetcher.remove(key) else { return }
         fetcher.stop()
         state.withLock { state in
-            state.fetchers[place] = nil
-            state.changed.remove(place)
+            state.fetchers[fetcherID] = nil
+            state.changed.remove(fetcherID)
         }
     }
 
     /// Copies a partition again whose log was out of service; any thread may call it.
     package func resume(_ key: PartitionKey) {
         let (epoch, fetcher) = state.withLock { state in
-            let known = state.places[key]
-            return (known?.epoch, known.flatMap { state.fetchers[$0.place] })
+            let known = state.assignments[key]
+            return (known?.epoch, known.flatMap { state.fetchers[$0.fetcherID] })
         }
         if let epoch { fetcher?.resume(key, in: epoch) }
     }
@@ -105,7 +105,7 @@ package final class ReplicaFetchers: Sendable {
     package func leaveOut(_ replica: Replica) {
         let key = PartitionKey(replica)
         let fetcher = state.withLock { state in
-            state.places[key].flatMap { state.fetchers[$0.place] }
+            state.assignments[key].flatMap { state.fetchers[$0.fetcherID] }
         }
         fetcher?.state.withLock { state in
             if state.partitions[key]?.replica === replica { state.session.set(nil, for: key) }

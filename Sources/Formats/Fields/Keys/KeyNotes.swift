@@ -7,18 +7,18 @@ package struct KeyNotes: Sendable {
     package private(set) var forms: KeyForms = KeyForms()
     /// The offset after the last key.
     package private(set) var end: Int64 = 0
-    private let placement: KeyPlacement?
+    private let keyFilter: PartitionKeyFilter?
 
-    /// The keys that `placement` does not have are leftovers of a rescaling, and are not noted.
-    package init(partition: Int32, of partitionCount: Int, only placement: KeyPlacement? = nil) {
-        self.placement = placement
+    /// The keys that `keyFilter` does not have are leftovers of a rescaling, and are not noted.
+    package init(partition: Int32, of partitionCount: Int, only keyFilter: PartitionKeyFilter? = nil) {
+        self.keyFilter = keyFilter
         self.partition = partition
         self.partitionCount = partitionCount
     }
 
     /// Notes the key of a record; its form is nil if it was not examined.
     package mutating func add(_ key: RawSpan, _ form: KeyForm?, at offset: Int64) {
-        guard placement?.has(key) != false else { return }
+        guard keyFilter?.has(key) != false else { return }
         forms.note(form, KeyTraits(of: key, form, in: partition, of: partitionCount))
         end = max(end, offset + 1)
     }

@@ -6,7 +6,7 @@ import SchemaCore
 package import SchemaFormats
 
 /// Where and when a record is in its topic.
-package struct RowPlace: Equatable, Sendable {
+package struct RowOrigin: Equatable, Sendable {
     package let partition: Int32
     package let leaderEpoch: Int32
     package let offset: Int64
@@ -100,7 +100,7 @@ package struct RowWriter: ~Copyable {
     /// Finds the schemas of a record.
     ///
     /// - Throws: ``MissingColumns`` or the error of a supplier, if it cannot become a row yet.
-    package mutating func prepare(_ record: borrowing Record, at place: RowPlace) throws {
+    package mutating func prepare(_ record: borrowing Record, at place: RowOrigin) throws {
         if decodesValue, let bytes = record.value {
             try value.prepare(bytes, of: record, at: place.timestamp)
         }
@@ -113,7 +113,7 @@ package struct RowWriter: ~Copyable {
     package var layout: [SourceColumn] { value.layout }
 
     /// Returns the kind of change event that the prepared record is.
-    package mutating func event(_ record: borrowing Record, at place: RowPlace) -> Event {
+    package mutating func event(_ record: borrowing Record, at place: RowOrigin) -> Event {
         _ = fill(record, at: place)
         cells.rows.discardRow()
         return lastEvent
@@ -123,7 +123,7 @@ package struct RowWriter: ~Copyable {
     ///
     /// Nil for null, for NaN, and for an id of no primitive field outside lists and maps. For other fields than
     /// `__partition`, `__offset` and `__timestamp` it decodes the record.
-    package mutating func value(ofField id: Int, in record: borrowing Record, at place: RowPlace)
+    package mutating func value(ofField id: Int, in record: borrowing Record, at place: RowOrigin)
         -> Bound?
     {
         switch id {
@@ -142,7 +142,7 @@ package struct RowWriter: ~Copyable {
     ///
     /// Returns false if the record is bad. Its row has its bytes and the reason then.
     package mutating func append(
-        _ record: borrowing Record, at place: RowPlace, to rows: inout RowGroup
+        _ record: borrowing Record, at place: RowOrigin, to rows: inout RowGroup
     ) -> Bool {
         swap(&cells.rows, &rows)
         let isGood = fill(record, at: place)
@@ -163,7 +163,7 @@ package struct RowWriter: ~Copyable {
         if fills(column) { cells.rows.appendNull(to: leaf(column)..<leaf(column) &+ 1) }
     }
 
-    private mutating func fill(_ record: borrowing Record, at place: RowPlace) -> Bool {
+    private mutating func fill(_ record: borrowing Record, at place: RowOrigin) -> Bool {
         if fills(.partition) { cells.rows.append(place.partition, to: leaf(.partition)) }
         if fills(.leaderEpoch) { cells.rows.append(place.leaderEpoch, to: leaf(.leaderEpoch)) }
         if fills(.offset) { cells.rows.append(place.offset, to: leaf(.offset)) }

@@ -36,11 +36,11 @@ package struct Leaf: Hashable, Sendable {
     /// The leaves of a row with these fields.
     package static func all(of fields: [Field]) -> [Leaf] {
         var leaves: [Leaf] = []
-        for field in fields { Place().collect(field, named: field.name, into: &leaves) }
+        for field in fields { Nesting().collect(field, named: field.name, into: &leaves) }
         return leaves
     }
 
-    private struct Place {
+    private struct Nesting {
         var path: [String] = []
         var definition: Int = 0
         var repetition: Int = 0
@@ -71,8 +71,8 @@ package struct Leaf: Hashable, Sendable {
             }
         }
 
-        private func repeating(_ name: String) -> Place {
-            Place(
+        private func repeating(_ name: String) -> Nesting {
+            Nesting(
                 path: path + [name], definition: definition + 1, repetition: repetition + 1,
                 enclosures: enclosures)
         }

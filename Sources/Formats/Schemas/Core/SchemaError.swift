@@ -2,8 +2,8 @@ package import Encoding
 
 /// Why a schema is refused.
 package struct SchemaError: Error, Equatable, CustomStringConvertible {
-    /// A place in a text; both numbers count from 1.
-    package struct Place: Equatable, Sendable {
+    /// A position in a text; both numbers count from 1.
+    package struct TextPosition: Equatable, Sendable {
         package let line: Int
         package let column: Int
 
@@ -14,15 +14,15 @@ package struct SchemaError: Error, Equatable, CustomStringConvertible {
     }
 
     package let reason: String
-    package let place: Place?
+    package let location: TextPosition?
 
-    package init(_ reason: String, at place: Place? = nil) {
+    package init(_ reason: String, at location: TextPosition? = nil) {
         self.reason = reason
-        self.place = place
+        self.location = location
     }
 
     package var description: String {
-        place.map { "line \($0.line), column \($0.column): \(reason)" } ?? reason
+        location.map { "line \($0.line), column \($0.column): \(reason)" } ?? reason
     }
 }
 

@@ -63,11 +63,11 @@ package enum FindCoordinator: Api {
         var response = FindCoordinatorResponse()
         guard context.version < 4 else {
             response.coordinators = request.coordinatorKeys.map { key in
-                told(place(of: key, request.keyType, context), key)
+                told(location(of: key, request.keyType, context), key)
             }
             return context.reply(response)
         }
-        let answer = told(place(of: request.key, request.keyType, context), request.key)
+        let answer = told(location(of: request.key, request.keyType, context), request.key)
         response.errorCode = answer.errorCode
         // Apache Kafka has a text for success, too, before version 4.
         response.errorMessage = answer.errorCode == 0 ? "NONE" : answer.errorMessage
@@ -95,14 +95,14 @@ package enum FindCoordinator: Api {
         }
     }
 
-    private enum Place {
+    private enum CoordinatorLocation {
         case broker(NodeAddress)
         case nowhere(ErrorCode, String)
     }
 
-    private static func place(
+    private static func location(
         of key: String, _ keyType: Int8, _ context: RequestContext
-    ) -> Place {
+    ) -> CoordinatorLocation {
         let type = KeyType(rawValue: keyType)
         guard let topic = type?.topic(context) else {
             return .nowhere(
@@ -115,7 +115,7 @@ package enum FindCoordinator: Api {
             return .nowhere(
                 .invalidRequest, "Invalid key format: expected - groupId:topicId:partition")
         }
-        return leader(of: key, in: topic, context).map(Place.broker)
+        return leader(of: key, in: topic, context).map(CoordinatorLocation.broker)
             ?? .nowhere(.coordinatorNotAvailable, "The coordinator is not available.")
     }
 
@@ -129,11 +129,11 @@ package enum FindCoordinator: Api {
         return context.addresses.first { $0.id == leader }
     }
 
-    private static func told(_ place: Place, _ key: String) -> FindCoordinatorResponse.Coordinators
+    private static func told(_ location: CoordinatorLocation, _ key: String) -> FindCoordinatorResponse.Coordinators
     {
         var told = FindCoordinatorResponse.Coordinators()
         told.key = key
-        switch place {
+        switch location {
         case .broker(let address):
             told.nodeId = address.id
             told.host = address.host

@@ -35,7 +35,7 @@ final class DeferredBatches {
         let partition: ProduceRequest.TopicData.PartitionData
         let named: ProduceRequest.TopicData
         let topic: TopicImage
-        let place: Produce.Place
+        let position: Produce.BatchPosition
         let check: BatchCheck
         fileprivate let verdict: Answer<BatchCheck.Verdict>
     }
@@ -56,7 +56,7 @@ final class DeferredBatches {
     /// Copies a batch out of its frame, and gives it to the validator.
     func add(
         _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
-        in frame: RawSpan, to replica: Replica, _ topic: TopicImage, at place: Produce.Place,
+        in frame: RawSpan, to replica: Replica, _ topic: TopicImage, at position: Produce.BatchPosition,
         _ context: RequestContext
     ) {
         guard case .inFrame(let range) = asked.records else {
@@ -74,7 +74,7 @@ final class DeferredBatches {
         partition.records = .inFrame(0..<range.count)
         batches.append(
             Batch(
-                partition: partition, named: named, topic: topic, place: place, check: check,
+                partition: partition, named: named, topic: topic, position: position, check: check,
                 verdict: verdict))
         byteCount += range.count + 1024
         context.loop.validator?.begin(check)

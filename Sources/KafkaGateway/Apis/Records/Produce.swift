@@ -107,7 +107,7 @@ package enum Produce: Api {
     }
 
     /// The position of a batch in its request, and in the response.
-    struct Place {
+    struct BatchPosition {
         /// Among all partitions of the request.
         var number: Int
         let topic: Int
@@ -118,7 +118,7 @@ package enum Produce: Api {
     struct PostponedBatch {
         let partition: ProduceRequest.TopicData.PartitionData
         let named: ProduceRequest.TopicData
-        let place: Place
+        let position: BatchPosition
     }
 
     /// On what terms a batch is appended.
@@ -258,22 +258,22 @@ extension Produce.Pending {
             goals.reserveCapacity(asked.partitionData.count)
         }
         let found = context.loop.find(RequestedTopic(asked, version: context.version))
-        var place = Produce.Place(number: count, topic: response.responses.count - 1, partition: 0)
+        var position = Produce.BatchPosition(number: count, topic: response.responses.count - 1, partition: 0)
         var admission: Admission?
         for partition in asked.partitionData {
             var entry: Entry = Entry()
             if postponed.isEmpty, context.loop.hasDescriptors {
                 entry = add(
-                    partition, of: asked, to: found, at: place, nextCheck, &admission, frame: &frame
+                    partition, of: asked, to: found, at: position, nextCheck, &admission, frame: &frame
                 )
             } else {
-                postponed.append(.init(partition: partition, named: asked, place: place))
+                postponed.append(.init(partition: partition, named: asked, position: position))
             }
-            response.responses[place.topic].partitionResponses.append(entry)
-            place.number += 1
-            place.partition += 1
+            response.responses[position.topic].partitionResponses.append(entry)
+            position.number += 1
+            position.partition += 1
         }
-        count = place.number
+        count = position.number
     }
 
     /// The standing of a batch that the validator has not seen.
@@ -289,9 +289,9 @@ extension Produce.Pending {
             let found = context.loop.find(RequestedTopic(batch.named, version: context.version))
             var admission: Admission?
             let entry: Entry = add(
-                batch.partition, of: batch.named, to: found, at: batch.place, nextCheck,
+                batch.partition, of: batch.named, to: found, at: batch.position, nextCheck,
                 &admission, frame: &frame)
-            response.responses[batch.place.topic].partitionResponses[batch.place.partition] = entry
+            response.responses[batch.position.topic].partitionResponses[batch.position.partition] = entry
             count += 1
         }
         postponed.removeFirst(count)
@@ -310,9 +310,9 @@ extension Produce.Pending {
             let standing = SchemaCheck.judged(batch.refusal(in: context))
             var admission: Admission?
             let entry = add(
-                batch.partition, of: batch.named, to: .success(batch.topic), at: batch.place,
+                batch.partition, of: batch.named, to: .success(batch.topic), at: batch.position,
                 standing, &admission, frame: &frame)
-            response.responses[batch.place.topic].partitionResponses[batch.place.partition] = entry
+            response.responses[batch.position.topic].partitionResponses[batch.position.partition] = entry
             count += 1
         }
         if deferred?.isTaken == true { deferred = nil }
@@ -321,13 +321,13 @@ extension Produce.Pending {
 
     private mutating func add(
         _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
-        to found: Result<TopicImage, UnknownTopic>, at place: Produce.Place,
+        to found: Result<TopicImage, UnknownTopic>, at position: Produce.BatchPosition,
         _ schemas: SchemaCheck, _ known: inout Admission?, frame: inout MutableRawSpan
     ) -> Entry {
         var entry = Entry()
         entry.index = asked.index
         do throws(ProduceRefusal) {
-            let terms = terms[place.number]
+            let terms = terms[position.number]
             if case .refused(let refusal) = terms { throw refusal }
             let replica = try Produce.replica(of: found, asked.index, context)
             let admission: Admission = known ?? Admission(replica.configuration, in: context)
@@ -350,12 +350,12 @@ extension Produce.Pending {
                         ofBatch: asked.records.byteCount, in: replica,
                         isIdempotent: sequenced != nil)
                 }
-                note(batch, in: replica, at: place, &entry)
+                note(batch, in: replica, at: position, &entry)
             } catch {
                 guard error.awaitsVerdict, case .success(let topic) = found else { throw error }
                 let batches = deferred ?? DeferredBatches(in: context.loop)
                 batches.add(
-                    asked, of: named, in: frame.bytes, to: replica, topic, at: place, context)
+                    asked, of: named, in: frame.bytes, to: replica, topic, at: position, context)
                 deferred = batches
             }
         } catch {
@@ -368,14 +368,14 @@ extension Produce.Pending {
     }
 
     private mutating func note(
-        _ batch: AppendedBatch, in replica: Replica, at place: Produce.Place, _ entry: inout Entry
+        _ batch: AppendedBatch, in replica: Replica, at position: Produce.BatchPosition, _ entry: inout Entry
     ) {
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1
         entry.logStartOffset = batch.logStartOffset.rawValue
         guard batch.mustAwaitCommit else { return }
         goals.append(
-            Goal(replica: replica, batch: batch, topic: place.topic, partition: place.partition))
+            Goal(replica: replica, batch: batch, topic: position.topic, partition: position.partition))
     }
 
     private mutating func refuse(

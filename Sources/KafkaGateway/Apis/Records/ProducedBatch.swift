@@ -53,18 +53,18 @@ enum ProducedBatch {
             let count = admission.scaling?.visibleCount.map(Int.init)
                 ?? context.image.topics[replica.topicID]?.partitions.count
         {
-            rules.placement = KeyPlacement(
+            rules.keyFilter = PartitionKeyFilter(
                 partitioner, partition: replica.partition.partition.rawValue, of: count)
-            rules.placement?.coversTombstones =
+            rules.keyFilter?.coversTombstones =
                 admission.isInput || admission.scaling?.steps.isEmpty == false
         }
-        let placedAmong: Int = rules.placement?.partitionCount ?? 0
+        let placedAmong: Int = rules.keyFilter?.partitionCount ?? 0
         // A batch that was appended before a switch may have keys that have left since.
         if admission.scaling != nil,
             let header = RecordBatchHeader(frame.bytes, at: range.lowerBound),
             replica.has(header)
         {
-            rules.placement = nil
+            rules.keyFilter = nil
         }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader

@@ -40,16 +40,16 @@ struct LoopWaits: ~Copyable {
         entries[Int(entry)].key = key
         entries[Int(entry)].watches.append(
             contentsOf: repeatElement(Watch(), count: watched.count))
-        for (place, object) in watched.enumerated() {
-            append(Place(entry: entry, watch: Int32(place)), to: object)
+        for (watchID, object) in watched.enumerated() {
+            append(WatchID(entry: entry, watch: Int32(watchID)), to: object)
         }
         return Token(entry: entry)
     }
 
     /// Takes a request out again, which was entered with these objects.
     mutating func remove(_ token: Token, watching watched: [ObjectIdentifier]) {
-        for (place, object) in watched.enumerated() {
-            unlink(Place(entry: token.entry, watch: Int32(place)), from: object)
+        for (watchID, object) in watched.enumerated() {
+            unlink(WatchID(entry: token.entry, watch: Int32(watchID)), from: object)
         }
         entries[Int(token.entry)].clear(keeping: Self.maxKeptWatches)
         free.append(token.entry)
@@ -58,9 +58,9 @@ struct LoopWaits: ~Copyable {
     /// Notes that an object has moved.
     mutating func wake(_ object: ObjectIdentifier) {
         var next = lists[object]?.first
-        while let place = next {
-            note(place)
-            next = self[place].next
+        while let watchID = next {
+            note(watchID)
+            next = self[watchID].next
         }
     }
 
@@ -81,10 +81,10 @@ struct LoopWaits: ~Copyable {
     mutating func takeMoved(by token: Token, _ body: (Int) -> Void) {
         var next = entries[Int(token.entry)].firstMoved
         entries[Int(token.entry)].firstMoved = nil
-        while let place = next {
-            next = entries[Int(token.entry)].watches[Int(place)].nextMoved
-            entries[Int(token.entry)].watches[Int(place)].hasMoved = false
-            body(Int(place))
+        while let watchID = next {
+            next = entries[Int(token.entry)].watches[Int(watchID)].nextMoved
+            entries[Int(token.entry)].watches[Int(watchID)].hasMoved = false
+            body(Int(watchID))
         }
     }
 }
@@ -94,8 +94,8 @@ struct LoopWaits: ~Copyable {
 extension LoopWaits {
     /// The requests that wait for one object.
     private struct WaitList {
-        var first: Place
-        var last: Place
+        var first: WatchID
+        var last: WatchID
     }
 
     /// A request that waits.
@@ -116,38 +116,38 @@ extension LoopWaits {
 
     /// A request's node in the list of one object.
     private struct Watch {
-        var previous: Place?
-        var next: Place?
+        var previous: WatchID?
+        var next: WatchID?
         var hasMoved = false
         /// The next watch of the same request whose object has moved.
         var nextMoved: Int32?
     }
 
     /// Names a watch.
-    private struct Place {
+    private struct WatchID {
         let entry: Int32
         let watch: Int32
     }
 
-    private subscript(place: Place) -> Watch {
-        get { entries[Int(place.entry)].watches[Int(place.watch)] }
-        _modify { yield &entries[Int(place.entry)].watches[Int(place.watch)] }
+    private subscript(watchID: WatchID) -> Watch {
+        get { entries[Int(watchID.entry)].watches[Int(watchID.watch)] }
+        _modify { yield &entries[Int(watchID.entry)].watches[Int(watchID.watch)] }
     }
 
-    private mutating func append(_ place: Place, to object: ObjectIdentifier) {
+    private mutating func append(_ watchID: WatchID, to object: ObjectIdentifier) {
         guard let index = lists.index(forKey: object) else {
-            lists[object] = WaitList(first: place, last: place)
+            lists[object] = WaitList(first: watchID, last: watchID)
             return
         }
         let last = lists.values[index].last
-        self[last].next = place
-        self[place].previous = last
-        lists.values[index].last = place
+        self[last].next = watchID
+        self[watchID].previous = last
+        lists.values[index].last = watchID
     }
 
-    private mutating func unlink(_ place: Place, from object: ObjectIdentifier) {
-        let previous = self[place].previous
-        let next = self[place].next
+    private mutating func unlink(_ watchID: WatchID, from object: ObjectIdentifier) {
+        let previous = self[watchID].previous
+        let next = self[watchID].next
         if let previous { self[previous].next = next }
         if let next { self[next].previous = previous }
         guard previous == nil || next == nil, let index = lists.index(forKey: object) else {
@@ -161,12 +161,12 @@ extension LoopWaits {
     }
 
     /// Notes that the object of a watch has moved, and that its request is to be asked.
-    private mutating func note(_ place: Place) {
-        let entry = Int(place.entry)
-        guard !self[place].hasMoved, let key = entries[entry].key else { return }
+    private mutating func note(_ watchID: WatchID) {
+        let entry = Int(watchID.entry)
+        guard !self[watchID].hasMoved, let key = entries[entry].key else { return }
         if entries[entry].firstMoved == nil { woken.append(key) }
-        self[place].hasMoved = true
-        self[place].nextMoved = entries[entry].firstMoved
-        entries[entry].firstMoved = place.watch
+        self[watchID].hasMoved = true
+        self[watchID].nextMoved = entries[entry].firstMoved
+        entries[entry].firstMoved = watchID.watch
     }
 }

@@ -33,8 +33,8 @@ struct TopicDeleteRecords: ParsableCommand {
         parsing: .unconditional,
         help: ArgumentHelp(
             "The first place to keep: an offset, a time, or end.", valueName: "place"),
-        transform: { try Place($0) })
-    var before: Place?
+        transform: { try OffsetSpecifier($0) })
+    var before: OffsetSpecifier?
 
     @Option(help: ArgumentHelp("Read partitions and offsets from this file.", valueName: "file"))
     var fromFile: FilePath?

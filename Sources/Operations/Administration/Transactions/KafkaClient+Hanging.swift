@@ -11,7 +11,7 @@ extension KafkaClient {
         guard !open.isEmpty else { return [] }
         var filter = TransactionFilter()
         filter.producerIDs = Set(open.map(\.id)).sorted { $0.rawValue < $1.rawValue }
-        var coordinated: Set<ActiveProducer.Place> = []
+        var coordinated: Set<ActiveProducer.ProducerPartition> = []
         let listings: [TransactionListing] = try transactions(filter)
         for listed in listings {
             guard let transaction = try description(of: listed.id) else { continue }
@@ -22,7 +22,7 @@ extension KafkaClient {
                 }
             }
         }
-        let unknown = open.filter { !coordinated.contains($0.place) }
+        let unknown = open.filter { !coordinated.contains($0.producerPartition) }
         guard !unknown.isEmpty else { return [] }
         try requireCoordinators(or: "hanging transactions cannot be found")
         if !Set(unknown.map(\.id)).isSubset(of: listings.map(\.producerID)) {
@@ -44,11 +44,11 @@ extension KafkaClient {
 
 extension ActiveProducer {
     /// A producer in a partition.
-    fileprivate struct Place: Hashable {
+    fileprivate struct ProducerPartition: Hashable {
         let id: ProducerID
         let topic: String
         let partition: Int32
     }
 
-    fileprivate var place: Place { Place(id: id, topic: topic, partition: partition) }
+    fileprivate var producerPartition: ProducerPartition { ProducerPartition(id: id, topic: topic, partition: partition) }
 }

@@ -67,14 +67,14 @@ struct Consume: ParsableCommand {
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp("Start at this place. (default: beginning)", valueName: "place"),
-        transform: { try Place($0) })
-    var from: Place?
+        transform: { try OffsetSpecifier($0) })
+    var from: OffsetSpecifier?
 
     @Option(
         name: [.long, .customLong("until")], parsing: .unconditional,
         help: ArgumentHelp("Stop before this place.", valueName: "place"),
-        transform: { try Place($0) })
-    var to: Place?
+        transform: { try OffsetSpecifier($0) })
+    var to: OffsetSpecifier?
 
     @Option(name: [.customShort("c"), .long], help: "Stop after this many records.")
     var count: Int?

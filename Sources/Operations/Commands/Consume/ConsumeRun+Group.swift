@@ -10,7 +10,7 @@ extension ConsumeRun {
     /// Reads as a member of a group: continues at its offsets, and commits what was printed.
     ///
     /// On a signal the member commits and leaves, so that the group need not wait for its session to time out.
-    mutating func read(_ source: PartitionSource, as group: String, from: Place) throws {
+    mutating func read(_ source: PartitionSource, as group: String, from: OffsetSpecifier) throws {
         let member = GroupMember(client, group: group)
         var subscribed = try source.partitions(by: client)
         var committed = try join(member, source, from: from, group)
@@ -46,7 +46,7 @@ extension ConsumeRun {
     ///
     /// - Returns: the offsets that the group has committed.
     private mutating func join(
-        _ member: GroupMember, _ source: PartitionSource, from: Place, _ group: String
+        _ member: GroupMember, _ source: PartitionSource, from: OffsetSpecifier, _ group: String
     ) throws -> [PartitionName: Offset] {
         try member.join(try source.topics(by: client))
         var committed: [PartitionName: Offset] = [:]
@@ -55,7 +55,7 @@ extension ConsumeRun {
         }
         positions = []
         for partition in member.assignment {
-            let last = try Place.end.offset(in: partition, isolation, by: client)
+            let last = try OffsetSpecifier.end.offset(in: partition, isolation, by: client)
             var next = committed[partition] ?? .zero
             if committed[partition] == nil || next > last {
                 next = try from.offset(in: partition, isolation, by: client)

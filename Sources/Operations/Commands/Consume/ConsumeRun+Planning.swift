@@ -8,7 +8,7 @@ import Syscalls
 extension ConsumeRun {
     /// Looks up where each partition starts and ends, leaving out what cannot meet the filter.
     mutating func plan(
-        _ source: PartitionSource, from: Place, to: Place?
+        _ source: PartitionSource, from: OffsetSpecifier, to: OffsetSpecifier?
     ) throws {
         var short: [(partition: PartitionName, end: Offset)] = []
         let partitions = try source.partitions(by: client)
@@ -19,7 +19,7 @@ extension ConsumeRun {
                 continue
             }
             var start = try from.offset(in: partition, isolation, by: client)
-            let last = try Place.end.offset(in: partition, isolation, by: client)
+            let last = try OffsetSpecifier.end.offset(in: partition, isolation, by: client)
             if start > last, let end = try end(of: partition, before: start) {
                 short.append((partition, end))
             }
@@ -46,7 +46,7 @@ extension ConsumeRun {
     private func end(
         of partition: PartitionName, before start: Offset
     ) throws(ClientError) -> Offset? {
-        let end = try Place.end.offset(in: partition, .readUncommitted, by: client)
+        let end = try OffsetSpecifier.end.offset(in: partition, .readUncommitted, by: client)
         return end < start ? end : nil
     }
 
@@ -54,7 +54,7 @@ extension ConsumeRun {
     ///
     /// It is an error only if a range was asked for that no partition has.
     private func notify(
-        _ short: [(partition: PartitionName, end: Offset)], isAll: Bool, from: Place,
+        _ short: [(partition: PartitionName, end: Offset)], isAll: Bool, from: OffsetSpecifier,
         isBounded: Bool
     ) throws(Failure) {
         guard let (partition, end) = short.first, case .offset(let start) = from else { return }

@@ -184,7 +184,7 @@ struct ConsumeRun {
 
     /// The line of a record; nil if the filter leaves it out, or the registry has failed.
     private func line(
-        of record: borrowing Record, at place: RecordPlace, in partition: PartitionName
+        of record: borrowing Record, at place: RecordPosition, in partition: PartitionName
     ) throws -> [UInt8]? {
         guard try decoder?.passes(record, at: place, in: partition) ?? true else { return nil }
         var printed = PrintedRecord(record, at: place, of: partition.topic, partition.index)
@@ -201,7 +201,7 @@ struct ConsumeRun {
                 maxWaitMs: waitMs, isolation: isolation)
         } catch {
             guard case .refused(.offsetOutOfRange, _, _) = error else { throw error }
-            let first = try Place.beginning.offset(in: partition, isolation, by: client)
+            let first = try OffsetSpecifier.beginning.offset(in: partition, isolation, by: client)
             guard first > offset else { throw error }
             Notice.print(
                 "partition \(partition.index) of \(partition.topic): the records before offset \(first) were deleted, so it is not read from \(offset)"

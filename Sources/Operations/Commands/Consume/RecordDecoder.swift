@@ -59,7 +59,7 @@ final class RecordDecoder {
     }
 
     /// Whether a record meets the filter; false also if the registry has failed.
-    func passes(_ record: borrowing Record, at place: RecordPlace, in partition: PartitionName)
+    func passes(_ record: borrowing Record, at place: RecordPosition, in partition: PartitionName)
         throws -> Bool
     {
         guard options.filter != nil else { return true }
@@ -144,7 +144,7 @@ final class RecordDecoder {
     }
 
     private func reportFlaws(
-        _ lens: RecordLens, at place: RecordPlace, of topic: String, _ partition: Int32
+        _ lens: RecordLens, at place: RecordPosition, of topic: String, _ partition: Int32
     ) {
         var isFlawed = false
         for part in parts {

@@ -68,13 +68,13 @@ struct RescalingCheck {
             guard var next = try stable[partition]?.get().upperBound,
                 let end = try whole[partition]?.get().upperBound
             else { continue }
-            let placement: KeyPlacement = KeyPlacement(hash, partition: partition, of: all.count)
+            let keyFilter: PartitionKeyFilter = PartitionKeyFilter(hash, partition: partition, of: all.count)
             while next < end {
                 next = try leaders.client.fetch(
                     topic: topic, partition: partition, from: next, maxWaitMs: 500,
                     maxBytes: 1 << 20, isolation: .readUncommitted
                 ).read(next..<end, reserving: ReservedMemory { _ in }) { _, record in
-                    guard record.value != nil, !placement.has(record) else { return true }
+                    guard record.value != nil, !keyFilter.has(record) else { return true }
                     throw Failure(
                         "an open transaction holds back a key in another partition of \(topic) than \(hash) gives",
                         advice: "Let it end, and run `\(commandLine("topic repair-keys", topic))`.")

@@ -25,7 +25,7 @@ package final class Redrive {
     }
 
     /// Tells whether a letter in a partition is chosen.
-    package typealias Choice = (borrowing Record, RecordPlace, Int32) throws -> Bool
+    package typealias Choice = (borrowing Record, RecordPosition, Int32) throws -> Bool
 
     /// If set, only the letters of this share group are chosen.
     package var group: String?

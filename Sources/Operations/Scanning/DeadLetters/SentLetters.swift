@@ -40,11 +40,11 @@ struct SentLetters {
         }
     }
 
-    func contains(_ place: RecordPlace, in partition: Int32) -> Bool {
+    func contains(_ place: RecordPosition, in partition: Int32) -> Bool {
         ranges[partition]?.contains { $0.contains(place.number) } ?? false
     }
 
-    mutating func insert(_ place: RecordPlace, in partition: Int32) {
+    mutating func insert(_ place: RecordPosition, in partition: Int32) {
         let (first, end): (Int128, Int128) = (place.number, place.number + 1)
         let own: [Range<Int128>] = ranges[partition] ?? []
         let touching: [Range<Int128>] = own.filter {
@@ -103,7 +103,7 @@ struct SentLetters {
     }
 }
 
-extension RecordPlace {
+extension RecordPosition {
     /// No other record of its partition has ever had this one.
     fileprivate var number: Int128 {
         Int128(max(leaderEpoch.rawValue, 0)) << 64 + Int128(offset.rawValue)

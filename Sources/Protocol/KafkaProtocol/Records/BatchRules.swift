@@ -13,7 +13,7 @@ package struct BatchRules: Hashable, Sendable {
     package var requiresValues: Bool = false
 
     /// Nil unless a record with a value must be in the partition of its key: `strom.keys.partitioner`.
-    package var placement: KeyPlacement?
+    package var keyFilter: PartitionKeyFilter?
 
     /// Whose timestamps the partition keeps: `message.timestamp.type`.
     package var timestampType = TimestampType.createTime

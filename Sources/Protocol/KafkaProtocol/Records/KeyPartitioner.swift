@@ -65,7 +65,7 @@ package enum KeyPartitioner: String, CaseIterable, Sendable {
 }
 
 /// Says which keys belong in a partition.
-package struct KeyPlacement: Hashable, Sendable {
+package struct PartitionKeyFilter: Hashable, Sendable {
     package let partitioner: KeyPartitioner
     let partition: Int32
     package let partitionCount: Int

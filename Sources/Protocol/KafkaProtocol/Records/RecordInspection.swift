@@ -9,7 +9,7 @@ struct RecordInspection {
     private let isStamped: Bool
     private let requiresKeys: Bool
     private let requiresValues: Bool
-    private let placement: KeyPlacement?
+    private let keyFilter: PartitionKeyFilter?
     /// Whether no record can pass by the quick test.
     private let judgesAll: Bool
     private let keepsTimestamps: Bool
@@ -26,8 +26,8 @@ struct RecordInspection {
         isStamped = header.attributes.usesLogAppendTime
         requiresKeys = rules.requiresKeys
         requiresValues = rules.requiresValues
-        placement = rules.placement
-        judgesAll = header.attributes.usesLogAppendTime || rules.placement != nil
+        keyFilter = rules.keyFilter
+        judgesAll = header.attributes.usesLogAppendTime || rules.keyFilter != nil
         keepsTimestamps = rules.timestampType == .createTime
         let (oldest, isTooOld) = now.subtractingReportingOverflow(rules.timestampBeforeMaxMs)
         let (newest, isTooNew) = now.addingReportingOverflow(rules.timestampAfterMaxMs)
@@ -108,12 +108,12 @@ struct RecordInspection {
         if requiresKeys, record.keyCount < 0 { return .keyMissing }
         if requiresValues, record.valueCount < 0 { return .valueMissing }
         // A tombstone may mostly be anywhere, so that a key can be removed from a wrong partition.
-        if let placement, record.keyCount >= 0, record.valueCount >= 0 || placement.coversTombstones
+        if let keyFilter, record.keyCount >= 0, record.valueCount >= 0 || keyFilter.coversTombstones
         {
-            let home: Int32 = placement.partitioner.partition(
+            let home: Int32 = keyFilter.partitioner.partition(
                 of: bytes.extracting(record.keyStart..<record.keyStart + record.keyCount),
-                count: placement.partitionCount)
-            if home != placement.partition { return .misplaced(placement.partitioner, home: home) }
+                count: keyFilter.partitionCount)
+            if home != keyFilter.partition { return .misplaced(keyFilter.partitioner, home: home) }
         }
         if isCompressed, record.offsetDelta != index {
             return .wrongOffsetDelta(record.offsetDelta)

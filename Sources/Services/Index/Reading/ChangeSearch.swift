@@ -94,7 +94,7 @@ struct ChangeSearch {
         var hits: [Hit?] = []
         var hasMissed: Bool = false
         func pass(to offset: Offset) {
-            while source.placement != nil, rest.first?.offset ?? offset < offset {
+            while source.keyFilter != nil, rest.first?.offset ?? offset < offset {
                 rest.removeFirst()
                 hits.append(nil)
                 hasMissed = true
@@ -113,7 +113,7 @@ struct ChangeSearch {
                 else { return false }
                 guard offset == wanted else { return true }
                 rest.removeFirst()
-                guard source.placement?.has(record) != false else {
+                guard source.keyFilter?.has(record) != false else {
                     hits.append(nil)
                     return true
                 }

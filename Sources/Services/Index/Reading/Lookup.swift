@@ -34,7 +34,7 @@ struct Lookup {
         let log: StableRecords
         let mark: PartitionMark
         /// The entries whose keys it does not have are leftovers of a rescaling.
-        let placement: KeyPlacement?
+        let keyFilter: PartitionKeyFilter?
     }
 
     let request: LookUpKeysRequest
@@ -128,7 +128,7 @@ struct Lookup {
         response.knowsSpellings = true
         response.hasSchemaKeys = marks.schemas.hasKeys
         var layout: KeyLayout = marks.layout(inPartitions: topic.partitions.count)
-        if topic.isRescaled, let hash = topic.placement(of: 0)?.partitioner {
+        if topic.isRescaled, let hash = topic.keyFilter(of: 0)?.partitioner {
             layout.partitioners = [hash]
         }
         response.keyLayout = layout.bytes
@@ -262,7 +262,7 @@ struct Lookup {
                 sources.append(
                     Source(
                         replica: replica, log: log, mark: mark,
-                        placement: topic.placement(of: partition)))
+                        keyFilter: topic.keyFilter(of: partition)))
             } else if let problem = context?.problem(of: "\(request.topic)-\(partition)") {
                 throw .refused(.kafkaStorageError, problem)
             }

@@ -229,7 +229,7 @@ struct StoreSearch {
             else { return }
             found.append((entry, key, place))
         }
-        guard found.contains(where: { sources[$0.place].placement != nil }) else { return found }
+        guard found.contains(where: { sources[$0.place].keyFilter != nil }) else { return found }
         var rows: [Candidate] = []
         for candidate in found where try !isLeftover(candidate) { rows.append(candidate) }
         return rows
@@ -238,15 +238,15 @@ struct StoreSearch {
     /// Whether its key has left the partition in a rescaling.
     private func isLeftover(_ candidate: Candidate) throws(Stop) -> Bool {
         let source: Lookup.Source = sources[candidate.place]
-        guard let placement = source.placement else { return false }
+        guard let keyFilter = source.keyFilter else { return false }
         guard candidate.key.count > WantedKey.maxWholeBytes else {
-            return !placement.has(candidate.key)
+            return !keyFilter.has(candidate.key)
         }
         // Only the log has a long key whole.
         guard mayBlock else { throw .later }
         var hit: LookUpKeysResponse.Hits = LookUpKeysResponse.Hits()
         try Self.read(candidate.entry.offset, into: &hit, from: source)
-        return hit.key.map { !placement.has($0) } ?? true
+        return hit.key.map { !keyFilter.has($0) } ?? true
     }
 
     /// Reads the body of a hit from the log, and its key if that is long.

@@ -11,7 +11,7 @@ struct RowLinker {
     /// A key of the store with its entry in the new record's partition and run.
     typealias Spelling = (key: [UInt8], entry: IndexEntry)
 
-    private struct Place: Hashable {
+    private struct RecordID: Hashable {
         let partition: Int32
         let offset: Offset
 
@@ -26,7 +26,7 @@ struct RowLinker {
     /// The keys that the batch has added to a partition, by the digest of their identity.
     private var newKeys: [[UInt8]: [[UInt8]]] = [:]
     /// Whether each record that the batch has added or replaced is a row.
-    private var rows: [Place: Bool] = [:]
+    private var rows: [RecordID: Bool] = [:]
 
     init(_ keys: IndexKeys, _ store: any KeyStore) {
         self.keys = keys
@@ -74,8 +74,8 @@ struct RowLinker {
         if old == nil, case let identity = new.entry.identity, !identity.isEmpty {
             newKeys[identity, default: []].append(new.key)
         }
-        rows[Place(of: new.entry)] = !new.entry.isTombstone
-        if let replaced { rows[Place(of: replaced.entry)] = false }
+        rows[RecordID(of: new.entry)] = !new.entry.isTombstone
+        if let replaced { rows[RecordID(of: replaced.entry)] = false }
         history.add(
             new.entry.offset, isTombstone: new.entry.isTombstone,
             replacing: replaced.map {
@@ -90,7 +90,7 @@ struct RowLinker {
     {
         var found: Spelling?
         for spelling in spellings.sorted(by: { $0.entry.offset > $1.entry.offset }) {
-            let known: Bool? = rows[Place(of: spelling.entry)]
+            let known: Bool? = rows[RecordID(of: spelling.entry)]
             guard known != false else { continue }
             if known == nil, try !history.isRow(spelling.entry.offset, store) { continue }
             if ConnectSchema.structName(of: spelling.key) == name { return spelling }

@@ -89,7 +89,7 @@ final class TopicIndexer {
         try sweep.proceed(&marks, keys, store, into: &changes, now: broker.clock()) { entry, key in
             known[entry.partition]?.counts(entry) == true && !hasLeftTier(entry, on: broker)
                 && (key.count > WantedKey.maxWholeBytes
-                    || scaling?.placement(of: entry.partition)?.has(Array(key)) != false)
+                    || scaling?.keyFilter(of: entry.partition)?.has(Array(key)) != false)
         }
         try commit(changes)
         return hasMore || sweep.isUnderWay

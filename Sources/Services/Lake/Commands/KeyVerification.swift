@@ -13,7 +13,7 @@ import Spooling
 /// Checks that an upsert table has the last committed record of each key, and no other row of that key.
 ///
 /// It compares one partition at a time in a ``KeyComparison``: first the keys of its rows, then those of its records. It
-/// does not use the table's index, so it also finds that index's mistakes. Another comparison collects the ``KeyPlaces``.
+/// does not use the table's index, so it also finds that index's mistakes. Another comparison collects the ``SplitKeyState``.
 final class KeyVerification {
     private let inspection: Inspection
     private let identities: TableKeys
@@ -22,7 +22,7 @@ final class KeyVerification {
     private var open: LiveRows?
     private var partition: Int32 = 0
     private var keys: KeyComparison<KeyFacts>
-    private let allKeys: KeyComparison<KeyPlaces>
+    private let allKeys: KeyComparison<SplitKeyState>
     /// Partition and offset of some surplus rows, by which an operator finds their keys.
     private var places: [String] = []
 
@@ -173,7 +173,7 @@ final class KeyVerification {
             try await nextStep()
             let done = try keys.nextKeys()
             for (key, facts) in done where partitionCount > 1 && !facts.hasSuccessor {
-                try allKeys.note(KeyPlaces(facts, in: partition), of: key)
+                try allKeys.note(SplitKeyState(facts, in: partition), of: key)
             }
             let surplus = done.count(into: &inspection.findings, logStart: logStart)
             for row in surplus.prefix(Self.maxPlaces - places.count) {

@@ -55,7 +55,7 @@ final class OffsetListing {
     }
 
     /// Adds a record, or returns false.
-    private func take(_ record: borrowing Record, at place: RowPlace) -> Bool {
+    private func take(_ record: borrowing Record, at place: RowOrigin) -> Bool {
         do { try writer?.prepare(record, at: place) } catch {
             obstacle = error
             return false
@@ -107,7 +107,7 @@ final class OffsetListing {
         let held = HeldMemory(in: lake.context.memory)
         while true {
             let outcome = try records.read(holding: { held.byteCount = $0 }) { record, batch in
-                take(record, at: RowPlace(of: record, in: batch, partition: partition.index))
+                take(record, at: RowOrigin(of: record, in: batch, partition: partition.index))
             }
             held.byteCount = 0
             let goesOn =

@@ -36,25 +36,25 @@ extension [RowRun] {
 /// The window shrinks when it has too many runs, so a table of any size is compared in bounded memory.
 struct RowRuns {
     /// A partition and an offset, in this order.
-    struct Place: Comparable, Sendable {
+    struct RowPosition: Comparable, Sendable {
         let partition: Int32
         let offset: Int64
 
-        static let first = Place(partition: 0, offset: 0)
-        static let last = Place(partition: .max, offset: .max)
+        static let first = RowPosition(partition: 0, offset: 0)
+        static let last = RowPosition(partition: .max, offset: .max)
 
-        static func < (left: Place, right: Place) -> Bool {
+        static func < (left: RowPosition, right: RowPosition) -> Bool {
             (left.partition, left.offset) < (right.partition, right.offset)
         }
     }
 
-    private(set) var window: Range<Place>
+    private(set) var window: Range<RowPosition>
     /// After ``join()`` they are in the order of partition, epoch and offset, and do not overlap.
     private(set) var runs: [RowRun] = []
     private let maxRuns: Int
 
-    init(from start: Place, maxRuns: Int) {
-        window = start..<Place.last
+    init(from start: RowPosition, maxRuns: Int) {
+        window = start..<RowPosition.last
         self.maxRuns = maxRuns
     }
 
@@ -72,11 +72,11 @@ struct RowRuns {
     /// Notes a row, if it lies in the window.
     mutating func add(row offset: Int64, of partition: Int32, in epoch: Int32) {
         guard offset >= 0, offset < .max,
-            window.contains(Place(partition: partition, offset: offset))
+            window.contains(RowPosition(partition: partition, offset: offset))
         else { return }
         runs.append(row: offset, of: partition, in: epoch)
         guard runs.count >= maxRuns, runs.count % maxRuns == 0 else { return }
-        let middle = runs.map { Place(partition: $0.partition, offset: $0.start) }.sorted()[
+        let middle = runs.map { RowPosition(partition: $0.partition, offset: $0.start) }.sorted()[
             runs.count / 2]
         guard middle > window.lowerBound else { return }
         window = window.lowerBound..<middle

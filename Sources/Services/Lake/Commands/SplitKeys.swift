@@ -10,7 +10,7 @@ import Spooling
 /// What the partitions together have of one key; the times are those of its last record in each.
 ///
 /// The key is split if it has several rows, or a newer record in another partition than that of its row.
-struct KeyPlaces: SpooledFacts {
+struct SplitKeyState: SpooledFacts {
     static let width: Int = 7
 
     private var rowCount: Int64
@@ -38,7 +38,7 @@ struct KeyPlaces: SpooledFacts {
 
     var isSplit: Bool { rowCount > 1 || rowCount == 1 && newest.timeMs > row.timeMs }
 
-    mutating func add(later: KeyPlaces) {
+    mutating func add(later: SplitKeyState) {
         if later.rowCount > 0, rowCount == 0 || later.row.timeMs < row.timeMs { row = later.row }
         if later.newest.timeMs >= newest.timeMs { newest = later.newest }
         rowCount += later.rowCount
@@ -52,9 +52,9 @@ extension Inspection {
 
     /// Counts the split keys, and reads the bytes of the first ones from their old rows.
     func findSplitKeys(
-        among places: KeyComparison<KeyPlaces>, of files: [UpsertFile], in folder: TableFolder
+        among places: KeyComparison<SplitKeyState>, of files: [UpsertFile], in folder: TableFolder
     ) async throws {
-        var named: [KeyPlaces] = []
+        var named: [SplitKeyState] = []
         while !places.isDone {
             try await nextStep()
             let split = try places.nextKeys().values.filter(\.isSplit).sorted {
@@ -80,8 +80,8 @@ extension Inspection {
         }
     }
 
-    private func name(_ wanted: [KeyPlaces], in live: LiveRows) throws(LakeError) {
-        var found: [(number: Int, places: KeyPlaces)] = []
+    private func name(_ wanted: [SplitKeyState], in live: LiveRows) throws(LakeError) {
+        var found: [(number: Int, places: SplitKeyState)] = []
         try live.forEachID { number, id in
             if let places = wanted.first(where: { $0.row.id == id }) {
                 found.append((number, places))

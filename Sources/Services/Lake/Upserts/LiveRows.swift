@@ -81,12 +81,12 @@ struct LiveRows {
     }
 
     /// Returns the numbers of the present group's rows that are not deleted, and whose keys a placement has.
-    func numbers(placedBy placement: KeyPlacement) throws(LakeError) -> [Int] {
+    func numbers(placedBy keyFilter: PartitionKeyFilter) throws(LakeError) -> [Int] {
         var rows = RowGroup(fields: Self.fields.filter { $0.name == "__key" })
         try stored.read(rowGroup: rowGroup, into: &rows)
         var numbers: [Int] = []
         rows.forEachValue(of: 0) { row, key in
-            if !deleted.contains(start + row), placement.has(key) { numbers.append(row) }
+            if !deleted.contains(start + row), keyFilter.has(key) { numbers.append(row) }
         }
         return numbers
     }

@@ -7,17 +7,17 @@ import ServiceToolkit
 /// Finds the rows of a parent whose keys belong in a child after a rescaling, one row group at a time.
 struct MovedRows {
     private let child: Int32
-    private let placement: KeyPlacement
+    private let keyFilter: PartitionKeyFilter
     private let folder: TableFolder
     private var files: ArraySlice<UpsertFile>
     private var open: LiveRows?
 
     init(
-        to child: Int32, by placement: KeyPlacement, from files: [UpsertFile],
+        to child: Int32, by keyFilter: PartitionKeyFilter, from files: [UpsertFile],
         in folder: TableFolder
     ) {
         self.child = child
-        self.placement = placement
+        self.keyFilter = keyFilter
         self.files = files[...]
         self.folder = folder
     }
@@ -40,7 +40,7 @@ struct MovedRows {
             return live.deleted.count > file.deletes?.entry.rowCount ?? 0
                 ? (file, live.deleted) : nil
         }
-        let moving: [Int] = try live.numbers(placedBy: placement)
+        let moving: [Int] = try live.numbers(placedBy: keyFilter)
         if !moving.isEmpty {
             try live.copy(moving, into: &rows)
             for (column, value) in [(RecordColumn.partition, child), (.leaderEpoch, 0)] {

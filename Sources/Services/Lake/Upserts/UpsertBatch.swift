@@ -35,7 +35,7 @@ final class UpsertBatch {
     }
 
     /// Makes a truncation the only record of this empty batch.
-    func truncate(by record: borrowing Record, at place: RowPlace, with writer: inout RowWriter) {
+    func truncate(by record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter) {
         _ = writer.append(record, at: place, to: &held.rows)
         entries = [Entry(isTombstone: true)]
         truncates = true
@@ -43,7 +43,7 @@ final class UpsertBatch {
 
     /// Adds a record for which the writer is prepared, and returns whether it could be decoded.
     func append(
-        _ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter,
+        _ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter,
         _ keys: TableKeys
     )
         -> Bool

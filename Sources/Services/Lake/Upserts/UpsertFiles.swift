@@ -131,7 +131,7 @@ final class UpsertFiles: RoundOutput {
         return try index?.catchUp() ?? false
     }
 
-    func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
+    func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
         -> Bool?
     {
         guard batch.byteCount < destination.rowBytes, !batch.truncates else { return nil }
@@ -203,7 +203,7 @@ final class UpsertFiles: RoundOutput {
             let hash = KeyPartitioner(rawValue: scaling.partitioner)
         else { throw .transient("its leader has not seen its rescaling") }
         return MovedRows(
-            to: child, by: KeyPlacement(hash, partition: child, of: Int(step.children.upperBound)),
+            to: child, by: PartitionKeyFilter(hash, partition: child, of: Int(step.children.upperBound)),
             from: files.filter { $0.partition == child % step.children.lowerBound }, in: folder)
     }
 

@@ -45,7 +45,7 @@ struct CommittedRecords {
     /// The records before this offset are copies, whose rows have the leader epoch 0.
     private let copiedEnd: Offset
     /// The keys that it does not have had left the partition before the table was made.
-    private let placement: KeyPlacement?
+    private let keyFilter: PartitionKeyFilter?
 
     /// A page is what one step reads and holds; this is Kafka's default for `max.partition.fetch.bytes`.
     static let pageBytes = 1 << 20
@@ -64,9 +64,9 @@ struct CommittedRecords {
         let image: TopicImage? = broker.image.topics[topic]
         skippedEnd = Offset(rawValue: request.copiedEnd)
         copiedEnd = image?.copiedEnd(of: request.index) ?? .zero
-        placement = image?.scaling.flatMap { scaling in
+        keyFilter = image?.scaling.flatMap { scaling in
             let steps: Int = scaling.steps.count { $0.children.upperBound <= request.placedAmong }
-            return scaling.placement(of: request.index, afterSteps: steps)
+            return scaling.keyFilter(of: request.index, afterSteps: steps)
         }
         guard max(request.index + 1, request.placedAmong) <= image?.partitions.count ?? .max else {
             throw .transient("its leader has not seen its rescaling")
@@ -182,7 +182,7 @@ struct CommittedRecords {
             findings.compactedOffsets += absent
         }
         let owed = owed
-        let placement: KeyPlacement? = placement
+        let keyFilter: PartitionKeyFilter? = keyFilter
         var shown: RecordBatchHeader = header
         if header.baseOffset < copiedEnd { shown.leaderEpoch = LeaderEpoch(rawValue: 0) }
         func countAbsent(before end: Offset) {
@@ -193,7 +193,7 @@ struct CommittedRecords {
             try batch.forEachRecord(taking: hold) { record in
                 let offset = header.baseOffset.advanced(by: record.offsetDelta)
                 guard offset >= unseen else { return true }
-                isWhole = placement?.has(record) == false || take(record, shown)
+                isWhole = keyFilter?.has(record) == false || take(record, shown)
                 guard isWhole else { return false }
                 countAbsent(before: offset)
                 unseen = offset.advanced(by: 1)

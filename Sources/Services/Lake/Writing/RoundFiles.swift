@@ -58,7 +58,7 @@ final class RoundFiles: RoundOutput {
             || open.reduce(piles.spooledBytes) { $0 + $1.byteCount } >= Self.maxBytes
     }
 
-    func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
+    func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
         -> Bool?
     {
         for index in spec.parts.indices {

@@ -12,7 +12,7 @@ protocol RoundOutput: AnyObject {
     /// Adds a record for which the writer is prepared.
     ///
     /// - Returns: whether it could be decoded; nil if it must wait for another round.
-    func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
+    func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
         -> Bool?
     /// Does a step that must come after the last record of a partition.
     func settle() throws(LakeError) -> Bool

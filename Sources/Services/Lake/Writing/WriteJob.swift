@@ -199,7 +199,7 @@ final class WriteJob {
         _ = try? ahead?.read(holding: { page.byteCount = $0 }) { record, batch in
             do {
                 try writer.prepare(
-                    record, at: RowPlace(of: record, in: batch, partition: partition.index))
+                    record, at: RowOrigin(of: record, in: batch, partition: partition.index))
             } catch {
                 guard let missing = error as? MissingColumns else { return false }
                 report(missing.use)
@@ -229,11 +229,11 @@ final class WriteJob {
         return try records.read(holding: { page.byteCount = $0 }) { record, batch in
             obstacle = nil
             return !partition.takesOverRows
-                && take(record, at: RowPlace(of: record, in: batch, partition: partition.index))
+                && take(record, at: RowOrigin(of: record, in: batch, partition: partition.index))
         }
     }
 
-    private func take(_ record: borrowing Record, at place: RowPlace) -> Bool {
+    private func take(_ record: borrowing Record, at place: RowOrigin) -> Bool {
         do { try writer.prepare(record, at: place) } catch {
             obstacle = error
             return false

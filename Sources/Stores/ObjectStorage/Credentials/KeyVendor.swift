@@ -62,7 +62,7 @@ package struct KeyVendor: Sendable {
         guard !prefix.utf8.contains(where: { "*?$'\\".utf8.contains($0) }) else {
             throw .refused("no policy can name \(url), because it has one of * ? $ ' \\")
         }
-        if case .googleBucket = role.store.place { return try downscoped(to: prefix, at: now) }
+        if case .googleBucket = role.store.location { return try downscoped(to: prefix, at: now) }
         let wanted: Int64 = end.map { ($0.rawValue - now.rawValue) / 1000 } ?? .max
         let seconds: Int64 = min(max(wanted, Self.seconds.lowerBound), Self.seconds.upperBound)
         return try assumed(for: prefix, by: user, seconds: seconds, at: now)

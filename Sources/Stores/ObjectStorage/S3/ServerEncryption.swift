@@ -18,7 +18,7 @@ struct ServerEncryption: Sendable {
     init(_ configuration: TierConfiguration) {
         guard let encryption = configuration.encryption else { return }
         var keyHeader = "x-goog-encryption-kms-key-name"
-        if case .bucket = configuration.place {
+        if case .bucket = configuration.location {
             let algorithm =
                 switch encryption {
                 case .s3: "AES256"

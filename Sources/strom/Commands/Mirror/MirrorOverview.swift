@@ -21,7 +21,7 @@ final class MirrorOverview: Sendable {
     private struct State {
         var topics: [Topic] = []
         /// By the id of the copy and the partition; they stay while no leader reports.
-        var places: [Uuid: [Int32: Place]] = [:]
+        var places: [Uuid: [Int32: CopyProgress]] = [:]
         var ids: [String: Uuid] = [:]
         /// The partitions whose copying has failed in a way that does not pass, by the id of the copy.
         var halted: [Uuid: Set<Int32>] = [:]
@@ -32,11 +32,11 @@ final class MirrorOverview: Sendable {
         var lastReport: (byteCount: Int64, left: Int64, time: Instant) = (0, 0, .now())
 
         var partitionCount: Int { topics.reduce(0) { $0 + Int($1.partitionCount) } }
-        var current: [Place] { places.values.flatMap(\.values).filter(\.isCurrent) }
+        var current: [CopyProgress] { places.values.flatMap(\.values).filter(\.isCurrent) }
     }
 
     /// How far a partition is copied.
-    struct Place: Equatable {
+    struct CopyProgress: Equatable {
         /// The offset after the committed records of the copy.
         var next: Offset
         /// The end of the partition in the old cluster, as the copying broker last saw it.
@@ -62,7 +62,7 @@ final class MirrorOverview: Sendable {
         }
     }
 
-    subscript(partition: PartitionName) -> Place? {
+    subscript(partition: PartitionName) -> CopyProgress? {
         state.withLock { state in
             state.ids[partition.topic].flatMap { state.places[$0]?[partition.index] }
         }
@@ -87,7 +87,7 @@ final class MirrorOverview: Sendable {
         state.withLock { state in
             state.byteCount += reports.reduce(0) { $0 + $1.byteCount }
             state.places = state.places.mapValues { places in
-                places.mapValues { Place(next: $0.next, end: $0.end, isCurrent: false) }
+                places.mapValues { CopyProgress(next: $0.next, end: $0.end, isCurrent: false) }
             }
             state.halted = [:]
             for entry in reports.flatMap(\.partitions)
@@ -95,7 +95,7 @@ final class MirrorOverview: Sendable {
                 state.halted[entry.topicId, default: []].insert(entry.partitionIndex)
             }
             for entry in reports.flatMap(\.partitions) where entry.sourceEndOffset >= 0 {
-                state.places[entry.topicId]?[entry.partitionIndex] = Place(
+                state.places[entry.topicId]?[entry.partitionIndex] = CopyProgress(
                     next: Offset(rawValue: entry.copiedOffset),
                     end: Offset(rawValue: entry.sourceEndOffset))
             }

@@ -12,14 +12,14 @@ import Testing
     }
 
     @Test(arguments: [
-        ("s3://bucket", TierConfiguration.Place.bucket("bucket", prefix: "")),
+        ("s3://bucket", TierConfiguration.StoreLocation.bucket("bucket", prefix: "")),
         ("s3://bucket/", .bucket("bucket", prefix: "")),
         ("s3://my.bucket/a//b c/", .bucket("my.bucket", prefix: "a/b c")),
         ("gs://bucket/a/", .googleBucket("bucket", prefix: "a")),
         ("file:///srv/tier", .folder("/srv/tier")),
     ])
-    func `a URL names the place`(url: String, place: TierConfiguration.Place) throws {
-        #expect(try read(["strom.tier": url])?.place == place)
+    func `a URL names the place`(url: String, location: TierConfiguration.StoreLocation) throws {
+        #expect(try read(["strom.tier": url])?.location == location)
     }
 
     @Test(arguments: [

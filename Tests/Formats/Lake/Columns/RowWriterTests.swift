@@ -38,7 +38,7 @@ struct RowWriterTests {
             let bytes = builder.finish()
             var writer = RowWriter(columns, modes: modes) { _ in subject }
             try RecordBatch(atFrontOf: bytes.bytes).forEachRecord { record in
-                let place = RowPlace(partition: 3, leaderEpoch: 7, offset: 9, timestamp: timestamp)
+                let place = RowOrigin(partition: 3, leaderEpoch: 7, offset: 9, timestamp: timestamp)
                 for _ in 0..<2 {
                     do { try writer.prepare(record, at: place) } catch {
                         guard let use = (error as? MissingColumns)?.use else { return false }

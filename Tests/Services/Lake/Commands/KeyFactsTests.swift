@@ -45,13 +45,13 @@ struct KeyFactsTests {
         // The time of each key's last record in two partitions; a negative one is a tombstone.
         let times: [[Int64]] = [[1, 2], [2, 1], [1, 1], [1, -2], [2, -1], [-1, 2], [-1, -2]]
         let disk = SimulatedDisk(seed: 1)
-        let keys = KeyComparison<KeyPlaces>(maxKeys: maxKeys, Spool(on: disk, name: "k"))
+        let keys = KeyComparison<SplitKeyState>(maxKeys: maxKeys, Spool(on: disk, name: "k"))
         for partition in 0..<2 {
             for (key, time) in zip(Int64(0)..., times.map { $0[partition] }) {
                 let facts = KeyFacts(
                     row: time < 0 ? nil : RowID(epoch: 0, offset: key), timeMs: abs(time))
                 try keys.note(
-                    KeyPlaces(facts, in: Int32(partition)), of: KeyHash(high: key, low: 0))
+                    SplitKeyState(facts, in: Int32(partition)), of: KeyHash(high: key, low: 0))
             }
         }
         var moves: [Int64: [Int64]] = [:]

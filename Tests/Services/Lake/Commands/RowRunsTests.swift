@@ -9,7 +9,7 @@ import Testing
         for offset: Int64 in 0..<30 where offset % 3 != 1 {
             rows += [(1, offset), (0, 29 - offset)]
         }
-        var start = RowRuns.Place.first
+        var start = RowRuns.RowPosition.first
         var count = Int64(0)
         var repeated = Int64(0)
         var windows = 0

@@ -98,7 +98,7 @@ extension ClusterWorld {
             topic, reader in
             zip(topic.partitions, reader.records).flatMap { partition, records in
                 records.map {
-                    QueueChecker.Place(
+                    QueueChecker.RecordID(
                         partition: TopicPartition(topic.name, partition), offset: $0.offset)
                 }
             }
@@ -131,8 +131,8 @@ extension ClusterWorld {
     }
 
     /// The delivery count of each record that has a dead letter.
-    private func deadLetters() throws -> [QueueChecker.Place: Int16] {
-        var letters: [QueueChecker.Place: Int16] = [:]
+    private func deadLetters() throws -> [QueueChecker.RecordID: Int16] {
+        var letters: [QueueChecker.RecordID: Int16] = [:]
         _ = try leader(of: TopicPartition(QueueClients.deadLetters, 0))?.replay {
             slice, start throws(LoadFailure) in
             try slice.replay(from: start) { batch throws(LoadFailure) in

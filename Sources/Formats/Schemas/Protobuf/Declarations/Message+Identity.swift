@@ -30,7 +30,7 @@ extension Message {
     /// A descriptor, whose messages have no place, counts all of them. A text counts no groups, and tells
     /// nothing about positions unless it spells out an entry.
     func keepsPositions(in other: Message) -> Bool {
-        let isDescriptor = messages.allSatisfy { $0.place == nil }
+        let isDescriptor = messages.allSatisfy { $0.location == nil }
         let groups = Set(fields.filter { $0.type == .group }.map(\.typeName?.full))
         func isCounted(_ nested: Message) -> Bool {
             !nested.isImplied && (isDescriptor || !groups.contains(nested.fullName))

@@ -11,7 +11,7 @@ struct Options {
         /// That of an extension is in square brackets.
         var path: [String]
         var value: OptionValue
-        var place: SchemaError.Place?
+        var location: SchemaError.TextPosition?
     }
 
     var statements: [Statement] = []

@@ -22,7 +22,7 @@ struct ProtoFile {
     /// The imports that were found, and the references that stand in for the others.
     var dependencies: [Import] = []
     /// Where the text imports each path.
-    var importPlaces: [String: SchemaError.Place] = [:]
+    var importLocations: [String: SchemaError.TextPosition] = [:]
     /// The file's options, messages, enums and extensions, as a message without a name.
     var root: Message = Message(name: "")
     var services: [Service] = []
@@ -46,7 +46,7 @@ enum Visibility: Int {
 
 struct Message {
     var name: String
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var visibility: Visibility = .unset
     var options: Options = Options()
     var fields: [Field] = []
@@ -77,7 +77,7 @@ struct Field {
     static let numbers: ClosedRange<Int> = 1...536_870_911
 
     var name: String = ""
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var number: Int = 0
     var label: Label = .unlabeled
     /// Until linking, `.message` stands for an enum too.
@@ -103,14 +103,14 @@ struct TypeName {
 
 struct Oneof {
     var name: String
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var options: Options = Options()
 }
 
 struct Enumeration {
     struct Value {
         var name: String
-        var place: SchemaError.Place?
+        var location: SchemaError.TextPosition?
         var number: Int
         var options: Options
     }
@@ -118,7 +118,7 @@ struct Enumeration {
     static let numbers: ClosedRange<Int> = Int(Int32.min)...Int(Int32.max)
 
     var name: String
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var visibility: Visibility = .unset
     var options: Options = Options()
     var values: [Value] = []
@@ -136,21 +136,21 @@ struct Reserved {
 struct NumberRange {
     var first: Int
     var last: Int
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var options: Options = Options()
 }
 
 struct Service {
     struct Method {
         var name: String
-        var place: SchemaError.Place?
+        var location: SchemaError.TextPosition?
         /// The request and the response.
         var messages: [(type: TypeName, isStream: Bool)] = []
         var options: Options = Options()
     }
 
     var name: String
-    var place: SchemaError.Place?
+    var location: SchemaError.TextPosition?
     var options: Options = Options()
     var methods: [Method] = []
 }

@@ -10,7 +10,7 @@ struct ProtoLexer {
         var text: String = ""
         /// What a string stands for.
         var bytes: [UInt8] = []
-        var place: SchemaError.Place = .init(line: 1, column: 1)
+        var location: SchemaError.TextPosition = .init(line: 1, column: 1)
     }
 
     private let bytes: [UInt8]
@@ -25,7 +25,7 @@ struct ProtoLexer {
 
     mutating func next() throws(SchemaError) -> Token {
         try skipBlanks()
-        var token = Token(place: place)
+        var token = Token(location: location)
         guard position < bytes.count else { return token }
         let start = position
         let first = byte()
@@ -42,19 +42,19 @@ struct ProtoLexer {
             while byte().isInWord { advance() }
         } else {
             guard first > 0x20, first < 0x7f else {
-                throw SchemaError("this character may be only in a string or a comment", at: place)
+                throw SchemaError("this character may be only in a string or a comment", at: location)
             }
             token.kind = .symbol
             advance()
         }
         token.text = String(utf8: bytes[start..<position])
         if token.kind == .number, FieldType.double.bits(ofLiteral: token.text) == nil {
-            throw SchemaError("\(token.text.prefix(40)) is not a number", at: token.place)
+            throw SchemaError("\(token.text.prefix(40)) is not a number", at: token.location)
         }
         return token
     }
 
-    private var place: SchemaError.Place { .init(line: line, column: column) }
+    private var location: SchemaError.TextPosition { .init(line: line, column: column) }
 
     /// Returns a byte ahead of the position, or 0 past the end.
     private func byte(_ ahead: Int = 0) -> UInt8 {
@@ -84,7 +84,7 @@ struct ProtoLexer {
             } else if isAt("/", "/") {
                 while position < bytes.count, byte() != UInt8(ascii: "\n") { advance() }
             } else if isAt("/", "*") {
-                let start = place
+                let start = location
                 advance(2)
                 while position < bytes.count, !isAt("*", "/") { advance() }
                 guard position < bytes.count else {
@@ -108,7 +108,7 @@ struct ProtoLexer {
 
     private mutating func string() throws(SchemaError) -> [UInt8] {
         let quote = byte()
-        let start = place
+        let start = location
         var value: [UInt8] = []
         advance()
         while byte() != quote {
@@ -116,7 +116,7 @@ struct ProtoLexer {
                 throw SchemaError("the string has no end", at: start)
             }
             if byte() == UInt8(ascii: "\\") {
-                let backslash = place
+                let backslash = location
                 advance()
                 guard let escaped = escape() else {
                     throw SchemaError("this is not an escape sequence", at: backslash)

@@ -41,7 +41,7 @@ struct ProtoParser {
         guard keyword == "syntax" || keyword == "edition" else { return }
         try tokens.expect(keyword)
         try tokens.expect("=")
-        let place = tokens.place
+        let location = tokens.location
         switch (keyword, String(utf8: try tokens.string())) {
         case ("syntax", "proto2"): file.syntax = .proto2
         case ("syntax", "proto3"): file.syntax = .proto3
@@ -49,7 +49,7 @@ struct ProtoParser {
         case ("edition", "2024"): file.syntax = .edition2024
         default:
             throw SchemaError(
-                "expected syntax proto2 or proto3, or edition 2023 or 2024", at: place)
+                "expected syntax proto2 or proto3, or edition 2023 or 2024", at: location)
         }
         try tokens.expect(";")
     }
@@ -74,7 +74,7 @@ struct ProtoParser {
     }
 
     private mutating func begin(_ message: Message) throws(SchemaError) {
-        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: message.place) }
+        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: message.location) }
         open.append(message)
         try begin(.message)
     }
@@ -87,20 +87,20 @@ struct ProtoParser {
     }
 
     private mutating func fileStatement() throws(SchemaError) {
-        let place = tokens.place
+        let location = tokens.location
         if try tokens.take("package") {
             guard file.package.isEmpty else {
-                throw SchemaError("the file has a package already", at: place)
+                throw SchemaError("the file has a package already", at: location)
             }
             file.package = try tokens.dottedName()
-            current.place = place
+            current.location = location
             try tokens.expect(";")
         } else if try tokens.take("import") {
             let kind = ProtoFile.Import.Kind(rawValue: tokens.token.text) ?? .plain
             if kind != .plain { try tokens.expect(kind.rawValue) }
             let path = String(utf8: try tokens.string())
             file.imports.append(.init(path: path, kind: kind))
-            file.importPlaces[path] = place
+            file.importLocations[path] = location
             try tokens.expect(";")
         } else if try tokens.take("service") {
             file.services.append(try tokens.service())
@@ -120,8 +120,8 @@ struct ProtoParser {
         if tokens.token.text == "option" {
             try tokens.option(into: &open[open.count - 1].options)
         } else if try tokens.take("message") {
-            let place = tokens.place
-            try begin(Message(name: try tokens.word(), place: place, visibility: visibility))
+            let location = tokens.location
+            try begin(Message(name: try tokens.word(), location: location, visibility: visibility))
         } else if try tokens.take("enum") {
             var enumeration = try tokens.enumeration(in: file.syntax)
             enumeration.visibility = visibility
@@ -136,9 +136,9 @@ struct ProtoParser {
 
     private mutating func messageStatement() throws(SchemaError) {
         if try tokens.take("oneof") {
-            let place = tokens.place
+            let location = tokens.location
             let name = try tokens.word()
-            current.oneofs.append(Oneof(name: name, place: place))
+            current.oneofs.append(Oneof(name: name, location: location))
             try begin(.oneof)
         } else if try tokens.take("extensions") {
             try extensionRanges()
@@ -155,7 +155,7 @@ struct ProtoParser {
         let options = try tokens.bracketedOptions()
         copiedBytes += (ranges.count - 1) * (tokens.offset - start)
         guard copiedBytes <= SchemaLimits.size else {
-            throw SchemaError("too many ranges share their options", at: tokens.place)
+            throw SchemaError("too many ranges share their options", at: tokens.location)
         }
         for var range in ranges {
             range.options = options
@@ -168,7 +168,7 @@ struct ProtoParser {
     private mutating func field(_ start: Field) throws(SchemaError) {
         var field = start
         var body: Message?
-        field.place = tokens.place
+        field.location = tokens.location
         for label in [Field.Label.optional, .required, .repeated] where field.label == .unlabeled {
             if try tokens.take(label.word) { field.label = label }
         }
@@ -180,7 +180,7 @@ struct ProtoParser {
             field.name = name.lowercased()
             field.type = .group
             field.typeName = .init(text: name)
-            body = Message(name: name, place: field.place)
+            body = Message(name: name, location: field.location)
         } else {
             try tokens.type(of: &field)
             try tokens.nameAndNumber(of: &field)
@@ -197,13 +197,13 @@ struct ProtoParser {
     private mutating func map(_ field: inout Field) throws(SchemaError) {
         guard field.label == .unlabeled, field.oneof == nil, field.extendee == nil else {
             throw SchemaError(
-                "a map has no label, and is neither in a oneof nor an extension", at: field.place)
+                "a map has no label, and is neither in a oneof nor an extension", at: field.location)
         }
-        var entry = Message(name: "", place: field.place, isMapEntry: true, isImplied: true)
+        var entry = Message(name: "", location: field.location, isMapEntry: true, isImplied: true)
         try tokens.expect("map")
         for (opening, name) in [("<", "key"), (",", "value")] {
             try tokens.expect(opening)
-            var part = Field(name: name, place: tokens.place, number: entry.fields.count + 1)
+            var part = Field(name: name, location: tokens.location, number: entry.fields.count + 1)
             part.label = file.syntax.plainLabel
             try tokens.type(of: &part)
             entry.fields.append(part)
@@ -216,13 +216,13 @@ struct ProtoParser {
         entry.name = field.name.mapEntryName
         field.label = .repeated
         field.typeName = TypeName(text: entry.name)
-        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: field.place) }
+        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: field.location) }
         current.messages.append(entry)
     }
 }
 
 extension SchemaError {
-    static func tooDeep(at place: Place?) -> SchemaError {
-        SchemaError("messages nest deeper than \(SchemaLimits.depth) levels", at: place)
+    static func tooDeep(at location: TextPosition?) -> SchemaError {
+        SchemaError("messages nest deeper than \(SchemaLimits.depth) levels", at: location)
     }
 }

@@ -21,7 +21,7 @@ extension TokenStream {
         field.defaultValue = field.options.take("default")
         guard let value = field.options.take("json_name") else { return }
         guard case .string(let name) = value else {
-            throw SchemaError("json_name must be a string", at: field.place)
+            throw SchemaError("json_name must be a string", at: field.location)
         }
         field.jsonName = String(utf8: name)
     }
@@ -30,11 +30,11 @@ extension TokenStream {
     mutating func ranges(_ numbers: ClosedRange<Int>) throws(SchemaError) -> [NumberRange] {
         var ranges: [NumberRange] = []
         repeat {
-            let start = place
+            let start = location
             let first = try integer(in: numbers)
             var last = first
             if try take("to") { last = try take("max") ? numbers.upperBound : integer(in: numbers) }
-            ranges.append(NumberRange(first: first, last: last, place: start))
+            ranges.append(NumberRange(first: first, last: last, location: start))
         } while try take(",")
         return ranges
     }
@@ -53,8 +53,8 @@ extension TokenStream {
     }
 
     mutating func enumeration(in syntax: Syntax) throws(SchemaError) -> Enumeration {
-        let start = place
-        var result = Enumeration(name: try word(), place: start)
+        let start = location
+        var result = Enumeration(name: try word(), location: start)
         try expect("{")
         while try !take("}") {
             if token.text == "option", peek() != "=" {
@@ -63,13 +63,13 @@ extension TokenStream {
                 try expect("reserved")
                 try reserved(Enumeration.numbers, syntax, into: &result.reserved)
             } else if try !take(";") {
-                let start = place
+                let start = location
                 let name = try word()
                 try expect("=")
                 let number = try integer(in: Enumeration.numbers)
                 let options = try bracketedOptions()
                 result.values.append(
-                    .init(name: name, place: start, number: number, options: options))
+                    .init(name: name, location: start, number: number, options: options))
                 try expect(";")
             }
         }
@@ -77,8 +77,8 @@ extension TokenStream {
     }
 
     mutating func service() throws(SchemaError) -> Service {
-        let start = place
-        var service = Service(name: try word(), place: start)
+        let start = location
+        var service = Service(name: try word(), location: start)
         try expect("{")
         while try !take("}") {
             if token.text == "option" {
@@ -92,8 +92,8 @@ extension TokenStream {
 
     private mutating func method() throws(SchemaError) -> Service.Method {
         try expect("rpc")
-        let start = place
-        var method = Service.Method(name: try word(), place: start)
+        let start = location
+        var method = Service.Method(name: try word(), location: start)
         for isResponse in [false, true] {
             if isResponse { try expect("returns") }
             try expect("(")

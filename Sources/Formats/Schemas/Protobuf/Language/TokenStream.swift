@@ -10,7 +10,7 @@ struct TokenStream {
         token = try lexer.next()
     }
 
-    var place: SchemaError.Place { token.place }
+    var location: SchemaError.TextPosition { token.location }
 
     /// The number of bytes read.
     var offset: Int { lexer.position }
@@ -25,7 +25,7 @@ struct TokenStream {
     func expected(_ what: String) -> SchemaError {
         let found = token.kind == .string ? "a string" : "\"\(token.text.prefix(40))\""
         return SchemaError(
-            "expected \(what), found \(token.kind == .end ? "the end" : found)", at: place)
+            "expected \(what), found \(token.kind == .end ? "the end" : found)", at: location)
     }
 
     /// Consumes the next token if it is this word or symbol.
@@ -96,7 +96,7 @@ struct TokenStream {
     }
 
     private mutating func statement() throws(SchemaError) -> Options.Statement {
-        let start = place
+        let start = location
         var path: [String] = []
         repeat {
             if try take("(") {
@@ -107,13 +107,13 @@ struct TokenStream {
             }
         } while try take(".")
         try expect("=")
-        return Options.Statement(path: path, value: try value(depth: path.count), place: start)
+        return Options.Statement(path: path, value: try value(depth: path.count), location: start)
     }
 
     private mutating func value(depth: Int) throws(SchemaError) -> OptionValue {
         guard depth <= SchemaLimits.depth else {
             throw SchemaError(
-                "the option nests deeper than \(SchemaLimits.depth) levels", at: place)
+                "the option nests deeper than \(SchemaLimits.depth) levels", at: location)
         }
         if token.kind == .string { return .string(try string()) }
         if try take("{") { return try members(until: "}", depth: depth) }

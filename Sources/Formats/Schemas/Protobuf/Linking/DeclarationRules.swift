@@ -9,7 +9,7 @@ struct DeclarationRules {
     static func check(_ file: ProtoFile) throws(SchemaError) {
         let names = file.package.split(separator: ".", omittingEmptySubsequences: false)
         guard file.package.isEmpty || names.allSatisfy({ String($0).isIdentifier }) else {
-            throw SchemaError("the package has no valid name", at: file.root.place)
+            throw SchemaError("the package has no valid name", at: file.root.location)
         }
         guard !file.root.messages.contains(where: \.isMapEntry) else {
             throw SchemaError("the entry of a map must be inside its message")
@@ -21,7 +21,7 @@ struct DeclarationRules {
         try checkMembers(of: message)
         for field in message.fields + message.extensions {
             guard let problem = problem(of: field) else { continue }
-            throw SchemaError("the field \(field.name.printable) \(problem)", at: field.place)
+            throw SchemaError("the field \(field.name.printable) \(problem)", at: field.location)
         }
         for enumeration in message.enums { try check(enumeration) }
         for nested in message.messages { try check(nested) }
@@ -29,17 +29,17 @@ struct DeclarationRules {
 
     private func checkMembers(of message: Message) throws(SchemaError) {
         let name = message.name.printable
-        try check(message.visibility, at: message.place)
+        try check(message.visibility, at: message.location)
         if let range = message.extensionRanges.first, syntax == .proto3 {
-            throw SchemaError("proto3 has no ranges of extensions", at: range.place)
+            throw SchemaError("proto3 has no ranges of extensions", at: range.location)
         }
         let taken = Reserved(
             ranges: message.reserved.ranges + message.extensionRanges, names: message.reserved.names
         )
-        try check(message.fields.map { ($0.name, $0.number, $0.place) }, taken, Field.numbers)
+        try check(message.fields.map { ($0.name, $0.number, $0.location) }, taken, Field.numbers)
         let used = Set(message.fields.compactMap(\.oneof))
         for (index, oneof) in message.oneofs.enumerated() where !used.contains(index) {
-            throw SchemaError("the oneof \(oneof.name.printable) has no field", at: oneof.place)
+            throw SchemaError("the oneof \(oneof.name.printable) has no field", at: oneof.location)
         }
         guard message.isMapEntry else { return }
         let others: [Int] = [
@@ -53,12 +53,12 @@ struct DeclarationRules {
         else {
             throw SchemaError(
                 "the map entry \(name) must have key = 1, value = 2 and nothing else",
-                at: message.place)
+                at: message.location)
         }
         guard message.fields[0].type.isMapKey else {
             throw SchemaError(
                 "the key of a map must be a whole number, a bool or a string",
-                at: message.fields[0].place)
+                at: message.fields[0].location)
         }
     }
 
@@ -83,23 +83,23 @@ struct DeclarationRules {
     }
 
     private func check(_ enumeration: Enumeration) throws(SchemaError) {
-        try check(enumeration.visibility, at: enumeration.place)
+        try check(enumeration.visibility, at: enumeration.location)
         guard !enumeration.values.isEmpty else {
             throw SchemaError(
-                "the enum \(enumeration.name.printable) has no value", at: enumeration.place)
+                "the enum \(enumeration.name.printable) has no value", at: enumeration.location)
         }
-        let values = enumeration.values.map { ($0.name, $0.number, $0.place) }
+        let values = enumeration.values.map { ($0.name, $0.number, $0.location) }
         try check(values, enumeration.reserved, Enumeration.numbers)
     }
 
-    private func check(_ visibility: Visibility, at place: SchemaError.Place?) throws(SchemaError) {
+    private func check(_ visibility: Visibility, at location: SchemaError.TextPosition?) throws(SchemaError) {
         guard visibility == .unset || syntax == .edition2024 else {
-            throw SchemaError("export and local need edition 2024", at: place)
+            throw SchemaError("export and local need edition 2024", at: location)
         }
     }
 
     private func check(
-        _ members: [(name: String, number: Int, place: SchemaError.Place?)], _ reserved: Reserved,
+        _ members: [(name: String, number: Int, location: SchemaError.TextPosition?)], _ reserved: Reserved,
         _ numbers: ClosedRange<Int>
     ) throws(SchemaError) {
         let ranges = reserved.ranges.ascending
@@ -110,20 +110,20 @@ struct DeclarationRules {
             else {
                 throw SchemaError(
                     "the range \(range.first) to \(range.last) is empty, out of bounds, or overlaps another",
-                    at: range.place)
+                    at: range.location)
             }
             lowest = range.last + 1
         }
         guard !syntax.isEdition || names.allSatisfy(\.isIdentifier) else {
             throw SchemaError("a reserved name is not an identifier")
         }
-        for (name, number, place) in members {
+        for (name, number, location) in members {
             if names.contains(name) {
-                throw SchemaError("the name \(name.printable) is reserved", at: place)
+                throw SchemaError("the name \(name.printable) is reserved", at: location)
             }
             if ranges.covers(number) {
                 throw SchemaError(
-                    "the number \(number) of \(name.printable) is reserved", at: place)
+                    "the number \(number) of \(name.printable) is reserved", at: location)
             }
         }
     }

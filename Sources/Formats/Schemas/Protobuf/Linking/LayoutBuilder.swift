@@ -63,19 +63,19 @@ struct LayoutBuilder {
     private func check(_ enumeration: Enumeration, _ layout: EnumLayout) throws(SchemaError) {
         guard layout.isClosed || enumeration.values[0].number == 0 else {
             throw SchemaError(
-                "the first value of \(layout.fullName) must be 0", at: enumeration.values[0].place)
+                "the first value of \(layout.fullName) must be 0", at: enumeration.values[0].location)
         }
         guard enumeration.options["allow_alias"] != "true" else { return }
         for value in enumeration.values where layout.names[value.number] != value.name {
             throw SchemaError(
                 "\(layout.fullName) has the number \(value.number) twice, without allow_alias",
-                at: value.place)
+                at: value.location)
         }
     }
 
     private func buildFields(in message: Message, _ outer: Features) throws(SchemaError) {
         guard message.options["message_set_wire_format"] != "true" else {
-            throw SchemaError("message_set_wire_format is not supported", at: message.place)
+            throw SchemaError("message_set_wire_format is not supported", at: message.location)
         }
         let features = outer.overridden(by: message.options)
         let oneofs = message.oneofs.map { features.overridden(by: $0.options) }
@@ -95,7 +95,7 @@ struct LayoutBuilder {
         let owner = field.extendee?.index ?? message.index
         let layout = layout(of: field, in: message, features)
         if let problem = problem(of: field, layout, in: definitions.types.messages[owner]) {
-            throw SchemaError("the field \(field.name) \(problem)", at: field.place)
+            throw SchemaError("the field \(field.name) \(problem)", at: field.location)
         }
         let aliases = field.extendee == nil ? [field.jsonName, field.name.camelCased] : []
         definitions.types.messages[owner].set(layout, aliases: aliases.compactMap { $0 })

@@ -56,7 +56,7 @@ struct Linker {
             do {
                 try load(item.path)
             } catch {
-                throw SchemaError(error.reason, at: root.importPlaces[item.path])
+                throw SchemaError(error.reason, at: root.importLocations[item.path])
             }
         }
         // A reference that nothing imports is then taken for the missing file under another name.

@@ -25,7 +25,7 @@ struct NameResolver {
     func resolve(_ file: inout ProtoFile) throws(SchemaError) {
         var scope = ""
         for name in package.split(separator: ".") {
-            scope = try declare(String(name), scope, .package, file.root.place)
+            scope = try declare(String(name), scope, .package, file.root.location)
         }
         file.root.fullName = package
         try declareMembers(of: &file.root)
@@ -34,24 +34,24 @@ struct NameResolver {
     }
 
     @discardableResult private func declare(
-        _ name: String, _ scope: String, _ kind: SymbolTable.Kind, _ place: SchemaError.Place?,
+        _ name: String, _ scope: String, _ kind: SymbolTable.Kind, _ location: SchemaError.TextPosition?,
         _ visibility: Visibility = .unset
     ) throws(SchemaError) -> String {
         try definitions.symbols.declare(
-            name, in: scope, as: kind, isLocal: visibility == .local, at: place)
+            name, in: scope, as: kind, isLocal: visibility == .local, at: location)
     }
 
     private func declareMembers(of message: inout Message) throws(SchemaError) {
         let scope = message.fullName
-        for field in message.fields { try declare(field.name, scope, .member, field.place) }
-        for oneof in message.oneofs { try declare(oneof.name, scope, .member, oneof.place) }
-        for field in message.extensions { try declare(field.name, scope, .extension, field.place) }
+        for field in message.fields { try declare(field.name, scope, .member, field.location) }
+        for oneof in message.oneofs { try declare(oneof.name, scope, .member, oneof.location) }
+        for field in message.extensions { try declare(field.name, scope, .extension, field.location) }
         for position in message.enums.indices {
             let item = message.enums[position]
             let index = definitions.types.enums.count
             let name = try declare(
-                item.name, scope, .enumeration(index), item.place, item.visibility)
-            for value in item.values { try declare(value.name, scope, .member, value.place) }
+                item.name, scope, .enumeration(index), item.location, item.visibility)
+            for value in item.values { try declare(value.name, scope, .member, value.location) }
             definitions.types.enums.append(EnumLayout(item, fullName: name))
             message.enums[position].index = index
         }
@@ -64,7 +64,7 @@ struct NameResolver {
         let index = definitions.types.messages.count
         message.index = index
         message.fullName = try declare(
-            message.name, scope, .message(index), message.place, message.visibility)
+            message.name, scope, .message(index), message.location, message.visibility)
         definitions.types.messages.append(MessageLayout(message, package: package))
         definitions.types.messagesByName[message.fullName] = index
         try declareMembers(of: &message)
@@ -74,12 +74,12 @@ struct NameResolver {
     }
 
     private func resolve(_ service: inout Service) throws(SchemaError) {
-        let scope = try declare(service.name, package, .service, service.place)
+        let scope = try declare(service.name, package, .service, service.location)
         for index in service.methods.indices {
-            let place = service.methods[index].place
-            try declare(service.methods[index].name, scope, .member, place)
+            let location = service.methods[index].location
+            try declare(service.methods[index].name, scope, .member, location)
             for side in 0...1 {
-                try resolve(message: &service.methods[index].messages[side].type, package, place)
+                try resolve(message: &service.methods[index].messages[side].type, package, location)
             }
         }
     }
@@ -93,30 +93,30 @@ struct NameResolver {
         for index in message.messages.indices { try resolveMembers(of: &message.messages[index]) }
         let uses = Dictionary(grouping: message.fields.compactMap(\.typeName?.full)) { $0 }
         for entry in message.messages where entry.isMapEntry && uses[entry.fullName]?.count != 1 {
-            throw SchemaError("one map must use the entry \(entry.fullName)", at: entry.place)
+            throw SchemaError("one map must use the entry \(entry.fullName)", at: entry.location)
         }
     }
 
     private func resolve(_ field: inout Field, in scope: String) throws(SchemaError) {
         if field.jsonName == field.name.camelCased { field.jsonName = nil }
         if var extendee = field.extendee {
-            try resolve(message: &extendee, scope, field.place)
+            try resolve(message: &extendee, scope, field.location)
             field.extendee = extendee
         }
         if var name = field.typeName {
-            let isMessage = try resolve(&name, scope, field.place)
+            let isMessage = try resolve(&name, scope, field.location)
             field.typeName = name
             if !isMessage, field.type == .message { field.type = .enumeration }
             guard isMessage == field.type.isMessage, fitsItsMessage(field, name, in: scope) else {
                 throw SchemaError(
                     "the field \(field.name) cannot have the type \(name.full) in this way",
-                    at: field.place)
+                    at: field.location)
             }
         }
         guard let value = field.defaultValue else { return }
         field.defaultValue = canonical(value, of: field)
         guard field.defaultValue != nil else {
-            throw SchemaError("the default of \(field.name) does not fit its type", at: field.place)
+            throw SchemaError("the default of \(field.name) does not fit its type", at: field.location)
         }
     }
 
@@ -145,16 +145,16 @@ struct NameResolver {
         }
     }
 
-    private func resolve(message name: inout TypeName, _ scope: String, _ place: SchemaError.Place?)
+    private func resolve(message name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?)
         throws(SchemaError)
     {
-        guard try resolve(&name, scope, place) else {
-            throw SchemaError("\(name.full) is not a message", at: place)
+        guard try resolve(&name, scope, location) else {
+            throw SchemaError("\(name.full) is not a message", at: location)
         }
     }
 
     /// Returns whether the type is a message.
-    private func resolve(_ name: inout TypeName, _ scope: String, _ place: SchemaError.Place?)
+    private func resolve(_ name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?)
         throws(SchemaError) -> Bool
     {
         guard let (full, kind) = try definitions.symbols.find(name.text, from: scope) else {
@@ -162,7 +162,7 @@ struct NameResolver {
                 ", and the import \($0.printable) is neither a reference nor built in"
             }
             throw SchemaError(
-                "the type \"\(name.text.printable)\" is not defined\(hint ?? "")", at: place)
+                "the type \"\(name.text.printable)\" is not defined\(hint ?? "")", at: location)
         }
         try definitions.symbols.keep(bytes: full.utf8.count)
         name = TypeName(text: try spelling(of: full, in: scope), full: full)

@@ -21,7 +21,7 @@ struct OptionCodec {
         do {
             return try write(message: value, type, depth: 0, into: &bytes) ? bytes : nil
         } catch {
-            throw SchemaError(error.reason, at: statement.place)
+            throw SchemaError(error.reason, at: statement.location)
         }
     }
 

@@ -51,7 +51,7 @@ struct OptionInterpreter {
             let type = definitions.types.messagesByName["google.protobuf.\(kind)Options"]
         else { return }
         let codec = OptionCodec(definitions: definitions, scope: scope)
-        let place = options.statements.first?.place
+        let location = options.statements.first?.location
         var unknown: [Options.Statement] = []
         for statement in options.statements {
             if let bytes = try codec.bytes(of: statement, in: type) {
@@ -62,6 +62,6 @@ struct OptionInterpreter {
         }
         options.statements = try codec.statements(of: options.bytes, in: type) + unknown
         guard syntax.isEdition || !options.statements.contains(where: { $0.path[0] == "features" })
-        else { throw SchemaError("features need an edition", at: place) }
+        else { throw SchemaError("features need an edition", at: location) }
     }
 }

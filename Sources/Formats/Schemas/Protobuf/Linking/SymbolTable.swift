@@ -39,20 +39,20 @@ struct SymbolTable {
     /// Returns the full name.
     @discardableResult mutating func declare(
         _ name: String, in scope: String, as kind: Kind, isLocal: Bool = false,
-        at place: SchemaError.Place?
+        at location: SchemaError.TextPosition?
     ) throws(SchemaError) -> String {
         let full = scope.qualifying(name)
         guard name.isIdentifier else {
-            throw SchemaError("\"\(name.printable)\" is not a valid name", at: place)
+            throw SchemaError("\"\(name.printable)\" is not a valid name", at: location)
         }
         guard full.utf8.count <= Self.maxNameLength else {
-            throw SchemaError("a full name has more than \(Self.maxNameLength) bytes", at: place)
+            throw SchemaError("a full name has more than \(Self.maxNameLength) bytes", at: location)
         }
         try keep(bytes: full.utf8.count)
         let old = symbols.updateValue(
             Symbol(kind: kind, file: file, isLocal: isLocal), forKey: full)
         if let old, old.file != replaceableFile, old.kind != .package || kind != .package {
-            throw SchemaError("\(full) is declared twice", at: place)
+            throw SchemaError("\(full) is declared twice", at: location)
         }
         return full
     }

@@ -18,9 +18,9 @@ struct RecordQuery {
     let topic: String
     let follows: Bool
     let isBackward: Bool
-    let from: Place
+    let from: OffsetSpecifier
     /// Where the scan ends, in its direction.
-    let until: Place?
+    let until: OffsetSpecifier?
     let filter: Filter?
     let cursor: ScanCursor?
     /// The partitions to read; nil means all.
@@ -115,9 +115,9 @@ extension ApiCall {
         TopicFormats(of: topic, settings: broker.image.overrides(of: .topic(topic)))
     }
 
-    fileprivate func place(_ name: String) throws -> Place? {
+    fileprivate func place(_ name: String) throws -> OffsetSpecifier? {
         guard let text = query.text(name) else { return nil }
-        guard let place = try? Place(text) else {
+        guard let place = try? OffsetSpecifier(text) else {
             throw ApiError(
                 400,
                 "\(name) must be beginning, end, an offset, or a time such as 2026-12-01T10:00Z")

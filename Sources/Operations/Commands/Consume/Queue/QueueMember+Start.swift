@@ -14,7 +14,7 @@ extension QueueMember {
     ///
     /// If `place` is nil the start is the beginning, as for every `strom consume`, unless the group sets
     /// `share.auto.offset.reset`.
-    func begin(_ partitions: [PartitionName], at place: Place?) throws(ClientError) {
+    func begin(_ partitions: [PartitionName], at place: OffsetSpecifier?) throws(ClientError) {
         let new = try unknown(partitions)
         guard !new.isEmpty else {
             guard place != nil, !partitions.isEmpty else { return }
@@ -30,7 +30,7 @@ extension QueueMember {
             }
             var offsets: [PartitionName: Offset] = [:]
             for partition in new {
-                func offset(_ place: Place) throws(ClientError) -> Offset {
+                func offset(_ place: OffsetSpecifier) throws(ClientError) -> Offset {
                     try place.offset(in: partition, .readUncommitted, by: client)
                 }
                 offsets[partition] = try min(

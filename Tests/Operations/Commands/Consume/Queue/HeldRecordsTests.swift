@@ -12,7 +12,7 @@ struct HeldRecordsTests {
     private var held = HeldRecords(
         topicID: .zero, partition: 0, offsets: 10..<20, readEnd: 20,
         records: [11, 12, 15, 16].map { (offset: Int64) in
-            let place = RecordPlace(
+            let place = RecordPosition(
                 offset: Offset(rawValue: offset), timestamp: 0, hasAppendTime: false,
                 leaderEpoch: .none)
             return PrintedRecord(

@@ -11,7 +11,7 @@ struct KafkaFormatTests {
     private func text(_ properties: String...) throws -> String {
         let record = PrintedRecord(
             topic: "t", partition: 3,
-            place: RecordPlace(
+            place: RecordPosition(
                 offset: Offset(rawValue: 7), timestamp: 9, hasAppendTime: false,
                 leaderEpoch: LeaderEpoch(rawValue: 2)),
             key: nil, value: [0, 0, 0, 0, 0, 0, 1, 2],

@@ -9,7 +9,7 @@ import Testing
 struct RecordFormatTests {
     private let record = PrintedRecord(
         topic: "t", partition: 3,
-        place: RecordPlace(
+        place: RecordPosition(
             offset: Offset(rawValue: 7), timestamp: 9, hasAppendTime: false, leaderEpoch: .none),
         key: Array("k".utf8), value: [0xff, 0x00], headers: [("a", Array("b".utf8)), ("c", nil)])
 

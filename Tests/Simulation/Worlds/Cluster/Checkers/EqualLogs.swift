@@ -7,17 +7,17 @@ internal import StorageSimulation
 struct EqualLogs {
     /// The partition's directory.
     let directory: String
-    private struct Place: Hashable {
+    private struct EpochOffset: Hashable {
         let epoch: LeaderEpoch
         let offset: Offset
     }
 
     private struct Batch: Equatable {
         let checksum: UInt32
-        let before: Place?
+        let before: EpochOffset?
     }
 
-    private var batches: [Place: Batch] = [:]
+    private var batches: [EpochOffset: Batch] = [:]
 
     init(of directory: String) {
         self.directory = directory
@@ -39,13 +39,13 @@ struct EqualLogs {
         _ bytes: [UInt8], _ path: String, of node: ClusterNode
     ) throws(Breach) {
         var position = 0
-        var before: Place?
+        var before: EpochOffset?
         while let header = unsafe RecordBatchHeader(bytes.span.bytes, at: position),
             header.magic == 2, header.batchLength > 0
         {
             // A written piece may end within this checksum, while the rest of the batch still waits in the log's tail.
             if bytes[(position + 21)...].allSatisfy({ $0 == 0 }) { return }
-            let place = Place(epoch: header.leaderEpoch, offset: header.baseOffset)
+            let place = EpochOffset(epoch: header.leaderEpoch, offset: header.baseOffset)
             let batch = Batch(checksum: header.checksum, before: before)
             let other = batches[place]
             if let other,

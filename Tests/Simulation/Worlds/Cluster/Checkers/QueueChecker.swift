@@ -5,7 +5,7 @@ internal import SimulationCore
 
 /// What must hold for the records of a share group; all of it runs in the world's one thread.
 final class QueueChecker: @unchecked Sendable {
-    struct Place: Hashable, CustomStringConvertible {
+    struct RecordID: Hashable, CustomStringConvertible {
         let partition: TopicPartition
         let offset: Int64
 
@@ -30,14 +30,14 @@ final class QueueChecker: @unchecked Sendable {
     static let lockMs: Int64 = 1000
     private static let deliveryLimit: Int16 = 5
 
-    private var histories: [Place: History] = [:]
+    private var histories: [RecordID: History] = [:]
     private let checkers: RecordCheckers
     private(set) var deliveries = 0
 
     init(reportingTo checkers: RecordCheckers) { self.checkers = checkers }
 
     /// A finished record is not delivered again (SH1), nor is a locked one by the same leader (SH2).
-    func delivered(_ place: Place, count: Int16, isSent: Bool, _ lock: Lock, now: Int64) {
+    func delivered(_ place: RecordID, count: Int16, isSent: Bool, _ lock: Lock, now: Int64) {
         let history = histories[place] ?? History()
         if history.finishedAt < lock.askedAt {
             checkers.report("SH1", "\(place) was finished, and is delivered again")
@@ -57,12 +57,12 @@ final class QueueChecker: @unchecked Sendable {
         deliveries += 1
     }
 
-    func sent(_ verdict: RecordVerdict.Kind, on place: Place) {
+    func sent(_ verdict: RecordVerdict.Kind, on place: RecordID) {
         histories[place]?.verdicts.insert(verdict)
         if verdict != .renew { histories[place]?.lock = nil }
     }
 
-    func confirmed(_ verdict: RecordVerdict.Kind, on place: Place, now: Int64) {
+    func confirmed(_ verdict: RecordVerdict.Kind, on place: RecordID, now: Int64) {
         guard verdict == .accept || verdict == .reject, histories[place]?.finishedAt == .max else {
             return
         }
@@ -70,7 +70,7 @@ final class QueueChecker: @unchecked Sendable {
     }
 
     /// Each committed record is accepted or has a dead letter (SH3), and no other is delivered or has one (SH4).
-    func check(committed: [Place], letters: [Place: Int16]) throws {
+    func check(committed: [RecordID], letters: [RecordID: Int16]) throws {
         for place in committed where letters[place] == nil {
             try hold(
                 "SH3", histories[place]?.verdicts.contains(.accept) == true, "\(place) is skipped")

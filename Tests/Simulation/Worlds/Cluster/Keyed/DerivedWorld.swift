@@ -194,7 +194,7 @@ package final class DerivedWorld: SeededWorld {
         for writer in writers { writer.stop() }
         let (table, logs) = try restingLogs(of: Self.name)
         let rows: [Rows] = zip(Int32(0)..., logs).map { partition, log in
-            log.byKey.filter { table.placement(of: partition)?.has(Array($0.key.utf8)) != false }
+            log.byKey.filter { table.keyFilter(of: partition)?.has(Array($0.key.utf8)) != false }
                 .compactMapValues { newest in newest.value.map { (newest.offset, $0) } }
         }
         counts["rows"] = rows.reduce(0) { $0 + $1.count }
@@ -264,10 +264,10 @@ package final class DerivedWorld: SeededWorld {
         }
         for step in table.scaling?.steps ?? [] {
             for (parent, end) in zip(Int32(0)..., step.ends) {
-                let placement = KeyPlacement(
+                let keyFilter = PartitionKeyFilter(
                     .murmur2, partition: parent, of: Int(step.children.upperBound))
                 let late = logs[Int(parent)].all.first {
-                    $0.record.offset.rawValue >= end && !placement.has(Array($0.key.utf8))
+                    $0.record.offset.rawValue >= end && !keyFilter.has(Array($0.key.utf8))
                 }
                 try hold(
                     "RS2", late == nil,

@@ -200,7 +200,7 @@ final class SimulatedShareConsumer: @unchecked Sendable {
         }
     }
 
-    private func place(_ target: ShareTarget, _ offset: Int64) -> QueueChecker.Place {
+    private func place(_ target: ShareTarget, _ offset: Int64) -> QueueChecker.RecordID {
         .init(
             partition: TopicPartition(topics[target.topicID]?.name ?? "", target.partition),
             offset: offset)

@@ -1,7 +1,7 @@
 package import Parquet
 
 /// A field with its place among the leaves and the levels of a `RowGroup`.
-package struct PlacedField {
+package struct LeveledField {
     package var field: Field
     /// Its first leaf, whose levels tell where it is null or has an entry.
     package let leaf: Int
@@ -11,15 +11,15 @@ package struct PlacedField {
     let entry: (repetition: Int, definition: Int)
 
     /// The columns of rows with these fields.
-    package static func all(of fields: [Field]) -> [PlacedField] {
-        PlacedField(
+    package static func all(of fields: [Field]) -> [LeveledField] {
+        LeveledField(
             field: Field(id: 0, name: "", type: .struct(fields)), leaf: 0, definition: 0,
             entry: (0, 0)
         ).children
     }
 
     /// The fields inside it, as Arrow has them: a map is a list of structs, and a Variant is a struct.
-    package var children: [PlacedField] {
+    package var children: [LeveledField] {
         var parts: [Field] = field.type.children
         var inner: (repetition: Int, definition: Int)?
         switch field.type {
@@ -37,7 +37,7 @@ package struct PlacedField {
         return parts.map { part in
             defer { next += part.type.leafCount }
             let own: Int = (inner?.definition ?? definition) + (part.isRequired ? 0 : 1)
-            return PlacedField(field: part, leaf: next, definition: own, entry: inner ?? entry)
+            return LeveledField(field: part, leaf: next, definition: own, entry: inner ?? entry)
         }
     }
 

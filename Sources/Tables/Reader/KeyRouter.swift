@@ -15,8 +15,8 @@ import ServiceMessages
 ///
 /// A key is serialized as most keys of the topic are, and partitioned by the declared hash, or else by the commonest one.
 /// Unless all keys are known to follow these two, the index is asked, and a key that it has keeps its bytes and partition.
-struct KeyPlacer {
-    private struct Place: Equatable {
+struct KeyRouter {
+    private struct Destination: Equatable {
         let partition: Int32
         let key: SpelledKey
 
@@ -57,7 +57,7 @@ struct KeyPlacer {
         let speller: TypedKeySpeller = try TypedKeySpeller(of: names, in: table, forms)
         let partitioner: KeyPartitioner = declared ?? forms.partitioner
         var byteCount: Int = 0
-        var places: [[Place]] = try question.values.map { values in
+        var destinations: [[Destination]] = try question.values.map { values in
             guard let key = try speller.spelling(of: values) else {
                 throw TableReadError(
                     .badData,
@@ -68,7 +68,7 @@ struct KeyPlacer {
             byteCount += 8 * key.bytes.count
             try table.memory.need(byteCount, for: .page)
             return [
-                Place(
+                Destination(
                     partition: partitioner.partition(
                         of: key.bytes, count: table.topic.partitions.count), key: key)
             ]
@@ -76,37 +76,37 @@ struct KeyPlacer {
         var afterWriting: KeyForms = forms
         afterWriting.note(nil, KeyTraits(placedBy: partitioner))
         let isUniform: Bool = afterWriting.isUniform()
-        if mayLookUp, !isComplete || !isUniform { try lookUp(&places, by: names) }
+        if mayLookUp, !isComplete || !isUniform { try lookUp(&destinations, by: names) }
         let guess: String =
             "the keys of topic \(table.topic.name) are spelled or partitioned in several ways, so a write may not replace "
             + "the row of its key; `strom topic repair-keys \(table.topic.name)` gives them one"
         let isGuess: Bool = !mayLookUp && !isUniform
         return .object([
-            ("places", .array(places.map { .array($0.map(\.json)) })),
+            ("places", .array(destinations.map { .array($0.map(\.json)) })),
             ("warnings", .array(isGuess ? [.string(guess)] : [])),
         ])
     }
 
     /// For each key that has rows already, replaces the computed bytes and partition by those of its rows.
-    private func lookUp(_ places: inout [[Place]], by names: [String]) throws {
-        let keys: [[JSON]] = places.map { [.string(Base64.text($0[0].key.bytes))] }
+    private func lookUp(_ destinations: inout [[Destination]], by names: [String]) throws {
+        let keys: [[JSON]] = destinations.map { [.string(Base64.text($0[0].key.bytes))] }
         var missed: [RetiredRows.Wanted] = []
         try KeyFinder(in: table).findAtLeaders(Array(keys.enumerated()), by: ["__key"]) {
             index, found in
             if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
-            let usual: Place = places[index][0]
-            places[index] = ordered(live(in: found, like: usual), orElse: usual)
+            let usual: Destination = destinations[index][0]
+            destinations[index] = ordered(live(in: found, like: usual), orElse: usual)
         }
         guard !missed.isEmpty, let retired = try RetiredRows(of: table) else { return }
         for (index, positions) in try retired.find(missed, among: question.values, by: names) {
-            let usual: Place = places[index][0]
-            places[index] = ordered(
-                positions.map { Place(partition: Int32($0.partition), key: usual.key) },
+            let usual: Destination = destinations[index][0]
+            destinations[index] = ordered(
+                positions.map { Destination(partition: Int32($0.partition), key: usual.key) },
                 orElse: usual)
         }
     }
 
-    private func live(in found: FoundKey, like usual: Place) -> [Place] {
+    private func live(in found: FoundKey, like usual: Destination) -> [Destination] {
         found.hits.compactMap { hit in
             let bytes: [UInt8] = hit.key ?? usual.key.bytes
             // Of a long key in another spelling, the index has only a part.
@@ -114,14 +114,14 @@ struct KeyPlacer {
                 return nil
             }
             let hasFrame: Bool = hit.key != nil && bytes.first == 0
-            return Place(
+            return Destination(
                 partition: hit.partition,
                 key: SpelledKey(bytes, header: hasFrame ? nil : usual.key.header))
         }
     }
 
     /// Puts first the bytes and the partition that the key's next record should have.
-    private func ordered(_ known: [Place], orElse usual: Place) -> [Place] {
+    private func ordered(_ known: [Destination], orElse usual: Destination) -> [Destination] {
         guard let first = known.first,
             declared?.partition(of: first.key.bytes, count: table.topic.partitions.count)
                 ?? first.partition == first.partition

@@ -2,7 +2,7 @@ import Fields
 import Spooling
 
 /// The location of the last record with given key bytes in one partition, which is the record that compaction keeps.
-struct KeyPlace {
+struct KeyLocation {
     let partition: Int32
     let offset: Int64
     let timeMs: Int64
@@ -13,13 +13,13 @@ struct KeyPlace {
     let traits: KeyTraits
 
     /// Within a partition the offset decides, and between partitions the timestamp does, as for a look-up.
-    func isNewer(than other: KeyPlace) -> Bool {
+    func isNewer(than other: KeyLocation) -> Bool {
         partition == other.partition
             ? offset > other.offset : (timeMs, partition) > (other.timeMs, other.partition)
     }
 }
 
-extension KeyPlace {
+extension KeyLocation {
     static let width: Int = 3
 
     var numbers: [Int64] {
@@ -38,54 +38,54 @@ extension KeyPlace {
 }
 
 /// A key's location, with the hash of the decoded key.
-struct IdentifiedPlace: SpooledFacts {
-    static let width: Int = 2 + KeyPlace.width
+struct IdentifiedLocation: SpooledFacts {
+    static let width: Int = 2 + KeyLocation.width
 
     let identity: KeyHash
-    let place: KeyPlace
+    let place: KeyLocation
 
     var numbers: [Int64] { [identity.high, identity.low] + place.numbers }
 
-    mutating func add(later: IdentifiedPlace) { self = later }
+    mutating func add(later: IdentifiedLocation) { self = later }
 }
 
-extension IdentifiedPlace {
+extension IdentifiedLocation {
     init(in bytes: [UInt8], from start: Int) {
         identity = KeyHash(high: bytes.number(start), low: bytes.number(start + 1))
-        place = KeyPlace((start + 2..<start + Self.width).map(bytes.number)[...])
+        place = KeyLocation((start + 2..<start + Self.width).map(bytes.number)[...])
     }
 }
 
 /// A summary of all locations of one decoded key, across partitions and encodings.
-struct IdentityPlaces: SpooledFacts {
-    static let width: Int = 2 * KeyPlace.width + 1
+struct IdentityLocations: SpooledFacts {
+    static let width: Int = 2 * KeyLocation.width + 1
 
-    private(set) var newest: KeyPlace
+    private(set) var newest: KeyLocation
     /// One of the older locations that still have a live record.
-    private(set) var stale: KeyPlace?
+    private(set) var stale: KeyLocation?
     /// Whether an older live record is in another partition than a newer one (split), or in the same one with other key bytes.
     private(set) var isSplit: Bool = false
     private(set) var isRespelled: Bool = false
 
-    init(_ place: KeyPlace) { newest = place }
+    init(_ place: KeyLocation) { newest = place }
 
     init(in bytes: [UInt8], from start: Int) {
         self.init((start..<start + Self.width).map(bytes.number)[...])
     }
 
     init(_ numbers: ArraySlice<Int64>) {
-        newest = KeyPlace(numbers)
+        newest = KeyLocation(numbers)
         isSplit = (numbers.last ?? 0) & 1 != 0
         isRespelled = (numbers.last ?? 0) & 2 != 0
-        stale = isSplit || isRespelled ? KeyPlace(numbers.dropFirst(KeyPlace.width)) : nil
+        stale = isSplit || isRespelled ? KeyLocation(numbers.dropFirst(KeyLocation.width)) : nil
     }
 
     var numbers: [Int64] {
         newest.numbers + (stale ?? newest).numbers + [(isSplit ? 1 : 0) | (isRespelled ? 2 : 0)]
     }
 
-    mutating func add(later: IdentityPlaces) {
-        var older: KeyPlace = later.newest
+    mutating func add(later: IdentityLocations) {
+        var older: KeyLocation = later.newest
         if older.isNewer(than: newest) { swap(&older, &newest) }
         stale = stale ?? later.stale ?? (older.isLive ? older : nil)
         let isBeside: Bool = older.partition == newest.partition

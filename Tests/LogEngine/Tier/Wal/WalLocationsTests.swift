@@ -4,8 +4,8 @@ import StorageSimulation
 import Syscalls
 import Testing
 
-@Suite struct WalPlacesTests {
-    private let places = WalPlaces()
+@Suite struct WalLocationsTests {
+    private let places = WalLocations()
     private let disk = SimulatedDisk(seed: 1)
     private let start = Instant(nanoseconds: 0)
 

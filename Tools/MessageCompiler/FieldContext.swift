@@ -1,5 +1,5 @@
 /// A field where it stands: the versions of its struct say which of its own are left.
-struct Place {
+struct FieldContext {
     let field: Field
 
     /// The versions in which the struct around it exists.
@@ -23,20 +23,20 @@ struct Place {
     }
 
     /// The places of a struct's fields that exist in any of the versions.
-    static func all(_ fields: [Field], around: Versions, flexible: Versions) -> [Place] {
-        fields.map { Place(field: $0, around: around, flexible: flexible) }
+    static func all(_ fields: [Field], around: Versions, flexible: Versions) -> [FieldContext] {
+        fields.map { FieldContext(field: $0, around: around, flexible: flexible) }
             .filter { !$0.present.isEmpty }
     }
 
     /// The places of its fields, when it is a struct.
-    var children: [Place] {
-        Place.all(field.children, around: present, flexible: flexible)
+    var children: [FieldContext] {
+        FieldContext.all(field.children, around: present, flexible: flexible)
     }
 }
 
 // MARK: - In Swift
 
-extension Place {
+extension FieldContext {
     /// The property's name: the schema's, begun with a small letter.
     var property: String {
         let name = field.name.prefix(1).lowercased() + field.name.dropFirst()

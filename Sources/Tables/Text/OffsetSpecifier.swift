@@ -2,8 +2,8 @@ package import UserInput
 package import KafkaClient
 package import KafkaProtocol
 
-/// A place in a partition, as people type it.
-package enum Place: Equatable, Sendable {
+/// A position in a partition, as people type it.
+package enum OffsetSpecifier: Equatable, Sendable {
     case beginning
     case end
     case offset(Int64)

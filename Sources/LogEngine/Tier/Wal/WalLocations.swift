@@ -7,7 +7,7 @@ package import Syscalls
 /// An entry of the WAL is a copy of a range of a segment. So a leader can tell a relay in another zone where the store
 /// has the bytes of a reply, and need not upload them again. A diskless log is never truncated, so an open file and a
 /// position in it name the same bytes for ever. A file that was closed and opened again is simply not found.
-package final class WalPlaces: Sendable {
+package final class WalLocations: Sendable {
     /// An object of the WAL.
     package struct Object: Sendable, Equatable {
         package let key: String
