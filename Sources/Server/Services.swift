@@ -4,7 +4,7 @@ package import ClusterBroker
 import Deriving
 package import Diskless
 import KeyIndex
-package import KeyStores
+package import KeyValueStores
 import KeyedService
 import LakeService
 import LogTier
@@ -24,7 +24,7 @@ package enum Services {
     /// a smaller `segmentsInPage` and `walLimits`, and its own key store as `keys`.
     package static func all(
         store: (any ObjectStore)?, lake: (any ObjectStore)? = nil,
-        keys: any KeyStore.Type = RocksStore.self,
+        keys: any KeyValueStore.Type = RocksStore.self,
         segmentsInPage: Int = ManifestPage.usualCount, walLimits: WalLimits = WalLimits()
     ) -> [ServiceFactory] {
         [

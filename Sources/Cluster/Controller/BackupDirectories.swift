@@ -19,7 +19,7 @@ package struct StoredEpoch: Sendable, Equatable {
 /// The data directories of a broker that were restored from a backup, and so may lack committed records.
 ///
 /// Each directory stores the broker's epoch before the broker serves. One whose epoch is older than the broker's
-/// ``LastService`` must be an old copy. While its logs grow, the broker replaces the epoch with ever higher offsets, so
+/// ``UnfencedIncarnation`` must be an old copy. While its logs grow, the broker replaces the epoch with ever higher offsets, so
 /// that a snapshot of a running node falls behind too.
 struct BackupDirectories {
     private let ids: Set<Uuid>
@@ -30,7 +30,7 @@ struct BackupDirectories {
     ///
     /// A directory that was absent when the broker last served is exempt, because it acknowledged nothing in that time.
     init(of broker: Registration, in image: MetadataImage) {
-        let service = image.lastServices[broker.id]
+        let service = image.lastUnfenced[broker.id]
         // This incarnation may have served already, and registers again.
         let hasServed = service != nil && service?.epoch == image.brokers[broker.id]?.epoch
         let backups = broker.storedEpochs.filter { stored in

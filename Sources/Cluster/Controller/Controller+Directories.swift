@@ -72,7 +72,7 @@ extension Draft {
     /// Records the offset that all directories of a serving broker have stored.
     fileprivate mutating func note(storedOffset: Int64, of id: Int32) {
         guard image.clusterVersion >= 3, let broker = image.brokers[id], !broker.isFenced,
-            let service = image.lastServices[id], storedOffset > service.storedOffset
+            let service = image.lastUnfenced[id], storedOffset > service.storedOffset
         else { return }
         change(broker) { $0.storedOffset = storedOffset }
     }

@@ -102,7 +102,7 @@ extension Draft {
         if present == nil { try checkRoom(for: table.byteCount, isNew: false) }
         if topic.definition.state.hadErasures { set(.hadErasures(false), of: topic) }
         if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
-            // The committer has given the suffix to the table that had this name in the outside catalog.
+            // The committer has given the suffix to the table that had this name in the external catalog.
             for var earlier in image.lakeTables.all
             where earlier.outsideName == name && earlier.topicID != topic.id {
                 earlier.pointer.metadataKey += earlier.suffix

@@ -2,8 +2,8 @@ import Bytes
 import ClusterMetadata
 
 extension Draft {
-    /// Returns the ``ClusterBirth``, or draws a random one for the next record if the cluster has none.
-    mutating func drawBirth() -> ClusterBirth {
-        image.birth ?? ClusterBirth(id: .random(using: &random), offset: offsetOfNextRecord)
+    /// Returns the ``ClusterIncarnation``, or draws a random one for the next record if the cluster has none.
+    mutating func drawBirth() -> ClusterIncarnation {
+        image.birth ?? ClusterIncarnation(id: .random(using: &random), offset: offsetOfNextRecord)
     }
 }

@@ -6,7 +6,7 @@ import LogEngine
 package import Syscalls
 
 /// Whose records a partition takes, if it belongs to a merged table or to a topic that was rescaled.
-enum Intake: Equatable {
+enum WriteAdmission: Equatable {
     /// Any producer's.
     case open
     /// Only what its leader derives from another log: it is a merged table, or a child that is still hidden.
@@ -70,7 +70,7 @@ extension Replica {
                 highWatermark: state.highWatermark, lastStableOffset: stable,
                 isQuiet: log.producers.open.isEmpty,
                 isSettled: stable == end && state.inSync.haveFetched(end),
-                isPaused: state.intake == .paused, firstEpoch: log.epochs.entries.first?.epoch,
+                isPaused: state.writeAdmission == .paused, firstEpoch: log.epochs.entries.first?.epoch,
                 scaling: state.configuration.definition.state.scaling)
         }
     }
@@ -87,7 +87,7 @@ extension Replica {
             let first: RecordBatchHeader? = RecordBatchHeader(frame.bytes, at: 0)
             let isDue: Bool =
                 state.log?.endOffset == end && !state.configuration.definition.isMirror
-                && (state.intake == .derived || state.intake == .from(first?.nextOffset ?? .none))
+                && (state.writeAdmission == .derived || state.writeAdmission == .from(first?.nextOffset ?? .none))
             if isDue, let first {
                 try state.append(
                     copies: &frame, at: 0..<frame.byteCount, from: first.baseOffset, now: now)
@@ -116,11 +116,11 @@ extension Replica {
 }
 
 extension Replica.State {
-    /// Refuses a client's batch unless the ``intake`` takes it; after a retriable error, the client asks for metadata.
-    mutating func checkIntake(placedAmong count: Int?, now: Timestamp) throws(ReplicaError) {
-        if case .placed(_, let copiedEnd) = intake { try skip(to: copiedEnd, now: now) }
+    /// Refuses a client's batch unless the ``writeAdmission`` takes it; after a retriable error, the client asks for metadata.
+    mutating func checkWriteAdmission(placedAmong count: Int?, now: Timestamp) throws(ReplicaError) {
+        if case .placed(_, let copiedEnd) = writeAdmission { try skip(to: copiedEnd, now: now) }
         let isTaken: Bool =
-            switch intake {
+            switch writeAdmission {
             case .open: true
             case .derived, .paused: false
             case .from(let offset): log?.endOffset ?? .zero >= offset

@@ -125,8 +125,8 @@ extension Replica.State {
         if configuration.definition.isMirror { return try leadMirror(origin) }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
-            try checkIntake(placedAmong: placedAmong, now: now)
-        } else if case .derived = intake {
+            try checkWriteAdmission(placedAmong: placedAmong, now: now)
+        } else if case .derived = writeAdmission {
             return try leadMirror(origin)
         }
         guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {

@@ -18,7 +18,7 @@ package enum LakeOperation: Int8, Sendable {
     case write
     /// Asks a leader which offsets of a partition have committed records.
     case offsets
-    /// Asks a broker whether its settings allow a table without an outside catalog.
+    /// Asks a broker whether its settings allow a table without an external catalog.
     case precheck
     /// Like `write`, for an upsert table, so that a broker without upserts refuses it.
     case upsert
@@ -30,7 +30,7 @@ package enum LakeOperation: Int8, Sendable {
     case settle
     /// Erases the rows that meet a condition; the client repeats it until the response has the result.
     case delete
-    /// Lists the keys of an upsert table's rows in a range of offsets, each as a ``RetiredKey``.
+    /// Lists the keys of an upsert table's rows in a range of offsets, each as a ``LakeOnlyKey``.
     case retiredKeys
     /// Asks a leader for the rows of the first records in a range of offsets, as it would write them now.
     case sample

@@ -11,7 +11,7 @@ package import Telemetry
 /// |---|---|---|
 /// | `/iceberg/v1/oauth/tokens` | name and password, in a form | ``TokenAnswer`` |
 /// | `/iceberg/v1/` | that of all services | ``RestCatalog`` |
-/// | `/strom-DIGITS/` | the ``TableKeys`` that a loaded table has | ``ServedBucket`` |
+/// | `/strom-DIGITS/` | the ``VendedCredentials`` that a loaded table has | ``ServedBucket`` |
 package final class CatalogService: Service {
     /// The queue for work that reads the store.
     private let queue: WorkQueue

@@ -4,7 +4,7 @@ extension [UInt8] {
     /// Returns this table metadata with `gc.enabled=false`, at which engines refuse to delete the table's files.
     ///
     /// Such procedures make no commit, so a read-only catalog does not stop them. The stored metadata lacks the property
-    /// if the table awaits its first commit after the upgrade, is inherited, or belongs to an outside catalog.
+    /// if the table awaits its first commit after the upgrade, is inherited, or belongs to an external catalog.
     func forbiddingCleanUp() -> [UInt8] {
         var scanner = unsafe JSONScanner(span.bytes, maxDepth: JSON.maxDepth)
         guard scanner.peek() == "{", scanner.enter("{") else { return self }

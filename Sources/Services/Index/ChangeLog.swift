@@ -1,6 +1,6 @@
 import Bytes
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 
 /// Links each record of a topic with `strom.changes` to the one before it and the one after it with the same key.
 ///
@@ -68,7 +68,7 @@ struct ChangeLog {
     }
 
     /// Whether the record at an offset is still a row.
-    func isRow(_ offset: Offset, _ store: any KeyStore) throws(KeyStoreError) -> Bool {
+    func isRow(_ offset: Offset, _ store: any KeyValueStore) throws(KeyValueStoreError) -> Bool {
         try store.get(key(offset, .successor))?.isEmpty == true
     }
 
@@ -80,7 +80,7 @@ struct ChangeLog {
     }
 
     /// Returns the first needed tombstone that has no successor before `firstChange`.
-    func firstNeededTombstone(for firstChange: Offset, _ store: any KeyStore) throws(KeyStoreError)
+    func firstNeededTombstone(for firstChange: Offset, _ store: any KeyValueStore) throws(KeyValueStoreError)
         -> Offset?
     {
         var first: Offset?
@@ -93,7 +93,7 @@ struct ChangeLog {
     }
 
     /// Returns the links of the first `limit` records in a range, and the offset up to which they are complete.
-    func links(in range: Range<Offset>, limit: Int, _ store: any KeyStore) throws(KeyStoreError)
+    func links(in range: Range<Offset>, limit: Int, _ store: any KeyValueStore) throws(KeyValueStoreError)
         -> (links: [Links], end: Offset)
     {
         var found: [Links] = []
@@ -114,11 +114,11 @@ struct ChangeLog {
     }
 
     /// Whether a reader can still need the link with this key and value.
-    static func keeps(_ key: [UInt8], _ value: [UInt8], _ marks: TopicMarks) -> Bool {
+    static func keeps(_ key: [UInt8], _ value: [UInt8], _ checkpoint: IndexCheckpoint) -> Bool {
         var reader = ByteReader(unsafe key.span.bytes)
         reader.skip(key.count - suffixBytes)
         let partition: Int32 = reader.read(Int32.self)
-        guard let mark = marks.partitions[max(partition, ~partition)],
+        guard let mark = checkpoint.partitions[max(partition, ~partition)],
             mark.run == reader.read(Int32.self)
         else {
             return false

@@ -4,7 +4,7 @@ import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import LogEngine
 import Syscalls
 import Telemetry
@@ -22,7 +22,7 @@ final class IndexContext: Sendable {
     private let alerts: NodeAlerts
     private let counts: Lock<[Int64]> = Lock(Counter.allCases.map { _ in 0 })
 
-    init(_ kind: any KeyStore.Type, _ context: ServiceContext) {
+    init(_ kind: any KeyValueStore.Type, _ context: ServiceContext) {
         store = IndexStore(kind, context)
         log = context.log
         alerts = context.alerts
@@ -86,8 +86,8 @@ final class IndexContext: Sendable {
         }
         page.begin(metrics[values.count])
         var lags: [String: Int64] = [:]
-        for (topic, marks) in view.topics {
-            for mark in marks.partitions.values {
+        for (topic, checkpoint) in view.topics {
+            for mark in checkpoint.partitions.values {
                 guard let replica = broker.replica(of: topic, mark.partition) else { continue }
                 lags[replica.partition.topic, default: 0] +=
                     max(

@@ -10,7 +10,7 @@ import ServiceMessages
 /// ```
 struct IndexEntry {
     let partition: Int32
-    /// See ``PartitionMark/run``.
+    /// See ``PartitionCheckpoint/run``.
     let run: Int32
     let offset: Offset
     let timestamp: Int64
@@ -91,7 +91,7 @@ struct IndexEntry {
 
     /// Makes `slot` the entry of a record.
     static func write(
-        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
+        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
         terms: [[UInt8]], to slot: inout [UInt8]
     ) {
         slot.removeAll(keepingCapacity: true)

@@ -8,14 +8,14 @@ import ServiceMessages
 ///
 /// | key | value |
 /// |---|---|
-/// | 0, topic | ``TopicMarks`` |
+/// | 0, topic | ``IndexCheckpoint`` |
 /// | 1, topic, 0, the record's key | an ``IndexEntry`` for each partition that has the key |
 /// | 1, topic, 1, term, the record's key | none; it is there while one of those entries has the term |
 /// | 1, topic, 2, partition, run, offset, kind | a link of the ``ChangeLog`` |
 ///
 /// A long key is shortened. The identity of a key is a term too, so its postings are the spellings of that key.
 struct IndexKeys {
-    /// The prefix of all the topic's keys in the store, except ``marks``.
+    /// The prefix of all the topic's keys in the store, except ``checkpoint``.
     let prefix: [UInt8]
 
     /// Takes the place of a term's field for the identity of a key.
@@ -32,7 +32,7 @@ struct IndexKeys {
         self.prefix = prefix
     }
 
-    var marks: [UInt8] { [0] + prefix.dropFirst() }
+    var checkpoint: [UInt8] { [0] + prefix.dropFirst() }
 
     func entries(of key: [UInt8]) -> [UInt8] {
         var whole: [UInt8] = []

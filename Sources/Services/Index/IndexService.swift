@@ -4,7 +4,7 @@ package import ClusterReplication
 package import Configuration
 package import KafkaMessages
 import KafkaProtocol
-package import KeyStores
+package import KeyValueStores
 import LogEngine
 import Scheduling
 import Syscalls
@@ -15,7 +15,7 @@ package import Telemetry
 /// It has no thread, file or memory before a topic has the setting.
 package final class IndexService: Service {
     private let context: ServiceContext
-    private let kind: any KeyStore.Type
+    private let kind: any KeyValueStore.Type
     /// The shared state, created when the first topic has an index; threads start only when there is work.
     private let shared: Lock<IndexContext?> = Lock(nil)
     private let running: Lock<RunningIndex?> = Lock(nil)
@@ -25,13 +25,13 @@ package final class IndexService: Service {
     private static let fewKeys: Int = 16
 
     /// The service of every broker.
-    package static func factory(_ kind: any KeyStore.Type) -> ServiceFactory {
+    package static func factory(_ kind: any KeyValueStore.Type) -> ServiceFactory {
         ServiceFactory(metrics: IndexContext.metrics) { context in
             context.configuration.roles.isBroker ? IndexService(context, kind) : nil
         }
     }
 
-    private init(_ context: ServiceContext, _ kind: any KeyStore.Type) {
+    private init(_ context: ServiceContext, _ kind: any KeyValueStore.Type) {
         self.context = context
         self.kind = kind
     }

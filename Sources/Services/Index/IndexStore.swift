@@ -1,6 +1,6 @@
 import Bytes
 import ClusterBroker
-import KeyStores
+import KeyValueStores
 import LogEngine
 import Syscalls
 import Telemetry
@@ -10,25 +10,25 @@ import Telemetry
 /// Only the ``Indexer`` changes it. Look-ups take a ``View`` on any thread.
 final class IndexStore: Sendable {
     struct View {
-        var store: (any KeyStore)?
-        /// The marks of each topic; the store has at least the entries that they cover.
-        var topics: [Uuid: TopicMarks] = [:]
+        var store: (any KeyValueStore)?
+        /// The checkpoint of each topic; the store has at least the entries that it covers.
+        var topics: [Uuid: IndexCheckpoint] = [:]
         /// A number that rises before entries are removed on which an earlier view relies.
         var generation: Int = 0
         /// Why the store does not work.
-        var failure: KeyStoreError?
+        var failure: KeyValueStoreError?
     }
 
     static let folder: String = "key-index"
     private static let minFreeBytes: Int64 = 1 << 30
 
-    private let kind: any KeyStore.Type
+    private let kind: any KeyValueStore.Type
     private let disk: any Disk
     private let account: ServiceAccount
     private let memoryBytes: Int
     private let state: Lock<View> = Lock(View())
 
-    init(_ kind: any KeyStore.Type, _ context: ServiceContext) {
+    init(_ kind: any KeyValueStore.Type, _ context: ServiceContext) {
         self.kind = kind
         disk = context.files.disk
         account = context.memory.openAccount("index")
@@ -43,22 +43,22 @@ final class IndexStore: Sendable {
         return space.available >= min(Self.minFreeBytes, space.total / 20)
     }
 
-    /// The store; the first call opens it and reads the marks.
-    func open() throws(KeyStoreError) -> any KeyStore {
+    /// The store; the first call opens it and reads the checkpoints.
+    func open() throws(KeyValueStoreError) -> any KeyValueStore {
         let known = view
         if let store = known.store {
             if let failure = known.failure { throw failure }
             return store
         }
         let store = try kind.cached(in: Self.folder, on: disk, memoryBytes: memoryBytes)
-        var topics: [Uuid: TopicMarks] = [:]
+        var topics: [Uuid: IndexCheckpoint] = [:]
         var isKnown = true
         try store.scan(from: [0], below: [1]) { key, value in
             var reader = ByteReader(unsafe key.span.bytes)
             reader.skip(1)
-            let marks = TopicMarks(value)
-            topics[reader.readUuid()] = marks
-            isKnown = marks != nil
+            let checkpoint = IndexCheckpoint(value)
+            topics[reader.readUuid()] = checkpoint
+            isKnown = checkpoint != nil
             return isKnown
         }
         guard isKnown else { throw .damaged("another version of Strom has written it") }
@@ -69,13 +69,13 @@ final class IndexStore: Sendable {
         return store
     }
 
-    /// Writes changes together with the marks that they lead to.
-    func commit(_ batch: consuming KeyBatch, _ marks: TopicMarks, of topic: Uuid)
-        throws(KeyStoreError)
+    /// Writes changes together with the checkpoint that they lead to.
+    func commit(_ batch: consuming KeyBatch, _ checkpoint: IndexCheckpoint, of topic: Uuid)
+        throws(KeyValueStoreError)
     {
-        batch.put(IndexKeys(topic).marks, marks.bytes)
+        batch.put(IndexKeys(topic).checkpoint, checkpoint.bytes)
         try open().write(batch)
-        state.withLock { $0.topics[topic] = marks }
+        state.withLock { $0.topics[topic] = checkpoint }
     }
 
     /// Lets no look-up use a partition's entries any more.
@@ -87,7 +87,7 @@ final class IndexStore: Sendable {
     }
 
     /// Removes the indexes of some topics, in one batch because each batch costs a sync.
-    func remove(_ topics: [Uuid]) throws(KeyStoreError) {
+    func remove(_ topics: [Uuid]) throws(KeyValueStoreError) {
         guard !topics.isEmpty else { return }
         state.withLock { view in
             for topic in topics { view.topics[topic] = nil }
@@ -96,18 +96,18 @@ final class IndexStore: Sendable {
         var batch = KeyBatch()
         for topic in topics {
             let keys = IndexKeys(topic)
-            batch.remove(keys.marks)
+            batch.remove(keys.checkpoint)
             batch.remove(from: keys.prefix, below: IndexKeys.end(of: keys.prefix))
         }
         try open().write(batch)
     }
 
     /// Records a store error that a look-up has met, so that the indexer handles it.
-    func report(_ failure: KeyStoreError, inGeneration generation: Int) {
+    func report(_ failure: KeyValueStoreError, inGeneration generation: Int) {
         state.withLock { if $0.generation == generation { $0.failure = failure } }
     }
 
-    func close(after failure: KeyStoreError? = nil) {
+    func close(after failure: KeyValueStoreError? = nil) {
         let store = view.store
         state.withLock { $0 = View(generation: $0.generation + 1, failure: failure) }
         store?.close()

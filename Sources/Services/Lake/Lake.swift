@@ -6,7 +6,7 @@ import Configuration
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import ObjectStorage
 import Parquet
 import ServiceMessages
@@ -47,7 +47,7 @@ final class Lake: Sendable {
     static let firstWriteTimeoutMs: Int32 = 120_000
 
     init(
-        _ context: LakeContext, _ store: LakeStore, keys: any KeyStore.Type,
+        _ context: LakeContext, _ store: LakeStore, keys: any KeyValueStore.Type,
         cacheMemory: ServiceAccount?
     ) {
         self.context = context

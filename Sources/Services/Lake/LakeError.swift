@@ -12,7 +12,7 @@ package typealias LakeError = ServiceError<LakeCause>
 package struct LakeCause: Sendable, Equatable {
     let code: ErrorCode
     let reason: String
-    /// Whether an outside catalog may have taken the commit all the same.
+    /// Whether an external catalog may have taken the commit all the same.
     var mayHaveCommitted: Bool = false
 }
 

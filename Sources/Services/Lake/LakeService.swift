@@ -4,7 +4,7 @@ package import ClusterReplication
 package import Configuration
 package import KafkaMessages
 import KafkaProtocol
-package import KeyStores
+package import KeyValueStores
 import LogEngine
 package import ObjectStorage
 import ServiceMessages
@@ -27,7 +27,7 @@ package import Telemetry
 package final class LakeService: Service {
     private let context: ServiceContext
     private let shared: LakeStore?
-    private let keys: any KeyStore.Type
+    private let keys: any KeyValueStore.Type
     private let memory: ServiceAccount
     private let cacheMemory: ServiceAccount?
     private let running = Lock<Lake?>(nil)
@@ -36,7 +36,7 @@ package final class LakeService: Service {
 
     /// The service of every broker; `own` and `tier` are the stores of `strom.lake.store` and `strom.tier`.
     package static func factory(
-        own: (any ObjectStore)?, tier: (any ObjectStore)?, keys: any KeyStore.Type
+        own: (any ObjectStore)?, tier: (any ObjectStore)?, keys: any KeyValueStore.Type
     ) -> ServiceFactory {
         ServiceFactory(metrics: LakeMetrics.all) { context in
             guard context.configuration.roles.isBroker else { return nil }
@@ -45,7 +45,7 @@ package final class LakeService: Service {
         }
     }
 
-    private init(_ context: ServiceContext, _ shared: LakeStore?, _ keys: any KeyStore.Type) {
+    private init(_ context: ServiceContext, _ shared: LakeStore?, _ keys: any KeyValueStore.Type) {
         self.context = context
         self.shared = shared
         self.keys = keys

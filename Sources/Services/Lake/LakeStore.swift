@@ -70,7 +70,7 @@ package struct LakeStore: Sendable {
 
     /// Throws if a folder lacks the marker that the table's committer has put there.
     ///
-    /// The same path can be another folder on each machine. The tables of an outside catalog have no commit markers,
+    /// The same path can be another folder on each machine. The tables of an external catalog have no commit markers,
     /// and their committers call ``markShared(_:)`` from level 3 of the cluster on.
     func checkShared(_ location: String, by node: Int32, clusterVersion: Int16) throws(LakeError) {
         guard url.hasPrefix("file:"), catalog == nil || clusterVersion >= 3 else { return }
@@ -82,7 +82,7 @@ package struct LakeStore: Sendable {
             "broker \(node) does not see the table in \(url); mount the same folder on all brokers")
     }
 
-    /// Lets the leaders know that they share the folder of a table in an outside catalog.
+    /// Lets the leaders know that they share the folder of a table in an external catalog.
     func markShared(_ location: String) throws(LakeError) {
         let key: String = Self.sharedKey(try prefix(at: location))
         guard url.hasPrefix("file:"), (try? objects.size(of: key)) == nil else { return }
@@ -120,13 +120,13 @@ package struct LakeStore: Sendable {
             key = try CommitMarkers(in: folder).other(than: table.pointer) ?? key
         }
         guard let history = table.history else { return key }
-        let outside = try OutsideTable(table, in: catalog)
+        let external = try ExternalTable(table, in: catalog)
         do throws(TableError) {
-            let metadata = if let outside { outside.metadata } else { try folder.load(key) }
+            let metadata = if let external { external.metadata } else { try folder.load(key) }
             guard let name = metadata.properties[history.propertyName] else {
                 throw .unreadable("\(key) names no \(history.rawValue)")
             }
-            return folder.folder(of: history, isOutside: outside != nil).prefix + name
+            return folder.folder(of: history, isExternal: external != nil).prefix + name
         } catch {
             throw LakeError(error)
         }
@@ -137,12 +137,12 @@ package struct LakeStore: Sendable {
         folder: TableFolder, metadata: TableMetadata
     ) {
         let folder = TableFolder(objects, prefix: try prefix(of: table))
-            .folder(of: table.history, isOutside: table.outsideName != nil)
-        if table.history == nil, let outside = try OutsideTable(table, in: catalog) {
+            .folder(of: table.history, isExternal: table.outsideName != nil)
+        if table.history == nil, let external = try ExternalTable(table, in: catalog) {
             // Another writer's compaction of an upsert table changes no row, and the next round undoes it.
             let own: TableMetadata? =
-                outside.metadata.isUpsert ? outside.metadata.beforeCompaction : nil
-            return (folder, own ?? outside.metadata)
+                external.metadata.isUpsert ? external.metadata.beforeCompaction : nil
+            return (folder, own ?? external.metadata)
         }
         let key = try metadataKey(of: table)
         do throws(TableError) {
@@ -156,7 +156,7 @@ package struct LakeStore: Sendable {
     package func metadataFile(of table: LakeTable) throws(LakeError) -> (
         url: String, bytes: [UInt8]
     ) {
-        if table.history == nil, let loaded = try OutsideTable(table, in: catalog)?.loaded {
+        if table.history == nil, let loaded = try ExternalTable(table, in: catalog)?.loaded {
             return (
                 loaded["metadata-location"]?.string ?? "",
                 Array((loaded["metadata"] ?? .null).text.utf8)

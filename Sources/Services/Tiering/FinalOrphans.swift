@@ -11,21 +11,21 @@ import Syscalls
 /// Tells one pass of the sweep which objects can never get a reference again, and how old these must be.
 ///
 /// They need not wait for their day, since no upload that is under way will refer to them. But a restore begins with the
-/// catalog, which may lag. So they go early only if it shows that a restore can do without them too. Calls wait for
+/// metadata backup, which may lag. So they go early only if it shows that a restore can do without them too. Calls wait for
 /// the object store.
 final class FinalOrphans {
     private let folder: WalFolder
     private let walAgeMs: Int64
     private let segmentAgeMs: Int64
     private let image: MetadataImage
-    /// The metadata in the catalog; nil if nothing may go early.
+    /// The metadata in the metadata backup; nil if nothing may go early.
     private let restored: MetadataImage?
     private let broker: BrokerCore
     private let store: any ObjectStore
     /// When manifests were stored, by their keys.
     private var times: [String: Timestamp] = [:]
 
-    /// Reads the catalog if the settings let anything of this cluster go early.
+    /// Reads the metadata backup if the settings let anything of this cluster go early.
     init(
         of cluster: String, on broker: BrokerCore, _ configuration: TieringConfiguration,
         _ clusters: OtherClusters, in store: any ObjectStore
@@ -34,7 +34,7 @@ final class FinalOrphans {
         let isWanted: Bool = image.usesWals || configuration.segmentDelayMs < OrphanSweep.graceMs
         let restored: MetadataImage? =
             isWanted && cluster == image.tierName ? try? clusters.image(of: cluster) : nil
-        // A restore finds the newest manifest of every topic that the catalog has.
+        // A restore finds the newest manifest of every topic that the metadata backup has.
         let findsAll: Bool =
             restored.map { restored in
                 image.disklessTopics.allSatisfy { restored.topics[$0.id] != nil }

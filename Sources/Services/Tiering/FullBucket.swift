@@ -18,7 +18,7 @@ package enum FullBucket {
     ) throws(ObjectStoreError) {
         let history: TierHistory = TierHistory(image)
         guard let name = image.tierName, history.leader == nil,
-            try TierCatalog(of: name, in: store).versions(of: TierCatalog.marks).allSatisfy(
+            try MetadataBackup(of: name, in: store).versions(of: MetadataBackup.marks).allSatisfy(
                 history.has)
         else { return }
         let (folder, needed) = (WalFolder(of: name), image.firstNeededObjects)

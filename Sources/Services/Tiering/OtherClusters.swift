@@ -29,7 +29,7 @@ final class OtherClusters {
         self.now = now
     }
 
-    /// Returns when a cluster last wrote to its catalog; nil if that is more than a day ago.
+    /// Returns when a cluster last wrote to its metadata backup; nil if that is more than a day ago.
     ///
     /// A running cluster writes to it every hour.
     func lastActivity(of cluster: String) throws(ObjectStoreError) -> Timestamp? {
@@ -62,7 +62,7 @@ final class OtherClusters {
         return found
     }
 
-    /// A cluster gains no references to the objects of another one, so it does no harm that its catalog lags.
+    /// A cluster gains no references to the objects of another one, so it does no harm that its metadata backup lags.
     private func references(
         to keys: [String], from folder: TierFolder
     ) throws(ObjectStoreError) -> [String] {
@@ -76,7 +76,7 @@ final class OtherClusters {
 
     private func clusters() throws(ObjectStoreError) -> [(name: String, modified: Timestamp)] {
         if let listed { return listed }
-        let clusters = try TierCatalog.clusters(in: store, countingMarks: true)
+        let clusters = try MetadataBackup.clusters(in: store, countingMarks: true)
         listed = clusters
         return clusters
     }
@@ -92,10 +92,10 @@ final class OtherClusters {
         return isThere
     }
 
-    /// Returns the metadata in the catalog of any cluster.
+    /// Returns the metadata in the metadata backup of any cluster.
     func image(of cluster: String) throws(ObjectStoreError) -> MetadataImage? {
         if let known = images[cluster] { return known }
-        let image = try TierCatalog(of: cluster, in: store)
+        let image = try MetadataBackup(of: cluster, in: store)
             .read(MetadataPage.name) { MetadataPage.image(in: $0, of: cluster) }.contents.first
         images[cluster] = .some(image)
         return image

@@ -31,16 +31,16 @@ extension MonitoredStore {
     }
 }
 
-/// Reports if this node's store never gets the controller's page of the catalog, without which nothing can be restored.
-struct CatalogWatch: Sendable {
+/// Reports if this node's store never gets the controller's page of the metadata backup, without which nothing can be restored.
+struct MetadataBackupWatch: Sendable {
     private var isSeen = false
     private var firstMiss: Instant?
 
     private static let subject = "catalog"
 
-    /// Looks for the page until it is there; `intervalMs` is the time between two writes of the catalog.
+    /// Looks for the page until it is there; `intervalMs` is the time between two writes of the metadata backup.
     mutating func look(
-        in catalog: TierCatalog, intervalMs: Int64, at now: Instant, _ alerts: NodeAlerts
+        in catalog: MetadataBackup, intervalMs: Int64, at now: Instant, _ alerts: NodeAlerts
     ) throws(ObjectStoreError) {
         guard !isSeen else { return }
         isSeen = try !catalog.versions(of: MetadataPage.name).isEmpty

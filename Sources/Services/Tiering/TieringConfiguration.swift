@@ -17,7 +17,7 @@ struct TieringConfiguration: Sendable, Equatable {
     var busyFetchBytesPerSecond: Int64?
     /// Bytes on the disk for what was read from the object store.
     var cacheBytes: Int
-    /// Milliseconds between two writes of the catalog.
+    /// Milliseconds between two writes of the metadata backup.
     var catalogIntervalMs: Int64
     /// How old an expired segment, and an object of a write-ahead log, must be before the sweep deletes it.
     var segmentDelayMs: Int64

@@ -15,7 +15,7 @@ package import Telemetry
 /// |---|---|---|
 /// | ``SegmentUploader`` | leaders | copies segments, applies retention, and has the controller take the result |
 /// | ``TierCompactor`` | leaders | compacts the copies |
-/// | ``CatalogWriter`` | all nodes | stores what ``ClusterRestorer`` needs after the loss of all disks |
+/// | ``MetadataBackupWriter`` | all nodes | stores what ``ClusterRestorer`` needs after the loss of all disks |
 /// | ``HistoryCheck`` | the controller | looks for a backup of the cluster that uses the same objects |
 /// | ``OrphanSweeper`` | the controller | deletes the objects that no partition refers to |
 /// | ``LostObjects`` | brokers | raises alerts for missing and damaged objects |
@@ -25,7 +25,7 @@ package final class TieringService: Service {
     private let jobs: TierJobs
     private let uploader: SegmentUploader
     private let compactor: TierCompactor
-    private let catalog: CatalogWriter
+    private let catalog: MetadataBackupWriter
     private let history: HistoryCheck
     private let lostObjects: LostObjects
     private let producers: Lock<ProducerActivity>
@@ -74,7 +74,7 @@ package final class TieringService: Service {
         uploader = SegmentUploader(store, jobs, log)
         compactor = TierCompactor(uploader: uploader, jobs: jobs, log: log)
         history = HistoryCheck(tier, jobs, log)
-        catalog = CatalogWriter(tier, history, jobs, log)
+        catalog = MetadataBackupWriter(tier, history, jobs, log)
     }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
@@ -99,7 +99,7 @@ package final class TieringService: Service {
             })
         return history.sweeps + uploads + diskless + [
             PeriodicTask { [self] round in
-                // The other history's catalog will be deleted, so all pages are due again.
+                // The other history's metadata backup will be deleted, so all pages are due again.
                 if TierHistory.isBehind(broker.image) { catalog.forgetPages() }
                 history.proceed(on: broker, now: round.wallTime)
             },

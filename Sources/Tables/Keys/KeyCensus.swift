@@ -159,7 +159,7 @@ package final class KeyCensus {
     }
 
     /// Passes one page of the keys of lake-only rows to `take`, and returns the offset at which the next page begins.
-    func readTable(_ partition: Int32, from start: Offset, _ take: (RetiredKey) throws -> Void)
+    func readTable(_ partition: Int32, from start: Offset, _ take: (LakeOnlyKey) throws -> Void)
         throws -> Offset
     {
         try proceed()
@@ -207,7 +207,7 @@ package final class KeyCensus {
     }
 
     private func note(
-        _ row: RetiredKey, of partition: Int32, in places: KeyComparison<IdentifiedLocation>
+        _ row: LakeOnlyKey, of partition: Int32, in places: KeyComparison<IdentifiedLocation>
     )
         throws
     {

@@ -90,15 +90,15 @@ struct KeyRouter {
     /// For each key that has rows already, replaces the computed bytes and partition by those of its rows.
     private func lookUp(_ destinations: inout [[Destination]], by names: [String]) throws {
         let keys: [[JSON]] = destinations.map { [.string(Base64.text($0[0].key.bytes))] }
-        var missed: [RetiredRows.Wanted] = []
+        var missed: [LakeOnlyRows.Wanted] = []
         try KeyFinder(in: table).findAtLeaders(Array(keys.enumerated()), by: ["__key"]) {
             index, found in
             if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
             let usual: Destination = destinations[index][0]
             destinations[index] = ordered(live(in: found, like: usual), orElse: usual)
         }
-        guard !missed.isEmpty, let retired = try RetiredRows(of: table) else { return }
-        for (index, positions) in try retired.find(missed, among: question.values, by: names) {
+        guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return }
+        for (index, positions) in try lakeOnly.find(missed, among: question.values, by: names) {
             let usual: Destination = destinations[index][0]
             destinations[index] = ordered(
                 positions.map { Destination(partition: Int32($0.partition), key: usual.key) },

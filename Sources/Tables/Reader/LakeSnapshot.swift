@@ -13,7 +13,7 @@ package protocol LakeSnapshot: AnyObject {
     func rewind(before end: Int64, in partition: Int32) -> Int64?
     func readKeys(
         _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
-        _ take: (RetiredKey) throws -> Void
+        _ take: (LakeOnlyKey) throws -> Void
     ) throws -> Int64
     func read(
         _ range: Range<Int64>, of partition: Int32, maxBytes: Int, only isWanted: (Int64) -> Bool,

@@ -108,7 +108,7 @@ extension OpenTable {
     func readKeys(
         of snapshot: any LakeSnapshot, _ range: Range<Int64>, in partition: Int32,
         by keys: TopicKeys,
-        _ take: (RetiredKey, _ rowKey: [UInt8]?) throws -> Void
+        _ take: (LakeOnlyKey, _ rowKey: [UInt8]?) throws -> Void
     ) throws -> Int64 {
         var notes: KeyNotes = newNotes(partition)
         defer { source.note(notes) }

@@ -33,7 +33,7 @@ final class OpenTable {
     /// The warning that the rows of the answer will carry.
     var warning: String?
     let lakeTable: LakeTable?
-    private var settings: TableConfiguration { configuration.definition.rows }
+    private var settings: LakeTableConfiguration { configuration.definition.rows }
     private let metadataOffset: Offset
     private var origin: ColumnsCache.Origin?
     private var loadedSnapshot: (any LakeSnapshot)?

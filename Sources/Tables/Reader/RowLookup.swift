@@ -19,13 +19,13 @@ import Syscalls
 ///
 /// An engine knows the values of columns, while the index knows the keys of records. So the values are first serialized
 /// as the topic's keys are. A value can find no row or several, so each row has the position of its value in
-/// `__lookup`. A key without a row in the log is then looked for in the lake table (``RetiredRows``).
+/// `__lookup`. A key without a row in the log is then looked for in the lake table (``LakeOnlyRows``).
 final class RowLookup {
     private let table: OpenTable
     private let question: KeyQuestion
     private var found: [(index: Int, key: [UInt8], hit: LookUpKeysResponse.Hits)] = []
     private var foundBytes: Int = 0
-    private var missed: [RetiredRows.Wanted] = []
+    private var missed: [LakeOnlyRows.Wanted] = []
 
     init(_ table: OpenTable, _ question: KeyQuestion) throws {
         // Reading the lake, and finding out what a mask hides, can wait for others.
@@ -48,7 +48,7 @@ final class RowLookup {
         if table.isWholeKey(names) {
             try finder.findAtLeaders(wanted, by: names, keep)
         } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
-            guard try RetiredRows(of: table) == nil else {
+            guard try LakeOnlyRows(of: table) == nil else {
                 throw TableReadError(
                     .conflict,
                     "the index of topic \(table.topic.name) lacks the rows that only its lake table still has",
@@ -73,13 +73,13 @@ final class RowLookup {
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
         let diverged: DivergedKeys = table.configuration.definition.state.divergedKeys
-        let retired: RetiredRows? =
-            missed.isEmpty && diverged.isEmpty ? nil : try RetiredRows(of: table)
-        if retired != nil, !diverged.isEmpty {
+        let lakeOnly: LakeOnlyRows? =
+            missed.isEmpty && diverged.isEmpty ? nil : try LakeOnlyRows(of: table)
+        if lakeOnly != nil, !diverged.isEmpty {
             table.warning =
                 "\(diverged.problem(of: table.topic.name)), so its lake table may have a newer row than a look-up finds"
         }
-        let stored = try retired?.find(missed, among: question.values, by: names) ?? []
+        let stored = try lakeOnly?.find(missed, among: question.values, by: names) ?? []
         // The records that were found may have schemas that are newer than the first load.
         try table.loadColumns(likeSnapshot: !stored.isEmpty)
         return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
@@ -87,7 +87,7 @@ final class RowLookup {
                 page.lookup = Int32(index)
                 try hit.show(key: key, in: hit.partition) { try page.addCurrent($0, at: $1) }
             }
-            if !stored.isEmpty { try retired?.add(stored, to: page) }
+            if !stored.isEmpty { try lakeOnly?.add(stored, to: page) }
         }
     }
 

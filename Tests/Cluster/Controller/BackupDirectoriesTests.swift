@@ -39,7 +39,7 @@ import Testing
         var snapshot = MetadataImage(clusterID: world.image.clusterID)
         world.image.forEachRecord { _ = snapshot.apply($0) }
         #expect(snapshot.brokers[2] == nil)
-        #expect(snapshot.lastServices[2]?.epoch == served)
+        #expect(snapshot.lastUnfenced[2]?.epoch == served)
         try world.restart(2, stored: served - 1)
         try world.report(by: 2)
         try world.awaitAnswers()
@@ -60,7 +60,7 @@ import Testing
             _ = try world.beat(2, wantsFence: isFenced)
             var snapshot = MetadataImage(clusterID: world.image.clusterID)
             world.image.forEachRecord { _ = snapshot.apply($0) }
-            #expect(snapshot.lastServices == world.image.lastServices)
+            #expect(snapshot.lastUnfenced == world.image.lastUnfenced)
         }
         try world.restart(2, stored: request.brokerEpoch + stored)
         try world.report(by: 2)

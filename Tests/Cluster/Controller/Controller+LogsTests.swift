@@ -165,7 +165,7 @@ import Testing
         var copy = MetadataImage(clusterID: "")
         world.image.forEachRecord { copy.apply($0) }
         #expect(copy.topics["t"] == world.image.topics["t"])
-        #expect(copy.lastServices == world.image.lastServices)
-        #expect(copy.lastServices.count == 3)
+        #expect(copy.lastUnfenced == world.image.lastUnfenced)
+        #expect(copy.lastUnfenced.count == 3)
     }
 }

@@ -31,7 +31,7 @@ final class LakeBroker {
     init(partitions: Int32 = 1, _ configs: [String: String] = [:], memoryBytes: Int64 = -1) throws {
         let services = [
             TieringService.factory(store), RegistryService.factory,
-            LakeService.factory(own: nil, tier: store, keys: SimulatedKeyStore.self),
+            LakeService.factory(own: nil, tier: store, keys: SimulatedKeyValueStore.self),
         ]
         let tier = try TierConfiguration("file:///tier")
         world = try BrokerWorld(services: services) {

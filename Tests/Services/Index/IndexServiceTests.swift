@@ -17,7 +17,7 @@ import Testing
 
     init() throws {
         world = try BrokerWorld(
-            services: [IndexService.factory(SimulatedKeyStore.self)], { _ in },
+            services: [IndexService.factory(SimulatedKeyValueStore.self)], { _ in },
             equip: { [steps] in $0.serviceWork = { step in steps.withLock { $0.append(step) } } })
         try world.create("t", configs: [("strom.index", "key")])
         try world.create("plain")

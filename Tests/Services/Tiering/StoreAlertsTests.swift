@@ -25,8 +25,8 @@ import Testing
     @Test func `a store without the controller's page is reported after a while`() throws {
         let store = SimulatedStore()
         let alerts = NodeAlerts()
-        let catalog = TierCatalog(of: "c", in: store)
-        var watch = CatalogWatch()
+        let catalog = MetadataBackup(of: "c", in: store)
+        var watch = MetadataBackupWatch()
         var now = Instant(nanoseconds: 0)
         for step in [0, MonitoredStore.outageMs, 2000] {
             #expect(alerts.all(of: .failingStore).isEmpty)

@@ -17,7 +17,7 @@ import Testing
     /// The segments that the original has uploaded after the snapshot.
     private let lost: Set<String>
 
-    /// A cluster that is lost after more uploads, and before it has written its catalog or a mark again.
+    /// A cluster that is lost after more uploads, and before it has written its metadata backup or a mark again.
     init() throws {
         let original = try TieredBroker(store: store)
         try original.append(8)
@@ -27,7 +27,7 @@ import Testing
         try original.append(8)
         original.tick(8)
         let uploads = store.objects.filter {
-            before[$0.key] == nil && !$0.key.hasPrefix(TierCatalog.root)
+            before[$0.key] == nil && !$0.key.hasPrefix(MetadataBackup.root)
         }
         store.objects = before.merging(uploads) { $1 }
         lost = Set(uploads.keys.filter { $0.hasSuffix(".segment") })
@@ -91,7 +91,7 @@ import Testing
                 [String(repeating: "x", count: 300_000)], to: original.world.replica("late"))
         }
         original.tick(8)
-        let uploads = store.objects.filter { !$0.key.hasPrefix(TierCatalog.root) }
+        let uploads = store.objects.filter { !$0.key.hasPrefix(MetadataBackup.root) }
         store.objects = before.merging(uploads) { $1 }
         let segments = Set(uploads.keys.filter { $0.hasSuffix(".segment") })
         let copy = try TieredBroker(store: store, seed: 50, backup: snapshot)

@@ -186,11 +186,11 @@ private final class MemorySnapshot: LakeSnapshot {
 
     func readKeys(
         _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
-        _ take: (RetiredKey) throws -> Void
+        _ take: (LakeOnlyKey) throws -> Void
     ) throws -> Int64 {
         let page = range.prefix(8)
         for entry in entries(page, of: partition) {
-            try take(RetiredKey(offset: entry.offset, timeMs: 0, key: [entry.key], header: nil))
+            try take(LakeOnlyKey(offset: entry.offset, timeMs: 0, key: [entry.key], header: nil))
         }
         return page.upperBound
     }

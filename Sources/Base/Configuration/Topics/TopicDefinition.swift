@@ -44,7 +44,7 @@ package struct TopicDefinition: Sendable, Equatable {
     /// Nil unless the brokers keep an index of the topic's keys.
     package private(set) var index: IndexDefinition?
     /// The settings that begin with `strom.lake`; nil if the topic has none of them.
-    package var lakeSettings: TableConfiguration?
+    package var lakeSettings: LakeTableConfiguration?
     package var state: TopicState = TopicState()
 
     /// Parses a topic's overrides; a value that cannot be read counts as the default.
@@ -70,7 +70,7 @@ package struct TopicDefinition: Sendable, Equatable {
         index = (text(IndexedField.setting) ?? (keepsChanges ? "key" : nil))
             .flatMap(IndexedField.list).map { IndexDefinition($0, keepsChanges: keepsChanges) }
         if overrides.keys.contains(where: { $0.hasPrefix(TopicSettings.lakeName) }) {
-            lakeSettings = TableConfiguration(assuming: overrides)
+            lakeSettings = LakeTableConfiguration(assuming: overrides)
         }
         state = TopicState(overrides)
     }
@@ -85,10 +85,10 @@ package struct TopicDefinition: Sendable, Equatable {
     package var keepsChanges: Bool { index?.keepsChanges ?? false }
 
     /// The settings of the topic's lake table; nil unless it has `strom.lake`.
-    package var lake: TableConfiguration? { lakeSettings.flatMap { $0.formats.isEmpty ? nil : $0 } }
+    package var lake: LakeTableConfiguration? { lakeSettings.flatMap { $0.formats.isEmpty ? nil : $0 } }
 
     /// The settings by which records become rows, which also hold for a topic without a lake table.
-    package var rows: TableConfiguration { lakeSettings ?? .defaults }
+    package var rows: LakeTableConfiguration { lakeSettings ?? .defaults }
 
     /// Returns the default that the topic's features give to another setting; it wins over the broker's.
     func impliedDefault(of name: String) -> String? {

@@ -1,6 +1,6 @@
 package import Security
 
-/// An outside REST catalog for tables (`strom.lake.catalog.*`).
+/// An external REST catalog for tables (`strom.lake.catalog.*`).
 package struct CatalogConfiguration: Sendable, Equatable {
     /// What a Signature Version 4 is made for.
     package struct Signing: Sendable, Equatable {

@@ -113,7 +113,7 @@ extension DirectoryEpochs {
         guard image.clusterVersion >= 3, broker.isServing, broker.isClustered,
             !broker.configuration.diskless.isMetadataInTier,
             broker.storage.directories.allSatisfy(\.isOnline),
-            let service = image.lastServices[broker.nodeID], service.epoch == broker.epoch
+            let service = image.lastUnfenced[broker.nodeID], service.epoch == broker.epoch
         else { return }
         let progress: Int64 = broker.replicas.inUse.reduce(0) { sum, replica in
             sum &+ (replica.checkpointRow?.highWatermark.rawValue ?? 0)

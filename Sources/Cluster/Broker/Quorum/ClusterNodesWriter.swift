@@ -21,7 +21,7 @@ final class ClusterNodesWriter: Sendable {
         [PeriodicTask { [self] _ in storeClusterNodes() }]
     }
 
-    /// Writes the file if it is out of date, and stores the ``ClusterBirth`` once it is known.
+    /// Writes the file if it is out of date, and stores the ``ClusterIncarnation`` once it is known.
     func storeClusterNodes() {
         guard core.isClustered else { return }
         core.quorum.admission.history.storeBirth()

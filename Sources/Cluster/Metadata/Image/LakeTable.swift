@@ -84,14 +84,14 @@ package struct LakeTable: Sendable, Equatable {
     /// Its name without the suffix of a history.
     package var baseName: String { String(name.dropLast(history?.suffix.count ?? 0)) }
 
-    /// The pointer of a table in an outside catalog has this prefix and its name there in place of a metadata key.
-    package static let outsideMark: String = "rest:"
+    /// The pointer of a table in an external catalog has this prefix and its name there in place of a metadata key.
+    package static let externalMark: String = "rest:"
 
 
-    /// Its name in the outside catalog; nil if the pointer is its commit.
+    /// Its name in the external catalog; nil if the pointer is its commit.
     package var outsideName: String? {
         let key = pointer.metadataKey
-        return key.hasPrefix(Self.outsideMark) ? String(key.dropFirst(Self.outsideMark.count)) : nil
+        return key.hasPrefix(Self.externalMark) ? String(key.dropFirst(Self.externalMark.count)) : nil
     }
 
     /// What its name gets when a later table takes it, such as `__5f0c19ab`.

@@ -15,7 +15,7 @@ extension MetadataImage {
             try body(.featureLevel(.init(name: name, level: level, birth: birth)))
         }
         for broker in brokers.values.sorted(by: { $0.id < $1.id }) {
-            try body(.registerBroker(withLastService(RegisterBrokerRecord(broker))))
+            try body(.registerBroker(withLastUnfenced(RegisterBrokerRecord(broker))))
         }
         for record in formerServices { try body(record) }
         for controller in controllers.values.sorted(by: { $0.id < $1.id }) {

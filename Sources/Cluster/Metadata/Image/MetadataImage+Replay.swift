@@ -68,7 +68,7 @@ extension MetadataImage {
         case .config(let record): return set(record)
         case .featureLevel(let record):
             features[record.name] = record.featureLevel == 0 ? nil : record.featureLevel
-            birth = birth ?? ClusterBirth(record.birth)
+            birth = birth ?? ClusterIncarnation(record.birth)
             return .nothing
         case .clientQuota(let record):
             set(record)

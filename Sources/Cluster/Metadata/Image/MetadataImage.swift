@@ -19,7 +19,7 @@ package struct MetadataImage: Sendable {
     package var controllerID: Int32 = -1
     package internal(set) var brokers: [Int32: BrokerImage] = [:]
     /// The last incarnation of each broker that has served, as far as it is known.
-    package var lastServices: [Int32: LastService] = [:]
+    package var lastUnfenced: [Int32: UnfencedIncarnation] = [:]
     /// The nodes that can decide about metadata, as far as they have registered.
     package internal(set) var controllers: [Int32: ControllerImage] = [:]
     package internal(set) var topics = TopicTable()
@@ -44,7 +44,7 @@ package struct MetadataImage: Sendable {
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
     /// The mark of the cluster's founding; nil below level 1 of ``SupportedFeature/clusterVersion``.
-    package var birth: ClusterBirth?
+    package var birth: ClusterIncarnation?
     /// The first producer id that was given to no broker.
     package internal(set) var nextProducerID: Int64 = 0
     /// What is only kept, so that others find it.

@@ -14,7 +14,7 @@ package struct MetadataHistory: Equatable, Sendable {
     }
 
     /// Nil if the cluster has no mark before ``end``.
-    var birth: ClusterBirth?
+    var birth: ClusterIncarnation?
     /// The offset after the committed records.
     var end = Offset.zero
     /// The batch with the last of them; nil if only a snapshot has it.
@@ -48,7 +48,7 @@ package struct MetadataHistory: Equatable, Sendable {
     }
 
     /// Whether this history has another mark, or has passed the offset of the mark without one.
-    private func lacks(_ mark: ClusterBirth?) -> Bool {
+    private func lacks(_ mark: ClusterIncarnation?) -> Bool {
         guard let mark else { return false }
         return birth.map { $0 != mark } ?? (end > mark.offset)
     }

@@ -23,7 +23,7 @@ package final class StoredHistory: Sendable {
 
     private struct State {
         var history: MetadataHistory
-        var storedBirth: ClusterBirth?
+        var storedBirth: ClusterIncarnation?
         var committedFile: (any DiskFile)?
     }
 
@@ -52,7 +52,7 @@ package final class StoredHistory: Sendable {
     /// Notes that the records before `end` are committed, and have this mark.
     ///
     /// The last batch is recorded only with `isShared`, because only other nodes compare it.
-    package func advance(to end: Offset, birth: ClusterBirth?, isShared: Bool) {
+    package func advance(to end: Offset, birth: ClusterIncarnation?, isShared: Bool) {
         guard end > current.end else { return }
         let last = isShared ? batch(at: end.advanced(by: -1)) : nil
         let disk = log.disk
@@ -105,11 +105,11 @@ package final class StoredHistory: Sendable {
         state.withLock { $0.storedBirth = birth }
     }
 
-    private static func birth(on disk: any Disk) throws(Errno) -> ClusterBirth? {
+    private static func birth(on disk: any Disk) throws(Errno) -> ClusterIncarnation? {
         guard let bytes = try CheckpointFile.read(birthFile, on: disk),
             let (first, second) = words(of: bytes), let id = Uuid(first), let offset = Int64(second)
         else { return nil }
-        return ClusterBirth(id: id, offset: offset)
+        return ClusterIncarnation(id: id, offset: offset)
     }
 
     /// The two words of the first line.

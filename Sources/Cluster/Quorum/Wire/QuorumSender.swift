@@ -39,7 +39,7 @@ extension QuorumRequest where Self: RequestWithSender {
             return QuorumSender(
                 node: sender.nodeId, incarnation: sender.incarnation,
                 history: MetadataHistory(
-                    birth: ClusterBirth(id: sender.birthId, offset: sender.birthOffset),
+                    birth: ClusterIncarnation(id: sender.birthId, offset: sender.birthOffset),
                     end: Offset(rawValue: sender.committedEnd),
                     last: sender.committedEpoch < 0 ? nil : last))
         }

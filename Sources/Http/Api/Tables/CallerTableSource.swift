@@ -214,7 +214,7 @@ extension TableReader {
         let image: MetadataImage = call.broker.image
         guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         let overrides: [String: String] = image.overrides(of: .topic(name))
-        let settings: TableConfiguration = topic.definition.rows
+        let settings: LakeTableConfiguration = topic.definition.rows
         let lakeTable: LakeTable? = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
         }

@@ -87,8 +87,8 @@ struct LakeDrop: ParsableCommand {
 
     private func line(_ report: TableReport) -> String {
         let start = "\(report.name): \(dryRun ? "would be " : "")"
-        if let outside = report.outsideName {
-            return "\(start)forgotten; it stays in the catalog as \(outside), with its files"
+        if let external = report.outsideName {
+            return "\(start)forgotten; it stays in the catalog as \(external), with its files"
                 + (report.mode == "upsert"
                     ? ", and any history stays in strom-histories/ of the store" : "")
         }

@@ -10,7 +10,7 @@ import Syscalls
 
 /// Gives a reader who may load a table the keys to its files, as Iceberg's vended credentials.
 ///
-/// The keys to the data directory are the broker's own (``TableKeys``). Those to a bucket come from the store (``VendedKeys``).
+/// The keys to the data directory are the broker's own (``VendedCredentials``). Those to a bucket come from the store (``VendedKeys``).
 final class FileAccess: Sendable {
     /// What a reader is told.
     struct Grant {
@@ -25,7 +25,7 @@ final class FileAccess: Sendable {
         }
     }
 
-    let served: TableKeys = TableKeys()
+    let served: VendedCredentials = VendedCredentials()
     private let broker: BrokerCore
     /// Nil if no role is set, so that the readers of a bucket need keys of their own.
     private let vended: VendedKeys?
@@ -45,7 +45,7 @@ final class FileAccess: Sendable {
         if store.isServed {
             return completion(.success(servedGrant(to: table, for: request, until: end, renewal)))
         }
-        // The folder of an outside catalog's table is that catalog's choice, and may have other tables in it.
+        // The folder of an external catalog's table is that catalog's choice, and may have other tables in it.
         guard let vended, table.outsideName == nil, let prefix = try? store.prefix(of: table)
         else { return completion(.success(nil)) }
         let wanted: VendedKeys.Wanted = VendedKeys.Wanted(

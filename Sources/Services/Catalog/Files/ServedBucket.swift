@@ -11,7 +11,7 @@ import Syscalls
 struct ServedBucket: Sendable {
     let broker: BrokerCore
     let lake: LakeService
-    let keys: TableKeys
+    let keys: VendedCredentials
 
     /// Answers a request; it blocks while it reads files.
     func answer(_ request: RouteRequest, at now: Timestamp) -> HttpAnswer {

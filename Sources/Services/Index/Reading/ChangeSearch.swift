@@ -1,7 +1,7 @@
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import ServiceMessages
 import ServiceToolkit
 import Syscalls
@@ -30,14 +30,14 @@ struct ChangeSearch {
     }
 
     /// Without offsets in the request it begins with the oldest change that is known.
-    init(_ request: LookUpKeysRequest, _ source: Lookup.Source, _ marks: TopicMarks, now: Timestamp)
+    init(_ request: LookUpKeysRequest, _ source: Lookup.Source, _ checkpoint: IndexCheckpoint, now: Timestamp)
         throws(Lookup.Stop)
     {
         self.now = now
-        guard marks.keepsChanges else {
+        guard checkpoint.keepsChanges else {
             throw .refused(.invalidConfig, "it lacks strom.changes=true")
         }
-        let mark: PartitionMark = source.mark
+        let mark: PartitionCheckpoint = source.mark
         let oldest: Offset =
             request.snapshotOffset < 0 ? max(mark.firstChange, mark.start) : mark.start
         let start: Offset = request.changesFrom < 0 ? oldest : Offset(rawValue: request.changesFrom)
@@ -60,12 +60,12 @@ struct ChangeSearch {
         )
     }
 
-    func read(_ keys: IndexKeys, _ store: any KeyStore, into response: inout LookUpKeysResponse)
+    func read(_ keys: IndexKeys, _ store: any KeyValueStore, into response: inout LookUpKeysResponse)
         throws(Lookup.Stop)
     {
         let history = ChangeLog(keys, partition: source.mark.partition, run: source.mark.run)
         let found: (links: [ChangeLog.Links], end: Offset)
-        do throws(KeyStoreError) {
+        do throws(KeyValueStoreError) {
             found = try history.links(in: range, limit: Self.maxRecords, store)
         } catch {
             throw .store(error)

@@ -6,7 +6,7 @@ import Configuration
 import Filtering
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import SchemaFormats
 import SchemaRegistry
 import ServiceMessages
@@ -19,7 +19,7 @@ struct Lookup {
         /// Another try may succeed.
         case later
         case refused(ErrorCode, String)
-        case store(KeyStoreError)
+        case store(KeyValueStoreError)
 
         init(_ error: ReadError, in source: Source) {
             self =
@@ -32,7 +32,7 @@ struct Lookup {
     struct Source {
         let replica: Replica
         let log: StableRecords
-        let mark: PartitionMark
+        let mark: PartitionCheckpoint
         /// The entries whose keys it does not have are leftovers of a rescaling.
         let keyFilter: PartitionKeyFilter?
     }
@@ -103,38 +103,38 @@ struct Lookup {
         guard let index = topic.definition.index else {
             throw .refused(.invalidConfig, "it has no index")
         }
-        let marks: TopicMarks =
-            view.topics[topic.id].flatMap { $0.index == index ? $0 : nil } ?? TopicMarks(index)
-        let terms = try terms(in: marks)
+        let checkpoint: IndexCheckpoint =
+            view.topics[topic.id].flatMap { $0.index == index ? $0 : nil } ?? IndexCheckpoint(index)
+        let terms = try terms(in: checkpoint)
         if view.store == nil, let failure = view.failure {
             throw .refused(
                 .kafkaStorageError, "the index of broker \(broker.nodeID) fails: \(failure)")
         }
         response.partitionCount = Int32(topic.partitions.count)
         let sources = try sources(
-            of: topic, marks, isOpen: view.store != nil, context, on: broker)
+            of: topic, checkpoint, isOpen: view.store != nil, context, on: broker)
         guard let store = view.store else { throw .later }
         guard !request.asksForChanges else {
             guard mayBlock else { throw .later }
-            try ChangeSearch(request, sources[0], marks, now: broker.wallTime).read(
+            try ChangeSearch(request, sources[0], checkpoint, now: broker.wallTime).read(
                 IndexKeys(topic.id), store, into: &response)
             // The sweep may have removed links meanwhile.
-            let now: PartitionMark? = context?.store.view.topics[topic.id]?.partitions[
+            let now: PartitionCheckpoint? = context?.store.view.topics[topic.id]?.partitions[
                 request.partitions[0]]
             guard now?.firstChange == sources[0].mark.firstChange else { throw .later }
             return
         }
-        try check(marks.schemas)
+        try check(checkpoint.schemas)
         response.knowsSpellings = true
-        response.hasSchemaKeys = marks.schemas.hasKeys
-        var layout: KeyLayout = marks.layout(inPartitions: topic.partitions.count)
+        response.hasSchemaKeys = checkpoint.schemas.hasKeys
+        var layout: KeyLayout = checkpoint.layout(inPartitions: topic.partitions.count)
         if topic.isRescaled, let hash = topic.keyFilter(of: 0)?.partitioner {
             layout.partitioners = [hash]
         }
         response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
-            terms: terms, schemas: marks.schemas, spelling: layout.spelling, mayBlock: mayBlock)
+            terms: terms, schemas: checkpoint.schemas, spelling: layout.spelling, mayBlock: mayBlock)
         if request.countsUndecodable, let searchedPart {
             guard mayBlock else { throw .later }
             response.undecodableCount = Int32(try search.countUndecodable(in: searchedPart))
@@ -167,12 +167,12 @@ struct Lookup {
         }
     }
 
-    private func terms(in marks: TopicMarks) throws(Stop) -> [[[UInt8]]]? {
+    private func terms(in checkpoint: IndexCheckpoint) throws(Stop) -> [[[UInt8]]]? {
         guard !request.field.isEmpty else { return nil }
-        guard let field = marks.fields.firstIndex(where: { $0.name == request.field }) else {
+        guard let field = checkpoint.fields.firstIndex(where: { $0.name == request.field }) else {
             throw .refused(
                 .invalidConfig,
-                "it has no index on this field, only on \(marks.index.setting.prefix(1000))")
+                "it has no index on this field, only on \(checkpoint.index.setting.prefix(1000))")
         }
         return ([request.term] + request.moreTerms.map(\.term)).map { text in
             FieldTerm.all(matching: text).map { IndexKeys.term($0, ofField: field) }
@@ -215,7 +215,7 @@ struct Lookup {
 
     /// Throws unless the index has all that was stable at the first try.
     private mutating func sources(
-        of topic: TopicImage, _ marks: TopicMarks, isOpen: Bool, _ context: IndexContext?,
+        of topic: TopicImage, _ checkpoint: IndexCheckpoint, isOpen: Bool, _ context: IndexContext?,
         on broker: BrokerCore
     ) throws(Stop) -> [Source] {
         var sources: [Source] = []
@@ -225,9 +225,9 @@ struct Lookup {
         goals.reserveCapacity(request.partitions.count)
         response.partitions.reserveCapacity(request.partitions.count)
         for (place, partition) in request.partitions.enumerated() {
-            var mark = marks.partitions[partition]
+            var mark = checkpoint.partitions[partition]
             guard let replica = broker.replica(of: topic.id, partition),
-                let log = replica.stableRecords(since: mark?.anchor ?? PartitionMark.noAnchor),
+                let log = replica.stableRecords(since: mark?.anchor ?? PartitionCheckpoint.noAnchor),
                 log.isLeading
             else {
                 throw .refused(
@@ -245,7 +245,7 @@ struct Lookup {
                 response.isRebuiltAfterMoves = true
             }
             if let rest = mark?.unreviewed, !rest.isEmpty,
-                searchedPart != nil || marks.reviewsKeys && needsIdentities
+                searchedPart != nil || checkpoint.reviewsKeys && needsIdentities
             {
                 next = rest.lowerBound
                 mark = nil
@@ -267,7 +267,7 @@ struct Lookup {
                 throw .refused(.kafkaStorageError, problem)
             }
         }
-        // The marks are unknown until the store is open.
+        // The checkpoint is unknown until the store is open.
         guard lag <= Self.maxLag || !isOpen else {
             throw .refused(.offsetNotAvailable, "its index is being built")
         }

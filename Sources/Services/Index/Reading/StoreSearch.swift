@@ -4,7 +4,7 @@ import ClusterReplication
 import Fields
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
@@ -16,7 +16,7 @@ struct StoreSearch {
     private typealias Candidate = (entry: IndexEntry, key: [UInt8], place: Int)
 
     let request: LookUpKeysRequest
-    let store: any KeyStore
+    let store: any KeyValueStore
     let keys: IndexKeys
     let sources: [Lookup.Source]
     /// For each value that is sought, the terms of which a record must have one; nil if the request names no field.
@@ -64,7 +64,7 @@ struct StoreSearch {
         throws(Stop) -> [[UInt8]]
     {
         var found: [[UInt8]] = []
-        do throws(KeyStoreError) {
+        do throws(KeyValueStoreError) {
             try store.scan(from: base + start, below: IndexKeys.end(of: base + prefix)) {
                 place, _ in
                 if request.listsLongKeys || place.count - base.count <= WantedKey.maxWholeBytes {
@@ -219,7 +219,7 @@ struct StoreSearch {
 
     private func candidates(at key: [UInt8]) throws(Stop) -> [Candidate] {
         let value: [UInt8]?
-        do throws(KeyStoreError) { value = try store.get(keys.entries(of: key)) } catch {
+        do throws(KeyValueStoreError) { value = try store.get(keys.entries(of: key)) } catch {
             throw .store(error)
         }
         var found: [Candidate] = []

@@ -1,7 +1,7 @@
 import Bytes
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import ServiceMessages
 
 /// One batch of changes to the index of a topic.
@@ -9,12 +9,12 @@ struct IndexChanges {
     private(set) var batch: KeyBatch = KeyBatch()
     private(set) var recordCount: Int64 = 0
     /// The error of a read from the store, after which the batch must not be written.
-    private(set) var failure: KeyStoreError?
+    private(set) var failure: KeyValueStoreError?
     /// Whether a review has given a key another identity.
     private(set) var hasNewIdentities: Bool = false
     private var linker: RowLinker
     private let keys: IndexKeys
-    private let store: any KeyStore
+    private let store: any KeyValueStore
     /// The entries that this batch has written, by key; only topics with indexed fields or old rows need them.
     private var written: [[UInt8]: [IndexEntry]] = [:]
     private var readBytes: Int = 0
@@ -25,7 +25,7 @@ struct IndexChanges {
     /// Look-ups of new records wait for a batch, so it is small.
     static let usualBytes: Int = 256 << 10
 
-    init(_ keys: IndexKeys, _ store: any KeyStore) {
+    init(_ keys: IndexKeys, _ store: any KeyValueStore) {
         self.keys = keys
         self.store = store
         linker = RowLinker(keys, store)
@@ -40,7 +40,7 @@ struct IndexChanges {
     ///
     /// With a `looseIdentity`, the record may replace a row whose key has other bytes.
     mutating func add(
-        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
+        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
         terms: [[UInt8]], hasFields: Bool, isMerged: Bool = false, history: ChangeLog? = nil,
         looseIdentity: [UInt8]? = nil
     ) {
@@ -69,7 +69,7 @@ struct IndexChanges {
     ///
     /// - Returns: false if the partition has no entry for the key.
     mutating func revise(
-        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
+        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
         terms: [[UInt8]]
     ) -> Bool {
         guard moveToKey(of: record),
@@ -126,7 +126,7 @@ struct IndexChanges {
     ) {
         let key: [UInt8] = Array(place.dropFirst(keys.prefix.count + 1))
         var others: [RowLinker.Spelling] = []
-        do throws(KeyStoreError) {
+        do throws(KeyValueStoreError) {
             if let identity {
                 let digest: [UInt8] = WantedKey.digest(ofIdentity: identity)
                 for other in try linker.otherKeys(than: key, identity: identity) {
@@ -146,14 +146,14 @@ struct IndexChanges {
 
     private mutating func storedEntries(at place: [UInt8]) -> [IndexEntry] {
         var value: [UInt8]?
-        do throws(KeyStoreError) { value = try store.get(place) } catch { failure = error }
+        do throws(KeyValueStoreError) { value = try store.get(place) } catch { failure = error }
         readBytes += value?.count ?? 0
         return IndexEntry.all(in: value ?? [])
     }
 
     /// Returns the offset from which on a partition's log must keep its tombstones for its links.
     mutating func firstNeededTombstone(of history: ChangeLog, for firstChange: Offset) -> Offset? {
-        do throws(KeyStoreError) {
+        do throws(KeyValueStoreError) {
             return try history.firstNeededTombstone(for: firstChange, store)
         } catch {
             failure = error

@@ -3,7 +3,7 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import Syscalls
 import Telemetry
 
@@ -44,7 +44,7 @@ final class Indexer {
         let now = broker.clock()
         // Until the broker serves, the image may lack topics, whose indexes would be removed.
         guard broker.isServing, pauseEnd ?? now <= now else { return false }
-        do throws(KeyStoreError) {
+        do throws(KeyValueStoreError) {
             try plan(on: broker)
             for name in awaited.sorted() { try visit(name, on: broker, wake) }
             if wantsPass, unvisited.isEmpty {
@@ -70,12 +70,12 @@ final class Indexer {
 
     private func visit(
         _ name: String, on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void
-    ) throws(KeyStoreError) {
+    ) throws(KeyValueStoreError) {
         guard let topic = topics[name] else { return }
         if try topic.proceed(on: broker, wake: wake) { wantsPass = true }
     }
 
-    private func recover(from error: KeyStoreError, on broker: BrokerCore, now: Instant) {
+    private func recover(from error: KeyValueStoreError, on broker: BrokerCore, now: Instant) {
         for name in names { topics[name]?.end(on: broker) }
         topics = [:]
         names = []
@@ -96,7 +96,7 @@ final class Indexer {
         pauseEnd = now.advanced(byMilliseconds: Self.retryMs)
     }
 
-    private func plan(on broker: BrokerCore) throws(KeyStoreError) {
+    private func plan(on broker: BrokerCore) throws(KeyValueStoreError) {
         let image = broker.image
         guard image.offset != plannedAt else { return }
         var planned: [String: TopicIndexer] = [:]
@@ -119,11 +119,11 @@ final class Indexer {
         try context.store.remove(context.store.view.topics.keys.filter { !kept.contains($0) })
     }
 
-    private func indexer(of topic: TopicImage, _ wanted: IndexDefinition) throws(KeyStoreError)
+    private func indexer(of topic: TopicImage, _ wanted: IndexDefinition) throws(KeyValueStoreError)
         -> TopicIndexer
     {
         if let known = topics[topic.name], known.topic == topic.id,
-            known.marks.index == wanted
+            known.checkpoint.index == wanted
         {
             return known
         }
@@ -132,6 +132,6 @@ final class Indexer {
             if stored.index == wanted { return TopicIndexer(topic, stored, context) }
             try context.store.remove([topic.id])
         }
-        return TopicIndexer(topic, TopicMarks(wanted), context)
+        return TopicIndexer(topic, IndexCheckpoint(wanted), context)
     }
 }

@@ -1,7 +1,7 @@
 import Fields
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import ServiceMessages
 
 /// Finds the row that each record of one batch replaces, among all spellings of its key.
@@ -22,19 +22,19 @@ struct RowLinker {
     }
 
     private let keys: IndexKeys
-    private let store: any KeyStore
+    private let store: any KeyValueStore
     /// The keys that the batch has added to a partition, by the digest of their identity.
     private var newKeys: [[UInt8]: [[UInt8]]] = [:]
     /// Whether each record that the batch has added or replaced is a row.
     private var rows: [RecordID: Bool] = [:]
 
-    init(_ keys: IndexKeys, _ store: any KeyStore) {
+    init(_ keys: IndexKeys, _ store: any KeyValueStore) {
         self.keys = keys
         self.store = store
     }
 
     /// Returns the other keys of the store that may have the identity of a new record's key.
-    func otherKeys(than key: [UInt8], identity: [UInt8]) throws(KeyStoreError) -> [[UInt8]] {
+    func otherKeys(than key: [UInt8], identity: [UInt8]) throws(KeyValueStoreError) -> [[UInt8]] {
         let term: [UInt8] = IndexKeys.term(ofIdentity: identity)
         var found: Set<[UInt8]> = Set(newKeys[WantedKey.digest(ofIdentity: identity)] ?? [])
         // A string in Connect's JSON equals its characters, which as a key have no posting.
@@ -54,7 +54,7 @@ struct RowLinker {
     mutating func link(
         _ new: Spelling, after old: IndexEntry?, or others: [Spelling], in history: ChangeLog,
         _ batch: inout KeyBatch
-    ) throws(KeyStoreError) {
+    ) throws(KeyValueStoreError) {
         let own: [Spelling] = old.map { [(new.key, $0)] } ?? []
         var replaced: Spelling? = own.first { !$0.entry.isTombstone }
         if !others.isEmpty {
@@ -86,7 +86,7 @@ struct RowLinker {
 
     /// A key without a name can match several rows, so one with the same name comes first, and then the newest.
     private func row(named name: String?, among spellings: [Spelling], _ history: ChangeLog)
-        throws(KeyStoreError) -> Spelling?
+        throws(KeyValueStoreError) -> Spelling?
     {
         var found: Spelling?
         for spelling in spellings.sorted(by: { $0.entry.offset > $1.entry.offset }) {

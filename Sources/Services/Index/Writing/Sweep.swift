@@ -1,4 +1,4 @@
-import KeyStores
+import KeyValueStores
 import Syscalls
 
 /// Removes the entries of a topic that no longer count, and then its outdated links, a few in each round.
@@ -19,12 +19,12 @@ struct Sweep {
 
     /// Sweeps the next keys if a sweep is due; `counts` says whether an entry stays.
     mutating func proceed(
-        _ marks: inout TopicMarks, _ keys: IndexKeys, _ store: any KeyStore,
+        _ checkpoint: inout IndexCheckpoint, _ keys: IndexKeys, _ store: any KeyValueStore,
         into changes: inout IndexChanges,
         now: Instant, counts: (IndexEntry, _ key: ArraySlice<UInt8>) -> Bool
-    ) throws(KeyStoreError) {
-        if position == nil, marks.garbageGeneration != marks.sweptGeneration, due ?? now <= now {
-            position = (keys.entries(of: []), marks.garbageGeneration)
+    ) throws(KeyValueStoreError) {
+        if position == nil, checkpoint.garbageGeneration != checkpoint.sweptGeneration, due ?? now <= now {
+            position = (keys.entries(of: []), checkpoint.garbageGeneration)
             keyCount = 0
         }
         guard let (next, garbageGeneration) = position.take() else { return }
@@ -39,7 +39,7 @@ struct Sweep {
             }
             keyCount += 1
             guard !isAtLinks else {
-                if !ChangeLog.keeps(place, value, marks) { changes.removeLink(at: place) }
+                if !ChangeLog.keeps(place, value, checkpoint) { changes.removeLink(at: place) }
                 return true
             }
             let old = IndexEntry.all(in: value)
@@ -47,11 +47,11 @@ struct Sweep {
             if kept.count < old.count { changes.replace(old, at: place, by: kept) }
             return true
         }
-        if position == nil, marks.keepsChanges, !isAtLinks {
+        if position == nil, checkpoint.keepsChanges, !isAtLinks {
             position = (keys.links, garbageGeneration)
         }
         guard position == nil else { return }
-        marks.sweptGeneration = garbageGeneration
+        checkpoint.sweptGeneration = garbageGeneration
         due = now.advanced(byMilliseconds: Self.pauseMs + keyCount)
     }
 }

@@ -7,7 +7,7 @@ import Configuration
 import Fields
 import KafkaMessages
 import KafkaProtocol
-import KeyStores
+import KeyValueStores
 import KeyedService
 import LogEngine
 import SchemaFormats
@@ -22,7 +22,7 @@ final class TopicIndexer {
     private let name: String
     private let keys: IndexKeys
     private let context: IndexContext
-    private(set) var marks: TopicMarks
+    private(set) var checkpoint: IndexCheckpoint
     private let schemas: TopicSchemas
     private var finder: TermFinder
     /// The partitions that the broker hosts; they take turns in being the first of a round.
@@ -33,20 +33,20 @@ final class TopicIndexer {
     private var cleanedInTier: [Int32: Offset] = [:]
     private var firstPasses: [Int32: FirstPass] = [:]
 
-    init(_ topic: TopicImage, _ marks: TopicMarks, _ context: IndexContext) {
+    init(_ topic: TopicImage, _ checkpoint: IndexCheckpoint, _ context: IndexContext) {
         self.topic = topic.id
         name = topic.name
         keys = IndexKeys(topic.id)
-        self.marks = marks
+        self.checkpoint = checkpoint
         self.context = context
-        schemas = TopicSchemas(of: topic.name, marks)
-        finder = TermFinder(marks.fields, schemas)
+        schemas = TopicSchemas(of: topic.name, checkpoint)
+        finder = TermFinder(checkpoint.fields, schemas)
     }
 
     /// Takes the hosted partitions from a new image.
     func host(_ partitions: [Int32]) {
         hosted = partitions
-        for partition in Set(marks.partitions.keys).subtracting(partitions) { abandon(partition) }
+        for partition in Set(checkpoint.partitions.keys).subtracting(partitions) { abandon(partition) }
     }
 
     /// Lets compaction go on without the index.
@@ -63,7 +63,7 @@ final class TopicIndexer {
     }
 
     /// Writes a batch of new records, one of a review and one of the sweep; returns whether there is more to do at once.
-    func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void) throws(KeyStoreError)
+    func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void) throws(KeyValueStoreError)
         -> Bool
     {
         let store = try context.store.open()
@@ -84,9 +84,9 @@ final class TopicIndexer {
         }
         try commit(changes)
         changes = IndexChanges(keys, store)
-        let known = marks.partitions
+        let known = checkpoint.partitions
         let scaling: TopicScaling? = finishedScaling(on: broker)
-        try sweep.proceed(&marks, keys, store, into: &changes, now: broker.clock()) { entry, key in
+        try sweep.proceed(&checkpoint, keys, store, into: &changes, now: broker.clock()) { entry, key in
             known[entry.partition]?.counts(entry) == true && !hasLeftTier(entry, on: broker)
                 && (key.count > WantedKey.maxWholeBytes
                     || scaling?.keyFilter(of: entry.partition)?.has(Array(key)) != false)
@@ -98,12 +98,12 @@ final class TopicIndexer {
     /// Returns the topic's rescalings once the index has all their leftovers, and has those swept.
     private func finishedScaling(on broker: BrokerCore) -> TopicScaling? {
         guard let scaling = broker.image.topics[topic]?.scaling, let step = scaling.steps.last,
-            marks.partitions.values.allSatisfy({
+            checkpoint.partitions.values.allSatisfy({
                 $0.next.rawValue >= step.ends.dropFirst(Int($0.partition)).first ?? 0
             })
         else { return nil }
         if exchange(&sweptSteps, with: scaling.steps.count) != scaling.steps.count {
-            marks.garbageGeneration += 1
+            checkpoint.garbageGeneration += 1
         }
         return scaling
     }
@@ -115,8 +115,8 @@ final class TopicIndexer {
         guard !changed.isEmpty else { return }
         context.log.info("reviewing an index, because its schemas have changed", ["topic": name])
         context.count(.rebuilds, 1)
-        finder = TermFinder(marks.fields, schemas)
-        marks.beginReview(ofKeys: changed.contains(.key))
+        finder = TermFinder(checkpoint.fields, schemas)
+        checkpoint.beginReview(ofKeys: changed.contains(.key))
     }
 
     /// Whether the tier may have purged a tombstone; it keeps no record of that, so the tombstone's age decides.
@@ -127,28 +127,28 @@ final class TopicIndexer {
         return entry.timestamp < broker.wallTime.rawValue - replica.configuration.deleteRetentionMs
     }
 
-    private func commit(_ changes: IndexChanges) throws(KeyStoreError) {
+    private func commit(_ changes: IndexChanges) throws(KeyValueStoreError) {
         if let failure = changes.failure { throw failure }
-        marks.schemas = schemas.used
-        guard !changes.batch.shapes.isEmpty || marks != context.store.view.topics[topic] else {
+        checkpoint.schemas = schemas.used
+        guard !changes.batch.shapes.isEmpty || checkpoint != context.store.view.topics[topic] else {
             return
         }
-        try context.store.commit(changes.batch, marks, of: topic)
+        try context.store.commit(changes.batch, checkpoint, of: topic)
         context.count(.records, changes.recordCount)
     }
 
     private func abandon(_ partition: Int32) {
         context.store.withdraw(partition, of: topic)
         clearAlerts(of: partition)
-        marks.partitions[partition] = nil
-        marks.garbageGeneration += 1
+        checkpoint.partitions[partition] = nil
+        checkpoint.garbageGeneration += 1
     }
 
-    /// The mark of the partition's run, which is a new one unless the log continues the last.
+    /// The checkpoint of the partition's run, which is a new one unless the log continues the last.
     private func run(of partition: Int32, in log: StableRecords, of replica: Replica, now: Instant)
-        -> PartitionMark
+        -> PartitionCheckpoint
     {
-        if var mark = marks.partitions[partition] {
+        if var mark = checkpoint.partitions[partition] {
             if mark.isFirstPass {
                 mark.isFirstPass =
                     firstPasses[partition]?.lasts(
@@ -163,7 +163,7 @@ final class TopicIndexer {
             abandon(partition)
         }
         firstPasses[partition] = FirstPass(cleanedInTier: log.cleanedInTier, now: now)
-        return marks.begin(partition, in: log)
+        return checkpoint.begin(partition, in: log)
     }
 
     /// Adds a page of a partition; returns whether another one can follow at once.
@@ -171,31 +171,31 @@ final class TopicIndexer {
         _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
         _ wake: @escaping @Sendable () -> Void
     ) -> Bool {
-        let anchor = marks.partitions[partition]?.anchor ?? PartitionMark.noAnchor
+        let anchor = checkpoint.partitions[partition]?.anchor ?? PartitionCheckpoint.noAnchor
         guard let replica = broker.replica(of: topic, partition),
             let log = replica.stableRecords(since: anchor), log.hasAnchor != nil
         else { return false }
         var mark = run(of: partition, in: log, of: replica, now: broker.clock())
         let cleaned = cleanedInTier.updateValue(log.cleanedInTier, forKey: partition) ?? .zero
         if log.start != mark.start || log.purge != mark.purge || cleaned != log.cleanedInTier {
-            marks.garbageGeneration += 1
+            checkpoint.garbageGeneration += 1
         }
         let before = mark.next
         mark.follow(log)
         var firstChange: Offset = max(
             mark.firstChange, log.cleanedInTier, replica.cleanedTo ?? .zero)
         defer {
-            if marks.keepsChanges, firstChange > mark.firstChange {
+            if checkpoint.keepsChanges, firstChange > mark.firstChange {
                 mark.firstChange = firstChange
-                marks.garbageGeneration += 1
+                checkpoint.garbageGeneration += 1
             }
-            marks.partitions[partition] = mark
+            checkpoint.partitions[partition] = mark
         }
         let history: ChangeLog? =
-            marks.keepsChanges ? ChangeLog(keys, partition: partition, run: mark.run) : nil
+            checkpoint.keepsChanges ? ChangeLog(keys, partition: partition, run: mark.run) : nil
         do throws(ReadError) {
             if mark.next < log.end {
-                let hasFields = !marks.fields.isEmpty
+                let hasFields = !checkpoint.fields.isEmpty
                 let page = try page(of: replica, log, at: mark.next)
                 if history != nil, page.lacksRecords {
                     firstChange = max(
@@ -258,12 +258,12 @@ final class TopicIndexer {
         _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
         _ wake: @escaping @Sendable () -> Void
     ) -> Bool {
-        guard let mark = marks.partitions[partition], !mark.unreviewed.isEmpty,
+        guard let mark = checkpoint.partitions[partition], !mark.unreviewed.isEmpty,
             let replica = broker.replica(of: topic, partition),
             let log = replica.stableRecords(since: mark.anchor), mark.continues(in: log)
         else { return false }
         let (start, end) = (mark.unreviewed.lowerBound, mark.unreviewed.upperBound)
-        let readsAll: Bool = !marks.fields.isEmpty || marks.keepsChanges
+        let readsAll: Bool = !checkpoint.fields.isEmpty || checkpoint.keepsChanges
         var lacksKey = false
         do throws(ReadError) {
             let page = try page(of: replica, log, at: start)
@@ -276,10 +276,10 @@ final class TopicIndexer {
                 if !isKnown, record.hasLongKey { lacksKey = true }
                 return true
             }
-            marks.partitions[partition]?.unreviewed = min(next, end)..<end
+            checkpoint.partitions[partition]?.unreviewed = min(next, end)..<end
             // Only a new run can add keys, because a review may miss a tombstone that is purged meanwhile.
             // Links follow the identities, so they need a new run too.
-            if lacksKey || marks.keepsChanges && changes.hasNewIdentities { abandon(partition) }
+            if lacksKey || checkpoint.keepsChanges && changes.hasNewIdentities { abandon(partition) }
             if next > start { context.note(nil, of: "older records of \(name)-\(partition)") }
             return next > start
         } catch {
@@ -303,7 +303,7 @@ final class TopicIndexer {
     ///
     /// It stops at a record that `take` refuses, or for whose schema it must ask the registry.
     private func read(
-        _ page: StablePage, _ log: StableRecords, from start: Offset, in mark: PartitionMark,
+        _ page: StablePage, _ log: StableRecords, from start: Offset, in mark: PartitionCheckpoint,
         on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void,
         _ take: (borrowing Record, RecordBatchHeader, [[UInt8]]) -> Bool
     ) throws(ReadError) -> Offset {
@@ -318,7 +318,7 @@ final class TopicIndexer {
             if let key = record.key {
                 // A hidden child says nothing about the hash.
                 let shown: Int32? = mark.partition < partitionCount ? mark.partition : nil
-                marks.note(key, finder.spelling, in: shown, of: partitionCount)
+                checkpoint.note(key, finder.spelling, in: shown, of: partitionCount)
             }
             return take(record, header, terms)
         }

@@ -72,10 +72,10 @@ final class TopicSchemas {
     /// Binary data can name any number of missing schemas, and only so many are noted one by one.
     private static let maxMissing: Int = 64
 
-    init(of topic: String, _ marks: TopicMarks) {
+    init(of topic: String, _ checkpoint: IndexCheckpoint) {
         self.topic = topic
-        used = marks.schemas
-        paths = Dictionary(grouping: marks.fields) { RecordPart(rawValue: $0.path[0]) }.mapValues {
+        used = checkpoint.schemas
+        paths = Dictionary(grouping: checkpoint.fields) { RecordPart(rawValue: $0.path[0]) }.mapValues {
             fields in
             fields.map { $0.path.dropFirst().map { .member(Array($0.utf8)) } }
         }

@@ -65,7 +65,7 @@ final class Inspection {
             if table.outsideName != nil { try metadata.checkOnlyWriter() }
             columns = try TableColumns(of: metadata) ?? columns
             let schemas = TableSchemas(of: table.topicID, for: columns, in: lake)
-            let keys = topic == nil ? TableKeys() : try await schemas.keys()
+            let keys = topic == nil ? PrimaryKeyResolver() : try await schemas.keys()
             do {
                 return try await KeyVerification(self, keys).run(metadata, in: folder)
             } catch let error as SpoolError {
@@ -118,7 +118,7 @@ final class Inspection {
         } catch let error as ParquetError {
             throw LakeError.permanent("a leader's sample cannot be read: \(error)")
         }
-        // Other writers may update the rows of an append table in an outside catalog.
+        // Other writers may update the rows of an append table in an external catalog.
         guard let difference, table.outsideName == nil || table.pointer.shape.isUpsert else {
             return
         }
@@ -140,7 +140,7 @@ final class Inspection {
         in columns: TableColumns
     ) async throws -> Lake.LeaderAnswer? {
         let start = LakeTable.Position(nextOffset: Offset(rawValue: offsets.lowerBound))
-        let settings: TableConfiguration? = topic?.definition.lake
+        let settings: LakeTableConfiguration? = topic?.definition.lake
         var request = AskLakeRequest(operation, timeoutMs: Lake.firstWriteTimeoutMs)
         request.order.columns = Array(columns.json.text.utf8)
         request.order.keyMode = settings?.key ?? "auto"

@@ -16,7 +16,7 @@ import Spooling
 /// does not use the table's index, so it also finds that index's mistakes. Another comparison collects the ``SplitKeyState``.
 final class KeyVerification {
     private let inspection: Inspection
-    private let identities: TableKeys
+    private let identities: PrimaryKeyResolver
     /// The files that are still to be read, and the reader of the first one.
     private var files: ArraySlice<UpsertFile> = []
     private var open: LiveRows?
@@ -28,7 +28,7 @@ final class KeyVerification {
 
     private static let maxPlaces: Int = 20
 
-    init(_ inspection: Inspection, _ identities: TableKeys) {
+    init(_ inspection: Inspection, _ identities: PrimaryKeyResolver) {
         self.identities = identities
         self.inspection = inspection
         keys = Self.comparison(in: inspection.lake)

@@ -74,7 +74,7 @@ struct LakeCommands: Sendable {
             asked.nextOffset < asked.endOffset, let table = image.lakeTables[topic: topic.id],
             table.state != .dropped, table.pointer.version > 0, table.pointer.shape.isUpsert
         else { return AskLakeResponse([], nextOffset: request.partitions.first?.endOffset ?? 0) }
-        var keys: [RetiredKey] = []
+        var keys: [LakeOnlyKey] = []
         do {
             let next: Int64 = try TableSnapshot(of: table, in: lake).readKeys(
                 asked.nextOffset..<asked.endOffset, of: asked.index,

@@ -22,7 +22,7 @@ final class OffsetListing {
     /// The rows, for the operation `sample`, and the one that is being made.
     private var sample: PackedRows = PackedRows()
     private var row: RowGroup = RowGroup(fields: [])
-    private var keys: TableKeys = TableKeys()
+    private var keys: PrimaryKeyResolver = PrimaryKeyResolver()
     /// Nil unless it makes rows or the table unwraps; it decodes as the table's writers do, so that both see the same deletes.
     private var writer: RowWriter?
     /// Why the last record was not taken; nil if the answer is full.

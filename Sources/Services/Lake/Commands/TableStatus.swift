@@ -42,7 +42,7 @@ extension TableStatus {
         hasErasures = table.pointer.erasureCount > 0
         if outsideName != nil { keepOnlyIceberg() }
         if outsideName != nil, table.history != nil {
-            // Such a history is not in the outside catalog, and only its metadata says where it lies.
+            // Such a history is not in the external catalog, and only its metadata says where it lies.
             outsideName = nil
             location = ""
         }

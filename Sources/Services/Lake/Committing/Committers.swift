@@ -9,7 +9,7 @@ import Syscalls
 /// A topic whose table this broker commits, as an image shows it.
 struct LedTable: Sendable {
     let topic: TopicImage
-    var settings: TableConfiguration
+    var settings: LakeTableConfiguration
     /// The topic's settings as they are stored; none if it is gone.
     let overrides: [String: String]
     /// The leader epoch of partition 0; `none` for a resting table.
@@ -69,13 +69,13 @@ final class Committers: Sendable {
     }
 
     private let entries = Lock<[Uuid: Entry]>([:])
-    private let resting = RestingTables()
+    private let resting = DetachedTables()
     let counts = Lock(LakeCounts())
 
     var isEmpty: Bool { entries.withLock { $0.isEmpty } }
 
     /// Notes the settings of a topic whose partition 0 this broker leads; any thread may call it.
-    func note(_ settings: TableConfiguration?, of topic: Uuid, in image: MetadataImage) {
+    func note(_ settings: LakeTableConfiguration?, of topic: Uuid, in image: MetadataImage) {
         entries.withLock {
             guard settings != nil || $0[topic] != nil else { return }
             $0[topic] = Entry(

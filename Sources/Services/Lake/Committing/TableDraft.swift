@@ -21,11 +21,11 @@ struct TableDraft {
     var histories: [HistoryDraft] = []
     /// The time that identifies the round, and is part of its files' names.
     let instant: Timestamp
-    /// Nil unless an outside catalog takes the commits.
-    let outside: OutsideTable?
+    /// Nil unless an external catalog takes the commits.
+    let external: ExternalTable?
     let id: Uuid
     private let loaded: TableMetadata
-    /// Nil for an outside table, whose catalog knows every commit.
+    /// Nil for an external table, whose catalog knows every commit.
     private let markers: CommitMarkers?
     private let memory: HeldMemory
     private let lake: Lake
@@ -50,25 +50,25 @@ struct TableDraft {
         modes = try ColumnModes(key: led.settings.key, value: led.settings.value)
         let known = notes.withLock { $0 }
         id = led.table?.id ?? known.newID ?? lake.context.newID()
-        outside = try OutsideTable.open(led, id: id, in: lake, notes)
+        external = try ExternalTable.open(led, id: id, in: lake, notes)
         let location =
-            outside?.metadata.location ?? led.table?.pointer.location
+            external?.metadata.location ?? led.table?.pointer.location
             ?? lake.store.location(of: led.topic.name, id)
-        guard outside == nil || Location.path(of: location, in: lake.store.url) != nil else {
+        guard external == nil || Location.path(of: location, in: lake.store.url) != nil else {
             throw .permanent(
                 "the catalog has the table in \(location); strom.lake.store must contain that")
         }
         folder = TableFolder(lake.objects, prefix: try lake.store.prefix(at: location))
-        metadata = outside?.metadata ?? TableMetadata(id: id, location: location, topicId: topic)
-        markers = outside == nil ? try CommitMarkers(in: folder) : nil
+        metadata = external?.metadata ?? TableMetadata(id: id, location: location, topicId: topic)
+        markers = external == nil ? try CommitMarkers(in: folder) : nil
         if let pointer = led.table?.pointer {
             try markers?.check(pointer)
             // The folder may have been emptied.
             if markers?.keys.isEmpty == true { lake.forgetObjects(of: topic) }
-            try outside?.check(pointer)
+            try external?.check(pointer)
         }
         do throws(TableError) {
-            if outside == nil, let pointer = led.table?.pointer {
+            if external == nil, let pointer = led.table?.pointer {
                 metadata = try folder.load(pointer.metadataKey)
                 try markers?.add(pointer)
                 if known.version != pointer.version { try folder.publish(metadata) }
@@ -76,7 +76,7 @@ struct TableDraft {
             for history in led.shape.histories {
                 let draft = try HistoryDraft(
                     history, of: metadata,
-                    in: folder.folder(of: history, isOutside: outside != nil),
+                    in: folder.folder(of: history, isExternal: external != nil),
                     topic: topic, lake)
                 if known.version != led.table?.pointer.version {
                     try draft.folder.publish(draft.metadata)
@@ -89,7 +89,7 @@ struct TableDraft {
         loaded = metadata
         // An older committer would expire no snapshot of such a table.
         if led.clusterVersion >= 2 {
-            if outside == nil { metadata.forbidCleanUp() }
+            if external == nil { metadata.forbidCleanUp() }
             for index in histories.indices { histories[index].metadata.forbidCleanUp() }
         }
         if led.clusterVersion >= 2 { led.shareSettings(with: &metadata) }
@@ -103,8 +103,8 @@ struct TableDraft {
         }
         let stored = try TableColumns(of: metadata)
         let columns = stored ?? TableColumns(for: led, in: lake.broker.image)
-        let expected = stored?.fields ?? OutsideTable.firstFields
-        guard outside == nil || metadata.has(expected) else {
+        let expected = stored?.fields ?? ExternalTable.firstFields
+        guard external == nil || metadata.has(expected) else {
             throw .permanent(
                 "another writer has changed the table's columns; drop those that it has "
                     + "added, or make the earlier schema the current one; to begin anew, rename the table in the catalog"
@@ -123,7 +123,7 @@ struct TableDraft {
             let vectors: String = led.settings.vectors.joined(separator: ",")
             metadata.properties["strom.vectors"] = vectors.isEmpty ? nil : vectors
         }
-        // An outside catalog dates the table by its own clock, and new files must not count as lacking defaults.
+        // An external catalog dates the table by its own clock, and new files must not count as lacking defaults.
         let lacking = (try? MissingDefaults(of: metadata))?.instant
         let last = max(metadata.instant, known.instant, lacking ?? known.instant)
         instant = max(lake.broker.wallTime, Timestamp(rawValue: last.rawValue + 1))
@@ -148,7 +148,7 @@ struct TableDraft {
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
             partitionBy: led.shape.isUpsert ? [] : led.settings.partitioning)
-        if outside != nil, led.clusterVersion >= 3 { metadata.noteSpec(after: loaded) }
+        if external != nil, led.clusterVersion >= 3 { metadata.noteSpec(after: loaded) }
         for index in histories.indices { histories[index].follow(columns) }
         let expires: Bool = led.settings.isMaintained && led.settings.expiresSnapshots
         let pinning: String? = expires ? metadata.expiryWarning : nil
@@ -160,7 +160,7 @@ struct TableDraft {
 
     /// The URL of the folder for new files.
     var dataLocation: String {
-        outside == nil ? metadata.location : "\(metadata.location)/\(OutsideTable.dataFolder)"
+        external == nil ? metadata.location : "\(metadata.location)/\(ExternalTable.dataFolder)"
     }
 
     /// Whether the metadata or the formats have changed, which is worth a commit even without files.
@@ -168,23 +168,23 @@ struct TableDraft {
         metadata != loaded || loaded.formatNames != formats.map { $0.name }
     }
 
-    /// Whether a resting table lacks properties: any of a newer version, or in an outside catalog the end of its backlog.
+    /// Whether a resting table lacks properties: any of a newer version, or in an external catalog the end of its backlog.
     var mustCommitAtRest: Bool {
-        outside == nil ? hasChanged : metadata.firstEnds != loaded.firstEnds
+        external == nil ? hasChanged : metadata.firstEnds != loaded.firstEnds
     }
 
     /// The formats that it has beside Iceberg.
     var formats: [any TableFormat] {
-        outside == nil
+        external == nil
             ? OtherFormats.all(among: led.isResting ? loaded.formatNames : led.settings.formats)
             : []
     }
 
-    /// The positions of an outside table, if the pointer lacks them and must catch up before a round.
+    /// The positions of an external table, if the pointer lacks them and must catch up before a round.
     ///
     /// A new committer renews the pointer in any case, so that a cluster from an earlier backup notices even its first commit.
     var missedPositions: [LakeTable.Position]? {
-        guard let outside, let positions = outside.positions else { return nil }
+        guard let external, let positions = external.positions else { return nil }
         let pointer = led.table?.pointer
         let isOwn: Bool = notes.withLock { $0.version } == pointer?.version
         return isOwn && positions == pointer?.positions && metadata.location == pointer?.location
@@ -207,7 +207,7 @@ struct TableDraft {
     func commit(_ change: TableChange, at positions: [LakeTable.Position]? = nil) async throws
         -> Outcome
     {
-        let positions = positions ?? outside?.positions ?? led.table?.pointer.positions ?? []
+        let positions = positions ?? external?.positions ?? led.table?.pointer.positions ?? []
         var next = self
         let commit: TableCommit
         do {
@@ -259,7 +259,7 @@ struct TableDraft {
     /// Deletes new files that no commit can have; each attempt would otherwise leave another copy of the backlog.
     func discard(_ files: [DataFile]) { lake.store.discard(files, at: dataLocation) }
 
-    /// Stores the new metadata; for an outside table that is the commit itself.
+    /// Stores the new metadata; for an external table that is the commit itself.
     ///
     /// The draft has the new metadata afterwards.
     private mutating func store(_ change: TableChange, at positions: [LakeTable.Position])
@@ -272,7 +272,7 @@ struct TableDraft {
         metadata.note(committer: mark, of: change)
         let files: [DataFile] = change.added + change.addedDeletes.entries
         var change: TableChange = change
-        var key: String = outside?.pointerKey ?? ""
+        var key: String = external?.pointerKey ?? ""
         var obsolete: [String] = []
         do throws(TableError) {
             for (index, var draft) in histories.enumerated() {
@@ -287,8 +287,8 @@ struct TableDraft {
                 histories[index].metadata = commit.metadata
                 obsolete += commit.obsolete
             }
-            if let outside {
-                metadata = try outside.stage(
+            if let external {
+                metadata = try external.stage(
                     change, at: positions, to: metadata, behind: led.table?.pointer.version ?? 0,
                     in: folder, at: now, id: id)
             } else {
@@ -301,13 +301,13 @@ struct TableDraft {
         } catch {
             throw LakeError(error)
         }
-        if let outside {
+        if let external {
             let keys = { [self] in
                 lake.store.keys(of: files, at: dataLocation)
                     + folder.keys(ofCommit: id, in: metadata)
                     + histories.flatMap { $0.folder.keys(ofCommit: id, in: $0.metadata) }
             }
-            metadata = try outside.commit(metadata, owning: keys, in: lake, notes)
+            metadata = try external.commit(metadata, owning: keys, in: lake, notes)
         }
         return TableCommit(metadata: metadata, key: key, obsolete: obsolete)
     }
@@ -341,7 +341,7 @@ struct TableDraft {
         let lacksDefaults = lacksDefaults
         let divergence = divergence
         let warning = columnWarning(on: lake.broker)
-        let isAlone: Bool = outside == nil
+        let isAlone: Bool = external == nil
         notes.withLock { [led] in
             $0.version = version
             $0.lacksDefaults = lacksDefaults

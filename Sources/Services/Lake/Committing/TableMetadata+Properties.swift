@@ -61,7 +61,7 @@ extension TableMetadata {
         }
     }
 
-    /// Notes Strom's partition spec in an outside table, and counts it if that replaces another writer's.
+    /// Notes Strom's partition spec in an external table, and counts it if that replaces another writer's.
     mutating func noteSpec(after loaded: TableMetadata) {
         func text(_ spec: PartitionSpec) -> String {
             "[" + spec.parts.map { "\($0.transform.name)(\($0.source.id))" }.joined(separator: ",")

@@ -11,12 +11,12 @@ struct TableNotes: Sendable {
     var newID: Uuid?
     /// The version whose other formats are known to be written, and the settings that it follows.
     var version: Int64 = 0
-    var settings: TableConfiguration?
+    var settings: LakeTableConfiguration?
     /// The cluster's feature level when that version was checked.
     var clusterVersion: Int16 = 0
     /// The next time at which a snapshot of that version expires, or its objects are due for deletion.
     var expiry: Timestamp?
-    /// Whether the committer is one of ``RestingTables``, which raise an alert only while they owe a purge.
+    /// Whether the committer is one of ``DetachedTables``, which raise an alert only while they owe a purge.
     var isResting: Bool = false
     /// When the next purge of erased rows is due.
     var purge: Timestamp?
@@ -40,7 +40,7 @@ struct TableNotes: Sendable {
     /// A random number that distinguishes this committer's snapshots from those of a backup or a copy.
     var mark: UInt64
 
-    /// The last sequence number that an outside catalog has shown.
+    /// The last sequence number that an external catalog has shown.
     var sequenceNumber: Int64 = 0
     /// The commits to it that have no certain outcome yet, the newest first, and the counts of those that it has taken.
     var doubtful: [DoubtfulCommit] = []

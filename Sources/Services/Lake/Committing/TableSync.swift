@@ -105,7 +105,7 @@ final class TableSync {
         if led.table == nil, lake.store.catalog == nil { try await checkOtherBrokers() }
         let reports = try await lake.listOffsets(of: led.topic, from: led.table?.pointer)
         note(reports.lazy.compactMap(\.fault).first)
-        // An outside catalog may have gone back to a backup, so a flush does not trust the pointer.
+        // An external catalog may have gone back to a backup, so a flush does not trust the pointer.
         let asksAll = isUrgent && led.table?.outsideName != nil
         goals = reports.filter { report in
             // A log may have returned whose records the table already has; then only the offsets must follow.
@@ -117,7 +117,7 @@ final class TableSync {
                 && (asksAll || hasLoss || min(report.nextOffset, stored) < report.endOffset)
         }
         bounds = reports
-        // Records decide best, so this waits until a reader asks, which an outside catalog does not tell.
+        // Records decide best, so this waits until a reader asks, which an external catalog does not tell.
         if isUrgent || lake.store.catalog != nil, result.fault == nil,
             reports.allSatisfy({ $0.startOffset == $0.endOffset })
         {
@@ -139,7 +139,7 @@ final class TableSync {
         return true
     }
 
-    /// Throws if another broker has an outside catalog, because a table cannot move into one later.
+    /// Throws if another broker has an external catalog, because a table cannot move into one later.
     private func checkOtherBrokers() async throws {
         let request = AskLakeRequest(.precheck, timeoutMs: Lake.quickTimeoutMs)
         let others = lake.broker.image.liveBrokers.map(\.id).filter { $0 != lake.broker.nodeID }
@@ -172,7 +172,7 @@ final class TableSync {
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
         if !goals.isEmpty { try checkRoom(for: draft) }
-        if draft.outside != nil { try lake.store.markShared(draft.dataLocation) }
+        if draft.external != nil { try lake.store.markShared(draft.dataLocation) }
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
             abandon(answers, of: draft)
@@ -221,7 +221,7 @@ final class TableSync {
             request.order.shape = pointer.shape.bits
             request.order.tableId = draft.id
             request.order.version = pointer.version
-            request.order.metadataKey = draft.outside?.roundKey ?? pointer.metadataKey
+            request.order.metadataKey = draft.external?.roundKey ?? pointer.metadataKey
         }
         request.order.location = draft.dataLocation
         request.order.instantMs = draft.instant.rawValue

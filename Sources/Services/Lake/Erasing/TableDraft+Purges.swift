@@ -69,9 +69,9 @@ extension TableDraft {
         return try await commit(TableChange())
     }
 
-    /// Lists none for an outside table, whose folder may have the objects of other writers and tables.
+    /// Lists none for an external table, whose folder may have the objects of other writers and tables.
     private func objects(of member: Int?) throws(LakeError) -> [String] {
-        guard outside == nil || member != nil else { return [] }
+        guard external == nil || member != nil else { return [] }
         let folder = folder(of: member)
         do throws(ObjectStoreError) {
             try folder.store.deleteUploads(under: folder.prefix, before: instant)

@@ -61,31 +61,31 @@ struct HistoryDraft: Sendable {
 
 extension TableFolder {
     /// Returns the folder of one of the table's histories, or this folder for nil.
-    func folder(of history: TableHistory?, isOutside: Bool) -> TableFolder {
+    func folder(of history: TableHistory?, isExternal: Bool) -> TableFolder {
         guard let history else { return self }
-        return TableFolder(store, prefix: historiesPrefix(isOutside: isOutside) + history.subfolder)
+        return TableFolder(store, prefix: historiesPrefix(isExternal: isExternal) + history.subfolder)
     }
 
-    /// The histories of an outside table lie apart from it, because a clean-up of its folder would take them for orphans.
-    func historiesPrefix(isOutside: Bool) -> String {
-        isOutside ? "strom-histories/" + prefix : prefix
+    /// The histories of an external table lie apart from it, because a clean-up of its folder would take them for orphans.
+    func historiesPrefix(isExternal: Bool) -> String {
+        isExternal ? "strom-histories/" + prefix : prefix
     }
 
-    /// The folder of the outside table for whose new files this folder is; nil for any other folder.
+    /// The folder of the external table for whose new files this folder is; nil for any other folder.
     ///
     /// Strom's own tables lie directly in the store, so their folders are never mistaken for that.
-    var outsideParent: TableFolder? {
-        let ending = "/\(OutsideTable.dataFolder)/"
+    var externalParent: TableFolder? {
+        let ending = "/\(ExternalTable.dataFolder)/"
         return prefix.hasSuffix(ending)
             ? TableFolder(store, prefix: String(prefix.dropLast(ending.count))) : nil
     }
 
     /// The key for a new file in this folder, or in a history if its name begins with that one's subfolder.
     func key(ofNew name: String) -> String {
-        guard let table = outsideParent,
+        guard let table = externalParent,
             let history = TableHistory.allCases.first(where: { name.hasPrefix($0.subfolder) })
         else { return prefix + name }
-        return table.folder(of: history, isOutside: true).prefix
+        return table.folder(of: history, isExternal: true).prefix
             + name.dropFirst(history.subfolder.count)
     }
 }

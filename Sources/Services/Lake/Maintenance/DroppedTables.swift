@@ -54,7 +54,7 @@ final class DroppedTables: Sendable {
 
     /// Deletes a table's objects unless another cluster needs them, and returns whether the table may be forgotten.
     private func deleteFiles(of table: LakeTable, in lake: Lake) async throws -> Bool {
-        // An outside catalog keeps its table.
+        // An external catalog keeps its table.
         guard table.outsideName == nil else { return true }
         let log = lake.context.log
         let location = table.pointer.location

@@ -278,8 +278,8 @@ struct TableMaintenance: Sendable {
 }
 
 extension TableDraft {
-    /// The folder of an outside table has objects of the catalog and of other writers.
-    fileprivate var sweptPrefix: String { folder.historiesPrefix(isOutside: outside != nil) }
+    /// The folder of an external table has objects of the catalog and of other writers.
+    fileprivate var sweptPrefix: String { folder.historiesPrefix(isExternal: external != nil) }
 
     /// Returns the keys that are no orphans.
     fileprivate func references(among keys: [String]) throws(ObjectStoreError) -> Set<String> {

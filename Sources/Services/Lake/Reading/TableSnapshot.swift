@@ -93,7 +93,7 @@ package final class TableSnapshot {
     /// Shows the keys of the first rows of a range, in no order, and returns where the next ones begin.
     package func readKeys(
         _ range: Range<Int64>, of partition: Int32, maxBytes: Int,
-        _ take: (RetiredKey) throws -> Void
+        _ take: (LakeOnlyKey) throws -> Void
     ) throws -> Int64 {
         let ids: [Int] = [RecordColumn.offset, .timestamp, .key, .headers].map(\.id)
         var rows: RowGroup = RowGroup(fields: TableColumns().fields.filter { ids.contains($0.id) })
@@ -106,7 +106,7 @@ package final class TableSnapshot {
         rows.forEachValue(of: 1) { row, _ in timesMs[row] = micros.removeFirst() / 1000 }
         for (row, offset) in rows.integers(of: 0).enumerated() {
             try take(
-                RetiredKey(
+                LakeOnlyKey(
                     offset: offset, timeMs: timesMs[row], key: keys[row], header: headers[row]))
         }
         return next

@@ -1,7 +1,7 @@
 import Bytes
 import ClusterBroker
 import ClusterMetadata
-import KeyStores
+import KeyValueStores
 import LogEngine
 import ServiceToolkit
 import Syscalls
@@ -13,7 +13,7 @@ import Telemetry
 final class IndexStores: Sendable {
     fileprivate struct Open: Sendable {
         let name: String
-        let store: any KeyStore
+        let store: any KeyValueStore
         let memory: HeldMemory
         var used: Instant
     }
@@ -47,8 +47,8 @@ final class IndexStores: Sendable {
         }
 
         /// Opens the store if need be; one that is damaged is removed, so the next round begins another.
-        func use(_ body: (any KeyStore) throws(KeyStoreError) -> Void) throws(LakeError) {
-            do throws(KeyStoreError) {
+        func use(_ body: (any KeyValueStore) throws(KeyValueStoreError) -> Void) throws(LakeError) {
+            do throws(KeyValueStoreError) {
                 var open = if let open { open } else { try owner.open(name) }
                 open.used = owner.context.runner.now
                 self.open = open
@@ -73,7 +73,7 @@ final class IndexStores: Sendable {
     }
 
     private let context: LakeContext
-    private let kind: any KeyStore.Type
+    private let kind: any KeyValueStore.Type
     private let storeBytes: Int
     private let state: Lock<State> = Lock(State())
 
@@ -84,7 +84,7 @@ final class IndexStores: Sendable {
     /// Tidying lists a folder, so it does not run with every periodic task.
     private static let tidyMs: Int64 = 5000
 
-    init(_ kind: any KeyStore.Type, storeBytes: Int, _ context: LakeContext) {
+    init(_ kind: any KeyValueStore.Type, storeBytes: Int, _ context: LakeContext) {
         self.kind = kind
         self.storeBytes = storeBytes
         self.context = context
@@ -135,7 +135,7 @@ final class IndexStores: Sendable {
         return isFree ? Claim(name, open, of: self) : nil
     }
 
-    private func open(_ name: String) throws(KeyStoreError) -> Open {
+    private func open(_ name: String) throws(KeyValueStoreError) -> Open {
         for open in state.withLock({ $0.idle }).dropLast(Self.maxIdle - 1) { close(open.name) }
         do throws(Errno) {
             try context.disk.makeDirectory(Self.folder)

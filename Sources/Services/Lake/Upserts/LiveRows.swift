@@ -92,7 +92,7 @@ struct LiveRows {
     }
 
     /// Returns the keys of the present group's rows that are not deleted.
-    func keys(by table: TableKeys) throws(LakeError) -> [(key: KeyHash, row: RowID)] {
+    func keys(by table: PrimaryKeyResolver) throws(LakeError) -> [(key: KeyHash, row: RowID)] {
         var rows = RowGroup(fields: Self.fields.dropLast(table.readsHeaders ? 0 : 1))
         try stored.read(rowGroup: rowGroup, into: &rows)
         let epochs = rows.integers(of: 0)

@@ -26,7 +26,7 @@ extension NewFiles {
         }
         deletes.entry.byteCount = Int64(body.count)
         try put(deletes.entry.name, body)
-        if folder.outsideParent == nil { try put(deletes.vectorName, vector) }
+        if folder.externalParent == nil { try put(deletes.vectorName, vector) }
         return deletes
     }
 

@@ -1,5 +1,5 @@
 import Iceberg
-import KeyStores
+import KeyValueStores
 import LakeColumns
 import ServiceToolkit
 import Spooling
@@ -14,7 +14,7 @@ import Spooling
 final class TableIndex {
     /// How far the index has come; it is written after the entries that it covers.
     private struct Progress {
-        /// The newest snapshot from which it has learned, and that one's committer followed by ``TableKeys/mark``.
+        /// The newest snapshot from which it has learned, and that one's committer followed by ``PrimaryKeyResolver/mark``.
         var snapshot: Int64 = 0
         var committer: String = ""
         /// The index has the rows of all files up to this number, and of the first `rowGroups` row groups of `file`.
@@ -44,7 +44,7 @@ final class TableIndex {
     /// The files of the partition, the oldest first.
     let files: [UpsertFile]
     private let folder: TableFolder
-    private let identities: TableKeys
+    private let identities: PrimaryKeyResolver
     private let claim: IndexStores.Claim
     /// The partition's number, which is the prefix of its entries' keys and the whole key of its progress.
     private let partition: Int64
@@ -63,7 +63,7 @@ final class TableIndex {
     /// Opens the index of a partition; `files` must not be empty.
     init(
         of files: [UpsertFile], in table: TableMetadata, _ folder: TableFolder,
-        _ identities: TableKeys, _ claim: IndexStores.Claim
+        _ identities: PrimaryKeyResolver, _ claim: IndexStores.Claim
     ) throws(LakeError) {
         self.files = files
         self.folder = folder
@@ -71,7 +71,7 @@ final class TableIndex {
         self.claim = claim
         partition = Int64(files[0].partition)
         let maxEntries: Int64 = files.reduce(Self.spareEntries) { $0 &+ 2 * $1.liveRowCount }
-        try claim.use { store throws(KeyStoreError) in
+        try claim.use { store throws(KeyValueStoreError) in
             let stored: Progress? = try store.get([UInt8](numbers: [partition])).map(Progress.init)
             // A table that continues from a backup reuses sequence numbers, so the committer must match too.
             if let stored, let committer = table.committer(of: stored.snapshot),
@@ -128,7 +128,7 @@ final class TableIndex {
     /// Looks up the keys of some records, and returns each row that it finds with its record.
     func rows(of keys: [(key: KeyHash, record: Int)]) throws(LakeError) -> [RowID: Int] {
         var rows: [RowID: Int] = [:]
-        try claim.use { store throws(KeyStoreError) in
+        try claim.use { store throws(KeyValueStoreError) in
             for (key, record) in keys {
                 guard let value = try store.get(stored(key)) else { continue }
                 rows[RowID(epoch: value.number(0), offset: value.number(1))] = record
@@ -140,7 +140,7 @@ final class TableIndex {
     /// Returns some of the rows that a newer row of the same key should have replaced.
     func duplicates() throws(LakeError) -> [RowID] {
         var rows: [RowID] = []
-        try claim.use { store throws(KeyStoreError) in
+        try claim.use { store throws(KeyValueStoreError) in
             try store.scan(from: duplicatesKey + [0], below: duplicatesKey + [0xff]) { key, _ in
                 if key.count == 32 {
                     rows.append(RowID(epoch: key.number(2), offset: key.number(3)))
@@ -157,7 +157,7 @@ final class TableIndex {
         for row in duplicates {
             batch.remove(duplicatesKey + [UInt8](numbers: [row.epoch, row.offset]))
         }
-        try claim.use { store throws(KeyStoreError) in try store.write(batch) }
+        try claim.use { store throws(KeyValueStoreError) in try store.write(batch) }
     }
 
     /// The key of ``firstSequenceNumber``, and the prefix of the duplicates.
@@ -166,7 +166,7 @@ final class TableIndex {
     private func write(_ entries: ArraySlice<(key: KeyHash, row: RowID)>, mayRepeat: Bool)
         throws(LakeError)
     {
-        try claim.use { store throws(KeyStoreError) in
+        try claim.use { store throws(KeyValueStoreError) in
             var batch = KeyBatch()
             var written: [KeyHash: [UInt8]] = [:]
             for (hash, row) in entries {

@@ -44,7 +44,7 @@ final class UpsertBatch {
     /// Adds a record for which the writer is prepared, and returns whether it could be decoded.
     func append(
         _ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter,
-        _ keys: TableKeys
+        _ keys: PrimaryKeyResolver
     )
         -> Bool
     {

@@ -28,7 +28,7 @@ final class UpsertFiles: RoundOutput {
     private let files: [UpsertFile]
     /// An estimate of the memory for `table` and `files`.
     private let tableBytes: Int
-    private let keys: TableKeys
+    private let keys: PrimaryKeyResolver
     private var keyVersions: KeyVersions?
     /// Nil unless the table unwraps.
     private var unavailable: UnavailableValues?
@@ -55,7 +55,7 @@ final class UpsertFiles: RoundOutput {
     private static let maxColumns: Int = 50_000
 
     init(
-        _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns, _ keys: TableKeys,
+        _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns, _ keys: PrimaryKeyResolver,
         _ destination: NewFiles
     )
         throws(LakeError)
@@ -70,10 +70,10 @@ final class UpsertFiles: RoundOutput {
         self.topicID = topicID
         self.fields = fields
         self.destination = destination
-        folder = destination.folder.outsideParent ?? destination.folder
-        let outside = try OutsideTable(roundKey: order.metadataKey, in: lake.store.catalog)
+        folder = destination.folder.externalParent ?? destination.folder
+        let external = try ExternalTable(roundKey: order.metadataKey, in: lake.store.catalog)
         do throws(TableError) {
-            table = if let outside { outside.metadata } else { try folder.load(order.metadataKey) }
+            table = if let external { external.metadata } else { try folder.load(order.metadataKey) }
             files = try folder.upsertFiles(of: table)
         } catch {
             throw LakeError(error)
@@ -84,8 +84,8 @@ final class UpsertFiles: RoundOutput {
         unavailable = columns.unwraps ? UnavailableValues(columns) : nil
         batch = UpsertBatch(fields: fields)
         file = destination.newFile(fields)
-        // An outside table outlasts its pointer, whose versions begin anew after a drop.
-        let commit: Int64 = (outside?.metadata.lastSequenceNumber ?? order.version) + 1
+        // An external table outlasts its pointer, whose versions begin anew after a drop.
+        let commit: Int64 = (external?.metadata.lastSequenceNumber ?? order.version) + 1
         histories = TableShape(bits: order.shape).histories.map {
             HistoryFile($0, of: fields, commit: commit, destination)
         }

@@ -40,10 +40,10 @@ struct TableSchemas {
     func supplier(of part: RecordPart) -> any TableSupplier { part == .key ? key : value }
 
     /// Returns the identities of an upsert table's keys.
-    func keys() async throws -> TableKeys {
+    func keys() async throws -> PrimaryKeyResolver {
         let comparesSpellings: Bool = lake.broker.image.clusterVersion >= 3
         return try await use {
-            try TableKeys(of: columns, key, comparesSpellings: comparesSpellings)
+            try PrimaryKeyResolver(of: columns, key, comparesSpellings: comparesSpellings)
         }
     }
 

@@ -57,7 +57,7 @@ final class WriteJob {
 
     private init(
         _ request: AskLakeRequest, _ columns: TableColumns, _ schemas: TableSchemas,
-        _ keys: TableKeys, in lake: Lake, until end: Instant
+        _ keys: PrimaryKeyResolver, in lake: Lake, until end: Instant
     ) throws(LakeError) {
         let order = request.order
         let now = lake.now

@@ -54,7 +54,7 @@ struct ClusterRestore: ParsableCommand {
     @Flag(help: "Only show what would be restored.")
     var dryRun = false
 
-    @OptionGroup var options: CatalogOptions
+    @OptionGroup var options: MetadataBackupOptions
 
     func run() throws {
         let store = try options.store.open(from, named: "--from")

@@ -44,7 +44,7 @@ struct TierVerify: ParsableCommand {
     @Flag(help: "Read only a small part of each object. That finds missing and short ones.")
     var quick = false
 
-    @OptionGroup var options: CatalogOptions
+    @OptionGroup var options: MetadataBackupOptions
 
     /// What was found in a partition.
     private struct Finding {

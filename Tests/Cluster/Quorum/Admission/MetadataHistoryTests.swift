@@ -6,8 +6,8 @@ import Testing
 @testable import ClusterRaft
 
 @Suite struct MetadataHistoryTests {
-    private func birth(_ number: UInt64, at offset: Int64 = 5) -> ClusterBirth {
-        ClusterBirth(id: Uuid(high: 1, low: number), offset: Offset(rawValue: offset))
+    private func birth(_ number: UInt64, at offset: Int64 = 5) -> ClusterIncarnation {
+        ClusterIncarnation(id: Uuid(high: 1, low: number), offset: Offset(rawValue: offset))
     }
 
     private func batch(epoch: Int32, _ checksum: UInt32) -> MetadataHistory.Batch {
@@ -15,7 +15,7 @@ import Testing
     }
 
     private func history(
-        _ birth: ClusterBirth?, end: Int64, last: MetadataHistory.Batch? = nil
+        _ birth: ClusterIncarnation?, end: Int64, last: MetadataHistory.Batch? = nil
     ) -> MetadataHistory {
         MetadataHistory(birth: birth, end: Offset(rawValue: end), last: last)
     }

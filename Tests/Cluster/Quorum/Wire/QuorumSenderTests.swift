@@ -9,7 +9,7 @@ import Testing
 @Suite struct QuorumSenderTests {
     private func carries<Request: QuorumRequest>(_ message: Request) -> Bool {
         let history = MetadataHistory(
-            birth: ClusterBirth(id: Uuid(high: 2, low: 2), offset: Offset(rawValue: 5)),
+            birth: ClusterIncarnation(id: Uuid(high: 2, low: 2), offset: Offset(rawValue: 5)),
             end: Offset(rawValue: 9),
             last: MetadataHistory.Batch(epoch: LeaderEpoch(rawValue: 3), checksum: .max))
         return [history, MetadataHistory()].allSatisfy { history in

@@ -137,7 +137,7 @@ final class ClusterNode {
             let link = world.diskless == nil ? nil : StoreLink(from: self, in: world)
             environment.services = Services.all(
                 store: link.map { $0 as any ObjectStore } ?? world.store, lake: world.lake,
-                keys: SimulatedKeyStore.self,
+                keys: SimulatedKeyValueStore.self,
                 segmentsInPage: 3, walLimits: world.diskless?.limits ?? WalLimits())
             if let relays = stage.relays {
                 environment.services.append(ServiceFactory { _ in RelayWitness(relays) })

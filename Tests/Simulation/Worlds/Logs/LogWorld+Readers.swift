@@ -27,8 +27,8 @@ extension LogWorld {
                 wholeFirstBatch: wholeFirstBatch)
         } catch {
             guard case .outOfRange = error else { throw error }
-            let isOutside = offset < log.startOffset.rawValue || offset > model.end
-            return try hold("ST14", isOutside, "offset \(offset) was said to be out of range")
+            let isExternal = offset < log.startOffset.rawValue || offset > model.end
+            return try hold("ST14", isExternal, "offset \(offset) was said to be out of range")
         }
         let expected = model.entry(holding: offset).map { first in
             first.endOffset <= end && (first.batch.bytes.count <= maxBytes || wholeFirstBatch)

@@ -4,7 +4,7 @@ import Fields
 import SchemaCore
 import SchemaFormats
 
-/// A schema that keys of an upsert table have had; see ``TableKeys``.
+/// A schema that keys of an upsert table have had; see ``PrimaryKeyResolver``.
 struct KeySchema: Equatable, Sendable {
     /// Producers choose the schemas, and the table's metadata stores them, so their number and their names are bounded.
     static let maxCount: Int = 256

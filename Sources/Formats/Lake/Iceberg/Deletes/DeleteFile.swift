@@ -12,7 +12,7 @@ package import Syscalls
 /// The positions are stored in two objects. Iceberg's is Parquet in format version 2, and Puffin in
 /// version 3. Its name `ID_SIZE_TIME_deletes` carries ``id``, ``bitmapByteCount`` and ``since``, for
 /// which manifests have no field. The other is Delta's `deletion_vector_ID.bin`, which is the one that
-/// Strom reads. A table in an outside catalog has only Iceberg's, because a clean-up would delete the other.
+/// Strom reads. A table in an external catalog has only Iceberg's, because a clean-up would delete the other.
 package struct DeleteFile: Equatable, Sendable {
     /// The columns of position deletes.
     package static let fields: [Field] = [
@@ -34,7 +34,7 @@ package struct DeleteFile: Equatable, Sendable {
     /// The name of Delta's object.
     package var vectorName: String { "deletion_vector_\(id).bin" }
 
-    /// Whether Delta's object exists; only an outside table has its files in a subfolder.
+    /// Whether Delta's object exists; only an external table has its files in a subfolder.
     package var hasVector: Bool { !entry.name.utf8.contains(UInt8(ascii: "/")) }
 
     /// Whether Iceberg's object is a deletion vector too.

@@ -1,7 +1,7 @@
 import Avro
 import Parquet
 
-/// A delete file that another writer has added to a table in an outside catalog.
+/// A delete file that another writer has added to a table in an external catalog.
 package struct ForeignDelete: Sendable {
     /// How it names the deleted rows.
     package enum Form: Sendable {

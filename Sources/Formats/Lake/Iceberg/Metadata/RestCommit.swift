@@ -1,6 +1,6 @@
 package import Encoding
 
-/// The bodies of the requests that change a table in an outside REST catalog.
+/// The bodies of the requests that change a table in an external REST catalog.
 ///
 /// The catalog writes the metadata itself. A commit therefore sends the differences as *updates*, with
 /// *requirements* that make it fail if another writer has changed the table.

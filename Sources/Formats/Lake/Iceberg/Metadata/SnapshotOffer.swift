@@ -1,6 +1,6 @@
 package import Bytes
 
-/// A snapshot that was sent to an outside catalog.
+/// A snapshot that was sent to an external catalog.
 ///
 /// The table's list of snapshots cannot tell whether the catalog has taken it: others expire snapshots, and Nessie shows
 /// only one. So each commit of a snapshot also appends its id to a property, ``TableMetadata/ownSnapshots``.
@@ -56,7 +56,7 @@ extension TableFolder {
 }
 
 extension TableMetadata {
-    /// The ids of the last snapshots that Strom has committed to an outside catalog, the oldest first.
+    /// The ids of the last snapshots that Strom has committed to an external catalog, the oldest first.
     package fileprivate(set) var ownSnapshots: [Int64] {
         get { (properties["strom.snapshots"] ?? "").split(separator: ",").compactMap { Int64($0) } }
         set { properties["strom.snapshots"] = newValue.map { String($0) }.joined(separator: ",") }

@@ -21,7 +21,7 @@ extension TableMetadata {
     /// Returns the commit time for a round with this instant, and moves times far in the future back.
     ///
     /// Nothing is moved if the clock is earlier than all of the table's times, because the clock may be
-    /// the one that is wrong. The times in an outside catalog are never moved.
+    /// the one that is wrong. The times in an external catalog are never moved.
     package mutating func date(_ instant: Timestamp, by clock: Timestamp) -> Timestamp {
         properties[Self.instantName] = nil
         guard !mayHaveOtherWriters, instant.rawValue - clock.rawValue > Self.skewMs else {

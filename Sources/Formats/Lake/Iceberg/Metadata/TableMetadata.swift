@@ -26,7 +26,7 @@ package struct TableMetadata: Equatable, Sendable {
     package var properties: [String: String] = [:]
     /// The oldest first.
     package internal(set) var snapshots: [Snapshot] = []
-    /// The name under which it was loaded or stored; nil before that, and for an outside catalog.
+    /// The name under which it was loaded or stored; nil before that, and for an external catalog.
     var fileName: String?
     var currentSnapshotId: Int64?
     /// The sequence number of the newest snapshot.
@@ -44,7 +44,7 @@ package struct TableMetadata: Equatable, Sendable {
     /// The ``SnapshotReference/settings`` of `main`.
     var mainSettings: [String: Int64] = [:]
 
-    /// Whether it has come from an outside catalog, or is new.
+    /// Whether it has come from an external catalog, or is new.
     var mayHaveOtherWriters: Bool { fileName == nil }
 
     /// What readers see; nil for a table that never had a row.

@@ -42,8 +42,8 @@ struct ExpiryTests {
         #expect(table.store.keys.count { $0.hasSuffix(".metadata.json") } == 10)
     }
 
-    /// Lets the snapshots of a table in an outside catalog expire, and deletes their objects.
-    private func expireOutside(_ table: inout SampleTable, afterHours hours: Int64) throws {
+    /// Lets the snapshots of a table in an external catalog expire, and deletes their objects.
+    private func expireExternal(_ table: inout SampleTable, afterHours hours: Int64) throws {
         for _ in 0..<2 {
             table.now += hours * hour
             table.metadata.fileName = nil
@@ -89,11 +89,11 @@ struct ExpiryTests {
             default: try table.append()
             }
             guard step % 8 == 0 else { continue }
-            try expireOutside(&table, afterHours: step == 8 ? 1 : 200)
+            try expireExternal(&table, afterHours: step == 8 ? 1 : 200)
             #expect(try stored() == needed(by: table))
         }
         table.metadata.references = []
-        try expireOutside(&table, afterHours: 200)
+        try expireExternal(&table, afterHours: 200)
         #expect(table.metadata.snapshots.count == 1)
         #expect(try stored() == needed(by: table))
     }
@@ -112,7 +112,7 @@ struct ExpiryTests {
         try table.commit(TableChange(removed: files))
         files[3].name = "4"
         try table.commit(TableChange(added: [files[3]]))
-        try expireOutside(&table, afterHours: 1)
+        try expireExternal(&table, afterHours: 1)
         #expect(keys.map(table.store.keys.contains) == [false, false, true, true])
     }
 
