@@ -88,7 +88,7 @@ package struct Broker {
         } charge: { amount, quota in
             quotas.charge(amount, to: quota, now: .now())
         }
-        access.serveCensus(of: broker.core, version: Version.number)
+        access.serveKeyAudits(of: broker.core, version: Version.number)
         admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }

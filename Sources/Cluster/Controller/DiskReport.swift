@@ -14,7 +14,7 @@ package struct DiskReport: Sendable, Equatable {
     package var failedReplicas: Set<PartitionKey> = []
     /// Whether the directory with the metadata log is unwritable or doubtful.
     package var isMetadataDoubtful = false
-    /// The topics whose index of keys is unfinished, so that the broker could not answer their look-ups.
+    /// The topics whose index of keys is unfinished, so that the broker could not answer their lookups.
     package var unindexedTopics: Set<Uuid> = []
 
     package init(

@@ -40,7 +40,7 @@ package struct ConnectionKey: Hashable, Sendable {
         case markers
         /// Questions about transactions that the node coordinates. They do not wait for markers.
         case verification
-        /// Asks which transactions are decided, for look-ups by key. Producers do not wait behind it.
+        /// Asks which transactions are decided, for lookups by key. Producers do not wait behind it.
         case decisions
         /// Reads and writes of the state of share partitions that the node coordinates.
         case shareState

@@ -44,7 +44,7 @@ extension Replica: LogHolder {
         progress: @escaping (Int) -> Bool
     ) -> Bool {
         let truncations = state.withLock { $0.log?.truncations }
-        let sweptCount: Int? = countWithoutLeftovers(now: now)
+        let sweptCount: Int? = countWithoutMovedKeys(now: now)
         let (cleanedTo, stableEnd) = compactionBounds(now: now)
         guard let stableEnd else { return false }
         do throws(LogError) {
@@ -82,11 +82,11 @@ extension Replica: LogHolder {
     /// A corrupt batch stops compaction until it is repaired or the broker restarts, whereas a full disk is retried. A
     /// tiered topic is compacted in the object store.
     private func compactionBounds(now: Timestamp) -> (cleanedTo: Offset?, stableEnd: Offset?) {
-        let count: Int? = countWithoutLeftovers(now: now)
+        let count: Int? = countWithoutMovedKeys(now: now)
         let index: Int = Int(partition.partition.rawValue)
         return state.withLock { state in
             if case .corruptBatch? = state.compactionFailure { return (nil, nil) }
-            // A table gets a child's rows only from the parent's leftovers, so these wait for it even on a full disk.
+            // A table gets a child's rows only from the parent's moved keys, so these wait for it even on a full disk.
             let switchedAt: Int64 =
                 state.configuration.definition.state.scaling?.steps.last?.ends.dropFirst(index).first ?? 0
             let unread: Offset = state.unreadStart
@@ -102,9 +102,9 @@ extension Replica: LogHolder {
         }
     }
 
-    /// The number of partitions after the last rescaling whose leftovers are due.
-    private func countWithoutLeftovers(now: Timestamp) -> Int? {
-        configuration.removalOfLeftovers(in: partition.partition.rawValue, now: now)?.partitionCount
+    /// The number of partitions after the last rescaling whose moved keys are due.
+    private func countWithoutMovedKeys(now: Timestamp) -> Int? {
+        configuration.removalOfMovedKeys(in: partition.partition.rawValue, now: now)?.partitionCount
     }
 
     /// The offsets from which on compaction has removed no record, and no tombstone, here or in the object store.

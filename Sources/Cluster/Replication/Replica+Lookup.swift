@@ -79,10 +79,10 @@ extension Replica {
         }
     }
 
-    /// See ``LogEngine/LogView/census(of:stopsAtRecord:)``; nil if the range cannot be read, or not yet.
+    /// See ``LogEngine/LogView/counts(of:stopsAtRecord:)``; nil if the range cannot be read, or not yet.
     ///
     /// Only a replica that ``evictsEarly`` looks in the tier, and only up to the first record.
-    package func census(of range: Range<Offset>, stopsAtRecord: Bool) -> RecordCensus? {
+    package func counts(of range: Range<Offset>, stopsAtRecord: Bool) -> RangeCounts? {
         let (view, start) = state.withLock { ($0.log?.view(), $0.startOfOwnRecords) }
         guard let view else { return nil }
         var next: Offset = range.lowerBound
@@ -99,12 +99,12 @@ extension Replica {
             }
         }
         let local: Range<Offset> = next..<(timeMs == nil ? range.upperBound : next)
-        guard var census = try? view.census(of: local, stopsAtRecord: stopsAtRecord) else {
+        guard var counts = try? view.counts(of: local, stopsAtRecord: stopsAtRecord) else {
             return nil
         }
-        census.vacant += next.rawValue - range.lowerBound.rawValue
-        if timeMs != nil { (census.firstTimeMs, census.isComplete) = (timeMs, false) }
-        return census
+        counts.vacant += next.rawValue - range.lowerBound.rawValue
+        if timeMs != nil { (counts.firstTimeMs, counts.isComplete) = (timeMs, false) }
+        return counts
     }
 
     /// The header of the batch at or after `offset`; nil if there is none, or the tier is loading it.

@@ -72,7 +72,7 @@ package final class Replica: Sendable {
         /// The table of this input has committed the changes before this offset; only a leader learns of it.
         var mergedEnd: Offset = .zero
         var writeAdmission: WriteAdmission = .open
-        /// The last compaction has removed the leftovers of a rescaling to so many partitions.
+        /// The last compaction has removed the moved keys of a rescaling to so many partitions.
         var sweptCount: Int?
         package var service: Service { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.

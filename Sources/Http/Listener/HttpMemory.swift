@@ -4,7 +4,7 @@ import Syscalls
 
 /// The memory of the admin listener: its account in the ledger, and the limit for bodies and answers.
 ///
-/// Small bodies and answers always pass, so that large ones keep neither probes nor look-ups out. The number of
+/// Small bodies and answers always pass, so that large ones keep neither probes nor lookups out. The number of
 /// connections bounds them.
 package final class HttpMemory: Sendable {
     /// What memory is used for.

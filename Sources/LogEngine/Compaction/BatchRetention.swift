@@ -32,7 +32,7 @@ package struct BatchRetention {
         let hasCopies: Bool =
             !configuration.definition.state.divergedKeys.isEmpty || configuration.definition.state.scaling?.attempt != nil
         self.purgeLimit = hasCopies ? .zero : purgeLimit
-        keyFilter = configuration.removalOfLeftovers(in: partition, now: now)
+        keyFilter = configuration.removalOfMovedKeys(in: partition, now: now)
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
@@ -48,7 +48,7 @@ package struct BatchRetention {
         let tombstonesGo: Bool
         /// The horizon that the batch gets if it needs one.
         let horizon: Int64?
-        /// The records that it does not have are the leftovers of a rescaling, and are removed.
+        /// The records that it does not have are the moved keys of a rescaling, and are removed.
         var keyFilter: PartitionKeyFilter?
 
         /// Whether compacting this batch may remove a tombstone or a marker.

@@ -4,9 +4,9 @@ package import Syscalls
 
 /// After a rescaling, a record is a row only in the partition to which its key hashes.
 ///
-/// The records that a parent keeps of the keys that have left it are its *leftovers*.
+/// The records that a parent keeps of the keys that have left it are its *moved keys*.
 extension TopicScaling {
-    /// Says which records of a partition are no leftovers; nil if there can be none.
+    /// Says which records of a partition are no moved keys; nil if there can be none.
     ///
     /// With `steps` only so many of the first rescalings count.
     package func keyFilter(of partition: Int32, afterSteps count: Int = .max) -> PartitionKeyFilter? {
@@ -18,11 +18,11 @@ extension TopicScaling {
 }
 
 extension TopicConfiguration {
-    /// Says which records of a partition compaction keeps by now; nil if it removes no leftovers.
+    /// Says which records of a partition compaction keeps by now; nil if it removes no moved keys.
     ///
     /// A consumer that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
     /// delay an erasure.
-    package func removalOfLeftovers(in partition: Int32, now: Timestamp) -> PartitionKeyFilter? {
+    package func removalOfMovedKeys(in partition: Int32, now: Timestamp) -> PartitionKeyFilter? {
         guard let scaling = definition.state.scaling else { return nil }
         let latestMs: Int64 = now.rawValue.subtractingSaturated(
             min(deleteRetentionMs, maxCompactionLagMs))

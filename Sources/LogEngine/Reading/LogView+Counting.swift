@@ -2,7 +2,7 @@ package import KafkaProtocol
 import Syscalls
 
 /// What the headers of batches tell of a range of offsets.
-package struct RecordCensus: Sendable {
+package struct RangeCounts: Sendable {
     /// The offsets that are known to have no record: transaction markers, and what compaction has removed.
     package var vacant: Int64 = 0
     /// Whether all other offsets are known to have a record.
@@ -12,41 +12,41 @@ package struct RecordCensus: Sendable {
 }
 
 extension LogView {
-    /// A census reads this much at a time, and about 16 times at most, because an event loop waits for it.
-    private static var censusBytes: Int { 4096 }
+    /// Counting reads this much at a time, and about 16 times at most, because an event loop waits for it.
+    private static var countingBytes: Int { 4096 }
 
     /// Looks at the batches in a range from its start; `stopsAtRecord` ends at the first that has a record.
-    package func census(of range: Range<Offset>, stopsAtRecord: Bool) throws -> RecordCensus {
-        var census = RecordCensus()
+    package func counts(of range: Range<Offset>, stopsAtRecord: Bool) throws -> RangeCounts {
+        var counts = RangeCounts()
         var next = range.lowerBound
-        var budget = 16 * Self.censusBytes
+        var budget = 16 * Self.countingBytes
         var isSure = true
         segments: while next < range.upperBound, let (segment, _, start) = try batch(at: next) {
             var scan = HeaderScan(
-                try segment.file(), from: start, to: segment.size, chunk: Self.censusBytes)
+                try segment.file(), from: start, to: segment.size, chunk: Self.countingBytes)
             while next < range.upperBound, let (header, _) = try scan.next() {
                 guard header.baseOffset < range.upperBound else { break segments }
-                guard budget > 0, header.nextOffset > next else { return census }
+                guard budget > 0, header.nextOffset > next else { return counts }
                 let end = min(header.nextOffset, range.upperBound)
                 let offsets = end.rawValue - next.rawValue
                 let records = header.isControl ? 0 : min(max(0, Int64(header.recordCount)), offsets)
-                census.vacant += offsets - records
-                if records > 0, census.firstTimeMs == nil {
+                counts.vacant += offsets - records
+                if records > 0, counts.firstTimeMs == nil {
                     let isWhole = header.baseOffset >= next
-                    census.firstTimeMs =
+                    counts.firstTimeMs =
                         isWhole ? header.timestamp(ofDelta: 0) : header.maxTimestamp
                     // The header of a compacted batch does not say which of its offsets are left.
                     isSure = isWhole || header.recordCount > header.lastOffsetDelta
-                    if stopsAtRecord { return census }
+                    if stopsAtRecord { return counts }
                 }
-                budget -= min(header.byteCount, Self.censusBytes)
+                budget -= min(header.byteCount, Self.countingBytes)
                 next = end
             }
-            guard scan.position > start else { return census }
-            budget -= Self.censusBytes
+            guard scan.position > start else { return counts }
+            budget -= Self.countingBytes
         }
-        census.vacant += range.upperBound.rawValue - next.rawValue
-        census.isComplete = isSure
-        return census
+        counts.vacant += range.upperBound.rawValue - next.rawValue
+        counts.isComplete = isSure
+        return counts
     }
 }

@@ -4,7 +4,7 @@ import Syscalls
 /// The index of a closed segment as it lies in its file.
 ///
 /// It is read once, and every row checked. In memory stays the first row of each block of 512; a
-/// look-up reads one block.
+/// lookup reads one block.
 struct StoredIndex<Entry: IndexEntry>: Sendable {
     private static var rowsPerBlock: Int { 512 }
 

@@ -41,7 +41,7 @@ package struct ScanScope {
         var wanted: [Int32: Result<Range<Offset>, ClientError>] = [:]
         for (partition, log) in logs {
             var range = bounds[partition, default: .all].range
-            // If this look-up fails, the scan only reads more. The log's start says nothing about deleted records.
+            // If this lookup fails, the scan only reads more. The log's start says nothing about deleted records.
             if let start = try? starts[partition]?.get(), start > log.lowerBound {
                 range = range.clamped(to: start..<Offset(rawValue: .max))
             }

@@ -30,7 +30,7 @@ package struct FoundKey: Sendable {
         return found
     }
 
-    /// Becomes the result for another spelling of the key, if that has the newer record.
+    /// Becomes the result for another encoding of the key, if that has the newer record.
     package mutating func prefer(_ other: FoundKey) {
         guard let new = other.hits.first else { return }
         let isNewer = hits.first.map { old in
@@ -74,7 +74,7 @@ extension LookUpKeysRequest {
     package var waitMs: Int64 { Int64(min(max(timeoutMs, 0), 30_000)) }
 }
 
-/// A key of a look-up, with the other bytes and the identity under which its records may be stored.
+/// A key of a lookup, with the other bytes and the identity under which its records may be stored.
 package typealias WantedKey = LookUpKeysRequest.Keys
 
 extension WantedKey {
@@ -97,9 +97,9 @@ extension WantedKey {
         self.init(shortened: Self.shortened(key))
         self.identity = identity.map(Self.digest) ?? []
         spellings = others.map { other in
-            var spelling = Spellings()
-            spelling.key = Self.shortened(other)
-            return spelling
+            var encoding = Spellings()
+            encoding.key = Self.shortened(other)
+            return encoding
         }
     }
 

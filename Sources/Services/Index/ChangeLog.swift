@@ -11,7 +11,7 @@ import KeyValueStores
 /// The log can rebuild the links from its compaction point on, and the sweep removes those that concern only the time
 /// before it.
 ///
-/// Compaction compares bytes, so it keeps a record that a tombstone in another spelling has deleted. If it purged that
+/// Compaction compares bytes, so it keeps a record that a tombstone in another encoding has deleted. If it purged that
 /// tombstone, a rebuild would take the record for a row. So such *needed* tombstones are listed, under the complement of
 /// their partition, and the indexer holds purges back at the first.
 struct ChangeLog {

@@ -19,8 +19,8 @@ struct PartitionCheckpoint: Equatable {
     var purge: PurgeMark
     /// Whether the run has not reached the log's end yet, and its ``FirstPass`` lasts.
     var isFirstPass: Bool = false
-    /// The records whose terms may be out of date; a *review* reads them again, while their entries stay in use.
-    var unreviewed: Range<Offset> = Offset.zero..<Offset.zero
+    /// The records whose terms may be out of date; a *reindexing* reads them again, while their entries stay in use.
+    var toReindex: Range<Offset> = Offset.zero..<Offset.zero
     /// The ``ChangeLog`` is complete from this offset on.
     var firstChange: Offset = .zero
 
@@ -40,12 +40,12 @@ struct PartitionCheckpoint: Equatable {
         precondition(log.start >= start, "an index goes on although its log has earlier records")
         start = log.start
         next = max(next, log.start)
-        if !unreviewed.isEmpty { unreviewed = unreviewed.clamped(to: start..<next) }
+        if !toReindex.isEmpty { toReindex = toReindex.clamped(to: start..<next) }
         purge = log.purge
         if log.anchor.nextOffset >= anchor.nextOffset { anchor = log.anchor }
     }
 
-    var unreviewedCount: Int64 { unreviewed.upperBound.rawValue - unreviewed.lowerBound.rawValue }
+    var toReindexCount: Int64 { toReindex.upperBound.rawValue - toReindex.lowerBound.rawValue }
 
     /// Whether the log still has the record of an entry.
     func counts(_ entry: IndexEntry) -> Bool {
@@ -63,8 +63,8 @@ struct IndexCheckpoint: Equatable {
     var garbageGeneration: Int64 = 0
     var sweptGeneration: Int64 = 0
     var schemas: UsedSchemas = UsedSchemas()
-    /// Whether the last review concerns the identities of keys, and not only fields.
-    private(set) var reviewsKeys: Bool = false
+    /// Whether the last reindexing concerns the identities of keys, and not only fields.
+    private(set) var reindexesKeys: Bool = false
     /// What all keys have had in common since the first of the present runs began.
     private var layout: KeyLayout = .empty
     /// The number of partitions for which its hashes hold.
@@ -72,11 +72,11 @@ struct IndexCheckpoint: Equatable {
 
     /// The version of the store's layout; a store with an unknown one is built again.
     ///
-    /// Version 1 lacks identities, long keys and typed terms, so it gets a review.
+    /// Version 1 lacks identities, long keys and typed terms, so it gets reindexing.
     private static let format: UInt8 = 3
     /// The byte behind the numbers; Strom 0.3 neither reads nor writes it, nor the five of the layout that follow.
     ///
-    /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get a review,
+    /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get reindexing,
     /// because they do not tell of records that cannot be decoded.
     private static let revision: UInt8 = 1
         /// The stored marks begin with the value of `strom.index`, and this text if the topic has `strom.changes`.
@@ -99,32 +99,32 @@ struct IndexCheckpoint: Equatable {
 
     /// Notes a key that was found in one of so many partitions.
     mutating func note(
-        _ key: RawSpan, _ spelling: KeyLayout.Spelling, in partition: Int32?, of count: Int
+        _ key: RawSpan, _ encoding: KeyLayout.KeyEncoding, in partition: Int32?, of count: Int
     ) {
-        if partitionCount != count, layout.spelling != .none { layout.partitioners = [] }
+        if partitionCount != count, layout.encoding != .none { layout.partitioners = [] }
         partitionCount = Int32(count)
-        layout.add(spelling)
+        layout.add(encoding)
         for each in layout.partitioners
         where count > 1 && partition != nil && each.partition(of: key, count: count) != partition {
             layout.partitioners.removeAll { $0 == each }
         }
     }
 
-    /// What look-ups may rely on, now that the topic has so many partitions.
+    /// What lookups may rely on, now that the topic has so many partitions.
     func layout(inPartitions count: Int) -> KeyLayout {
         var known: KeyLayout = layout
-        if partitionCount != count, layout.spelling != .none { known.partitioners = [] }
-        // A key whose schema was missing gets its identity only in a review.
-        if layout.spelling == .plain ? schemas.hasKeys : schemas.missingCount(of: .key) > 0 {
-            known.spelling = .loose
+        if partitionCount != count, layout.encoding != .none { known.partitioners = [] }
+        // A key whose schema was missing gets its identity only in reindexing.
+        if layout.encoding == .plain ? schemas.hasKeys : schemas.missingCount(of: .key) > 0 {
+            known.encoding = .loose
         }
         return known
     }
 
-    /// Begins a review of all indexed records.
-    mutating func beginReview(ofKeys: Bool) {
-        reviewsKeys = ofKeys || reviewsKeys && partitions.values.contains { !$0.unreviewed.isEmpty }
-        for (index, mark) in partitions { partitions[index]?.unreviewed = mark.start..<mark.next }
+    /// Begins a reindexing of all indexed records.
+    mutating func beginReindexing(ofKeys: Bool) {
+        reindexesKeys = ofKeys || reindexesKeys && partitions.values.contains { !$0.toReindex.isEmpty }
+        for (index, mark) in partitions { partitions[index]?.toReindex = mark.start..<mark.next }
     }
 
     init?(_ bytes: [UInt8]) {
@@ -138,7 +138,7 @@ struct IndexCheckpoint: Equatable {
         guard let fields = IndexedField.list(list) else { return nil }
         self.init(IndexDefinition(fields, keepsChanges: keepsChanges))
         if format > 1 {
-            reviewsKeys = reader.readBool()
+            reindexesKeys = reader.readBool()
             schemas = UsedSchemas(&reader)
         }
         var numbers: ArraySlice<Int64> = []
@@ -162,22 +162,22 @@ struct IndexCheckpoint: Equatable {
                 purge: PurgeMark(end: offset(), digest: numbers.removeFirst()))
             let (from, end): (Offset, Offset) = format > 1 ? (offset(), offset()) : (.zero, .zero)
             guard start <= next, from <= end else { return nil }
-            mark.unreviewed = from..<end
+            mark.toReindex = from..<end
             if format > 1 { mark.firstChange = offset() }
             partitions[mark.partition] = mark
         }
-        if format == 1 { beginReview(ofKeys: true) }
+        if format == 1 { beginReindexing(ofKeys: true) }
         let hasRevision: Bool = reader.read(UInt8.self) == Self.revision
         let first: UInt8 = reader.read(UInt8.self)
         partitionCount = reader.read(Int32.self)
         layout = reader.failed ? .unknown : KeyLayout([first] + (schemas.soleKeyFrame ?? []))
-        if layout.spelling == .framed([]) { layout.spelling = .loose }
+        if layout.encoding == .framed([]) { layout.encoding = .loose }
         guard !hasRevision else { return }
         if keepsChanges {
             partitions = [:]
             garbageGeneration += 1
         } else if fields.contains(where: { $0.path[0] != "headers" }) {
-            beginReview(ofKeys: false)
+            beginReindexing(ofKeys: false)
         }
     }
 
@@ -189,14 +189,14 @@ struct IndexCheckpoint: Equatable {
             numbers += [
                 first, Int64(mark.run), mark.start.rawValue, mark.next.rawValue,
                 Int64(mark.anchor.lastEpoch.rawValue), mark.anchor.nextOffset.rawValue,
-                mark.purge.end.rawValue, mark.purge.digest, mark.unreviewed.lowerBound.rawValue,
-                mark.unreviewed.upperBound.rawValue, mark.firstChange.rawValue,
+                mark.purge.end.rawValue, mark.purge.digest, mark.toReindex.lowerBound.rawValue,
+                mark.toReindex.upperBound.rawValue, mark.firstChange.rawValue,
             ]
         }
         var bytes = [Self.format]
         bytes.append(number: Int64(setting.utf8.count), bytes: 2)
         bytes += setting.utf8
-        bytes.append(reviewsKeys ? 1 : 0)
+        bytes.append(reindexesKeys ? 1 : 0)
         schemas.append(to: &bytes)
         for number in numbers { bytes.append(number: number) }
         bytes += [Self.revision, layout.bytes[0]]

@@ -45,7 +45,7 @@ final class IndexContext: Sendable {
 
     func problem(of subject: String) -> String? { alerts.problem(.failingIndex, subject: subject) }
 
-    /// Returns the topics in which a look-up could fail if this broker led its replicas.
+    /// Returns the topics in which a lookup could fail if this broker led its replicas.
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
         let image: MetadataImage = broker.image
         let unfinished: [TopicImage] = image.topics.all.filter { topic in
@@ -57,14 +57,14 @@ final class IndexContext: Sendable {
         return Set(unfinished.map(\.id))
     }
 
-    /// Whether a look-up could fail in a partition for want of its index.
+    /// Whether a lookup could fail in a partition for want of its index.
     func isUnfinished(_ partition: Int32, of topic: TopicImage, on broker: BrokerCore) -> Bool {
         guard let replica = broker.replica(of: topic.id, partition) else { return false }
         let end: Offset = replica.status.lastStableOffset
         guard let mark = store.view.topics[topic.id]?.partitions[partition] else {
             return replica.status.endOffset > .zero
         }
-        return mark.isFirstPass || !mark.unreviewed.isEmpty
+        return mark.isFirstPass || !mark.toReindex.isEmpty
             || end.rawValue - mark.next.rawValue > Lookup.maxLag
             || problem(of: "\(topic.name)-\(partition)") != nil
     }
@@ -92,7 +92,7 @@ final class IndexContext: Sendable {
                 lags[replica.partition.topic, default: 0] +=
                     max(
                         replica.status.lastStableOffset.rawValue - mark.next.rawValue, 0)
-                    + mark.unreviewedCount
+                    + mark.toReindexCount
             }
         }
         for topic in lags.keys.sorted() { page.sample(topic, value: lags[topic] ?? 0) }

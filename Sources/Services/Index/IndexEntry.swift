@@ -21,7 +21,7 @@ struct IndexEntry {
 
     private static let headBytes: Int = 33
 
-    /// Bodies up to this size are copied into the entry, so that a look-up need not read and decompress a whole batch.
+    /// Bodies up to this size are copied into the entry, so that a lookup need not read and decompress a whole batch.
     private static let maxCopyBytes: Int = 1024
 
     /// The record's value and headers; empty if they must be read from the log.

@@ -13,7 +13,7 @@ import ServiceMessages
 /// | 1, topic, 1, term, the record's key | none; it is there while one of those entries has the term |
 /// | 1, topic, 2, partition, run, offset, kind | a link of the ``ChangeLog`` |
 ///
-/// A long key is shortened. The identity of a key is a term too, so its postings are the spellings of that key.
+/// A long key is shortened. The identity of a key is a term too, so its postings are the encodings of that key.
 struct IndexKeys {
     /// The prefix of all the topic's keys in the store, except ``checkpoint``.
     let prefix: [UInt8]
@@ -58,7 +58,7 @@ struct IndexKeys {
         self.term(term.bytes, ofField: term.kind.rawValue << 4 | field)
     }
 
-    /// Returns the term whose postings are the spellings of a key.
+    /// Returns the term whose postings are the encodings of a key.
     static func term(ofIdentity identity: [UInt8]) -> [UInt8] {
         term(WantedKey.digest(ofIdentity: identity), ofField: identityField)
     }

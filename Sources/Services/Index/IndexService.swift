@@ -10,7 +10,7 @@ import Scheduling
 import Syscalls
 package import Telemetry
 
-/// Look-ups by key: leaders and followers keep an index of each topic with `strom.index`.
+/// Lookups by key: leaders and followers keep an index of each topic with `strom.index`.
 ///
 /// It has no thread, file or memory before a topic has the setting.
 package final class IndexService: Service {
@@ -87,7 +87,7 @@ package final class IndexService: Service {
         index(on: broker).answer(request, done)
     }
 
-    /// Whether look-ups need not wait long for this broker's replicas of these partitions; true without an index.
+    /// Whether lookups need not wait long for this broker's replicas of these partitions; true without an index.
     package func isReady(_ partitions: [Int32], of topic: TopicImage, on broker: BrokerCore) -> Bool
     {
         topic.definition.index == nil

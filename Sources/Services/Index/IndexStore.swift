@@ -7,7 +7,7 @@ import Telemetry
 
 /// The one store of a broker's indexes, and how far they have come.
 ///
-/// Only the ``Indexer`` changes it. Look-ups take a ``View`` on any thread.
+/// Only the ``Indexer`` changes it. Lookups take a ``View`` on any thread.
 final class IndexStore: Sendable {
     struct View {
         var store: (any KeyValueStore)?
@@ -78,7 +78,7 @@ final class IndexStore: Sendable {
         state.withLock { $0.topics[topic] = checkpoint }
     }
 
-    /// Lets no look-up use a partition's entries any more.
+    /// Lets no lookup use a partition's entries any more.
     func withdraw(_ partition: Int32, of topic: Uuid) {
         state.withLock { view in
             view.topics[topic]?.partitions[partition] = nil
@@ -102,7 +102,7 @@ final class IndexStore: Sendable {
         try open().write(batch)
     }
 
-    /// Records a store error that a look-up has met, so that the indexer handles it.
+    /// Records a store error that a lookup has met, so that the indexer handles it.
     func report(_ failure: KeyValueStoreError, inGeneration generation: Int) {
         state.withLock { if $0.generation == generation { $0.failure = failure } }
     }

@@ -8,10 +8,10 @@ import ServiceMessages
 import ServiceToolkit
 import Syscalls
 
-/// The threads of the service, and the look-ups that wait for the indexer's next round.
+/// The threads of the service, and the lookups that wait for the indexer's next round.
 ///
-/// One thread writes the index, round after round. Look-ups that may block run on other threads. A look-up that finds the
-/// index behind the log waits for a round, which visits the look-up's topic first, and then tries again.
+/// One thread writes the index, round after round. Lookups that may block run on other threads. A lookup that finds the
+/// index behind the log waits for a round, which visits the lookup's topic first, and then tries again.
 final class RunningIndex: Sendable {
     private struct State {
         var waiting: [(topic: String, resume: @Sendable (()) -> Void)] = []
@@ -29,9 +29,9 @@ final class RunningIndex: Sendable {
     private let markers: MarkerWait
     private let state: Lock<State> = Lock(State())
 
-    /// This bounds the memory of look-ups that pile up while an index is built.
+    /// This bounds the memory of lookups that pile up while an index is built.
     private static let maxBytes: Int = 8 << 20
-    /// How many retries of a look-up start a round at once.
+    /// How many retries of a lookup start a round at once.
     ///
     /// Later retries wait for the next regular round, because the tier or the registry is slow.
     private static let eagerTries: Int = 3

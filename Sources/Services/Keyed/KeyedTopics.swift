@@ -13,7 +13,7 @@ import Telemetry
 ///
 /// The service has no thread and holds no memory until a topic is read as a keyed table.
 package final class KeyedTopics: Service {
-    package let watch: KeyWatch
+    package let watch: DivergenceMonitor
     package let plans: PlanPool
     package let workspace: KeyWorkspace
     private let nodeID: Int32
@@ -28,7 +28,7 @@ package final class KeyedTopics: Service {
         nodeID = context.configuration.nodeID
         log = context.log
         workspace = KeyWorkspace(context)
-        watch = KeyWatch(context, workspace)
+        watch = DivergenceMonitor(context, workspace)
         plans = PlanPool(workspace.account, context.memory)
     }
 

@@ -4,7 +4,7 @@ import ServiceToolkit
 import Spooling
 import Syscalls
 
-/// Keeps the temporary files of queries, censuses and verifications within a budget, so that the logs keep their room.
+/// Keeps the temporary files of queries, key audits and verifications within a budget, so that the logs keep their room.
 ///
 /// Together they may take a third of the room that would be free without them, and one user gets a share of that: a quarter
 /// of the room, if nobody else has any. Before a write is refused, the scans that wait in the cache give up their files.

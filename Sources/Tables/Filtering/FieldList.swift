@@ -35,12 +35,12 @@ package final class FieldList {
         for (index, field) in fields.enumerated() {
             var bytes = Array((field.isList ? "[" : "").utf8)
             var isText = false
-            _ = record.any(index, of: paths, first: first, for: .display) { found, spelling in
+            _ = record.any(index, of: paths, first: first, for: .display) { found, encoding in
                 if bytes.count > 1 { bytes.append(UInt8(ascii: ",")) }
                 func add(_ piece: RawSpan) {
                     bytes.add(piece.extracting(first: max(0, limit + 1 - bytes.count)))
                 }
-                if case .text = spelling { isText = JSONText(found)?.isContainer != true }
+                if case .text = encoding { isText = JSONText(found)?.isContainer != true }
                 if isText { add(found) } else { JSONText.forEachPiece(of: found, add) }
                 return bytes.count > limit
             }

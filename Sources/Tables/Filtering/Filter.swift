@@ -128,7 +128,7 @@ package final class Filter {
     }
 
     private func compares(
-        _ text: RawSpan, _ spelling: FieldSpelling, in orders: ClosedRange<Int>,
+        _ text: RawSpan, _ encoding: FieldEncoding, in orders: ClosedRange<Int>,
         with literals: Range<Int>
     ) -> Bool {
         let own = DecimalDigits(text)
@@ -136,8 +136,8 @@ package final class Filter {
         for index in literals {
             let literal = flat.literals[index]
             let order: Int? =
-                switch (literal.number, spelling) {
-                case (nil, _): Self.order(of: text, spelling, to: literal)
+                switch (literal.number, encoding) {
+                case (nil, _): Self.order(of: text, encoding, to: literal)
                 case (_, .stored(isNumber: false)): nil
                 case (_, .infinity(let sign)): sign
                 case (_, .number(let value)):
@@ -150,12 +150,12 @@ package final class Filter {
     }
 
     /// Compares a value with a quoted literal; identical text is always equal, even if it is more precise than the column.
-    private static func order(of text: RawSpan, _ spelling: FieldSpelling, to literal: Literal)
+    private static func order(of text: RawSpan, _ encoding: FieldEncoding, to literal: Literal)
         -> Int?
     {
         let order = unsafe text.compare(literal.bytes.span.bytes).signum()
         guard order != 0 else { return 0 }
-        return switch spelling {
+        return switch encoding {
         case .instant(let own): literal.instant.map { Int((own - $0).signum()) } ?? order
         case .timeOfDay(let own): literal.timeOfDay.map { Int((own - $0).signum()) } ?? order
         case .stored, .number: nil

@@ -2,7 +2,7 @@ import Encoding
 import Fields
 
 /// How to interpret the bytes that are passed for a field's value.
-package enum FieldSpelling {
+package enum FieldEncoding {
     case text
     /// JSON, which only ``FieldUse/display`` gets.
     case json
@@ -31,7 +31,7 @@ package enum FieldUse {
 /// The fields of the current record's key or value, after masking.
 package protocol PartFields: AnyObject {
     /// A test of a field's value.
-    typealias Predicate = (RawSpan, FieldSpelling) -> Bool
+    typealias Predicate = (RawSpan, FieldEncoding) -> Bool
 
     /// Whether `body` holds for any value of the path with this number.
     func any(_ path: Int, in stored: RawSpan, for use: FieldUse, _ body: Predicate) -> Bool

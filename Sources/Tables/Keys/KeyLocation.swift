@@ -12,7 +12,7 @@ struct KeyLocation {
     let form: UInt8
     let traits: KeyTraits
 
-    /// Within a partition the offset decides, and between partitions the timestamp does, as for a look-up.
+    /// Within a partition the offset decides, and between partitions the timestamp does, as for a lookup.
     func isNewer(than other: KeyLocation) -> Bool {
         partition == other.partition
             ? offset > other.offset : (timeMs, partition) > (other.timeMs, other.partition)

@@ -22,14 +22,14 @@ package final class KeyRepair {
     package private(set) var keyCount: Int = 0
     /// The number of keys left unrepaired, because copying their record would lose a column value in the lake table.
     package private(set) var skippedCount: Int = 0
-    private let census: KeyCensus
+    private let keyAudit: KeyAudit
     private let configuration: TopicConfiguration
     private let schemas: KeySchemas
     private let declared: KeyPartitioner?
     private var due: NumberPiles
     private let startMs: Int64 = Timestamp.now().rawValue
     /// The canonical encoding and partitioner of each key family; nil until the audit has seen all encodings.
-    private var homes: [KeyFamily?: KeyHome]?
+    private var homes: [KeyFamily?: CanonicalKeyForm]?
 
     /// The oldest timestamp that the topic will still take when a transaction is written.
     private var earliestMs: Int64 {
@@ -61,21 +61,21 @@ package final class KeyRepair {
         return plain + texts.map { Array($0.utf8) } + [plain[0].flatMap { [$0 << 1 | 0x80, 1] }]
     }
 
-    /// Runs a census, and notes the keys that may need a repair.
+    /// Runs a key audit, and notes the keys that may need a repair.
     package init(
-        after census: KeyCensus, _ configuration: TopicConfiguration, _ schemas: KeySchemas,
+        after keyAudit: KeyAudit, _ configuration: TopicConfiguration, _ schemas: KeySchemas,
         _ spool: Spool
     ) throws {
         placeholders = Self.placeholders(of: configuration)
-        self.census = census
+        self.keyAudit = keyAudit
         self.schemas = schemas
         self.configuration = configuration
         declared = KeyPartitioner(rawValue: configuration.definition.partitioning.rawValue)
         due = NumberPiles(spool)
         var count: Int = 0
-        try census.run { places in
+        try keyAudit.run { places in
             guard try places.stale != nil || isAwayFromHome(places.newest) else { return }
-            let size: Int = min(Self.maxKeys, 1 + Self.maxBytes / max(1, census.recordBytes))
+            let size: Int = min(Self.maxKeys, 1 + Self.maxBytes / max(1, keyAudit.recordBytes))
             try due.append(places.numbers, to: count / size)
             count += 1
         }
@@ -83,31 +83,31 @@ package final class KeyRepair {
 
     /// Whether some keys were left in their partitions, because the producers' partitioner is unknown.
     package var lacksPartitioner: Bool {
-        mayMove && homes.map { $0.count < census.families.count } ?? false
+        mayMove && homes.map { $0.count < keyAudit.families.count } ?? false
     }
 
     private var mayMove: Bool { configuration.definition.partitioning != .custom }
 
-    private func home(of place: KeyLocation) throws -> KeyHome? {
-        guard mayMove, place.isLive, !census.isRetired(place) else { return nil }
+    private func home(of place: KeyLocation) throws -> CanonicalKeyForm? {
+        guard mayMove, place.isLive, !keyAudit.isRetired(place) else { return nil }
         if homes == nil {
-            homes = try census.families.compactMapValues {
-                try KeyHome(of: $0, declared: declared, schemas)
+            homes = try keyAudit.families.compactMapValues {
+                try CanonicalKeyForm(of: $0, declared: declared, schemas)
             }
         }
-        return homes?[census.family(of: place)]
+        return homes?[keyAudit.family(of: place)]
     }
 
     private func isAwayFromHome(_ place: KeyLocation) throws -> Bool {
         guard let home = try home(of: place) else { return false }
-        return census.form(of: place) != home.form
+        return keyAudit.form(of: place) != home.form
             || !place.traits.contains(KeyTraits(placedBy: home.partitioner))
     }
 
     /// Writes the records, or with `isDry` only counts the keys; it fails if somebody else writes to the topic.
     package func run(isDry: Bool) throws {
         var writer: RepairWriter = RepairWriter(
-            census.leaders, ends: census.ranges.map(\.upperBound),
+            keyAudit.leaders, ends: keyAudit.ranges.map(\.upperBound),
             hasAppendTimes: configuration.messageTimestampType == .logAppendTime)
         for pile in 0..<due.count {
             let numbers: [Int64] = try due.numbers(in: pile)
@@ -130,17 +130,17 @@ package final class KeyRepair {
         var records: [RecordID: Move] = [:]
         for id in wanted.sorted(by: { ($0.partition, $0.offset) < ($1.partition, $1.offset) })
         where records[id] == nil {
-            guard id.offset >= census.ranges[Int(id.partition)].lowerBound.rawValue else {
-                _ = try census.readTable(id.partition, from: Offset(rawValue: id.offset)) { row in
+            guard id.offset >= keyAudit.ranges[Int(id.partition)].lowerBound.rawValue else {
+                _ = try keyAudit.readTable(id.partition, from: Offset(rawValue: id.offset)) { row in
                     let found: RecordID = RecordID(partition: id.partition, offset: row.offset)
                     guard wanted.contains(found), let key = row.key else { return }
                     records[found] = Move(
-                        partition: id.partition, key: SpelledKey(key, header: row.header),
+                        partition: id.partition, key: SerializedKey(key, header: row.header),
                         timeMs: row.timeMs)
                 }
                 continue
             }
-            _ = try census.read(id.partition, from: Offset(rawValue: id.offset)) { place, record in
+            _ = try keyAudit.read(id.partition, from: Offset(rawValue: id.offset)) { place, record in
                 let found: RecordID = RecordID(
                     partition: id.partition, offset: place.offset.rawValue)
                 guard wanted.contains(found), let key = record.key?.array else { return }
@@ -152,7 +152,7 @@ package final class KeyRepair {
                 let name: String = RecordPart.key.header
                 records[found] = Move(
                     partition: id.partition,
-                    key: SpelledKey(key, header: headers.last { $0.name == name }?.value),
+                    key: SerializedKey(key, header: headers.last { $0.name == name }?.value),
                     value: newest.contains(found) ? record.value?.array : nil,
                     headers: headers.filter { $0.name != name }, timeMs: place.timestamp)
             }
@@ -170,36 +170,36 @@ package final class KeyRepair {
         -> [Move]
     {
         guard let newest = records[Self.id(of: places.newest)] else {
-            throw RepairWriter.changed(census.leaders.name)
+            throw RepairWriter.changed(keyAudit.leaders.name)
         }
         // A lake-only row cannot be copied, so no tombstone may be written to its partition.
-        guard !census.isRetired(places.newest) else {
+        guard !keyAudit.isRetired(places.newest) else {
             guard let stale = places.stale, stale.partition != newest.partition else { return [] }
             // A tombstone with a later time would win against that row, and the next round would delete it.
             guard configuration.messageTimestampType != .logAppendTime, earliestMs < newest.timeMs
             else { return [] }
             guard let record = records[Self.id(of: stale)] else {
-                throw RepairWriter.changed(census.leaders.name)
+                throw RepairWriter.changed(keyAudit.leaders.name)
             }
             return [tombstone(for: record)]
         }
         var copy: Move = newest
         if let home = try home(of: places.newest) {
-            let respelled: SpelledKey? =
-                census.form(of: places.newest) == home.form
-                ? newest.key : try home.spelling(of: newest.key, by: census.keys)
-            copy.key = respelled ?? newest.key
+            let reencoded: SerializedKey? =
+                keyAudit.form(of: places.newest) == home.form
+                ? newest.key : try home.encoding(of: newest.key, by: keyAudit.keys)
+            copy.key = reencoded ?? newest.key
             // Keys of another type may have a producer with another hash.
-            if respelled != nil || declared != nil {
+            if reencoded != nil || declared != nil {
                 copy.partition = home.partitioner.partition(
-                    of: copy.key.bytes, count: census.ranges.count)
+                    of: copy.key.bytes, count: keyAudit.ranges.count)
             }
         }
         let old: [Move] = try [places.stale, places.newest.isLive ? places.newest : nil].compactMap
         { place in
             guard let place else { return nil }
             guard let record = records[Self.id(of: place)] else {
-                throw RepairWriter.changed(census.leaders.name)
+                throw RepairWriter.changed(keyAudit.leaders.name)
             }
             let isKept: Bool =
                 record.partition == copy.partition && record.key.bytes == copy.key.bytes

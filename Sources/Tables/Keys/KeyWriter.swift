@@ -5,7 +5,7 @@ import SchemaCore
 import SchemaFormats
 
 /// The bytes of a key, and the value of the header that names its schema.
-package struct SpelledKey: Equatable {
+package struct SerializedKey: Equatable {
     package let bytes: [UInt8]
     package let header: [UInt8]?
 
@@ -43,10 +43,10 @@ package struct KeyWriter {
     /// Serializes a key; dates, times and decimals may be given as logical values instead of their stored representation.
     ///
     /// - Throws: a `DataError` if the encoding cannot represent the key.
-    package func spell(_ key: JSON) throws -> SpelledKey {
+    package func spell(_ key: JSON) throws -> SerializedKey {
         let payload: [UInt8] = try payload(of: jsonSchema.map(key.withoutNulls) ?? key)
         return form.isInHeader
-            ? SpelledKey(payload, header: form.frame) : SpelledKey(form.frame + payload)
+            ? SerializedKey(payload, header: form.frame) : SerializedKey(form.frame + payload)
     }
 
     private func payload(of key: JSON) throws(DataError) -> [UInt8] {

@@ -10,7 +10,7 @@ package struct RepairWriter {
     /// A record to write.
     struct Move {
         var partition: Int32
-        var key: SpelledKey
+        var key: SerializedKey
         var value: [UInt8]?
         var headers: [(name: String, value: [UInt8]?)] = []
         var timeMs: Int64

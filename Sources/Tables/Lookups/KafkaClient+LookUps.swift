@@ -66,7 +66,7 @@ extension KafkaClient {
     }
 }
 
-/// The part of a look-up that one leader gets.
+/// The part of a lookup that one leader gets.
 private struct LeaderShare {
     let leader: Int32
     var request: LookUpKeysRequest

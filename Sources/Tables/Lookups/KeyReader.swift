@@ -56,7 +56,7 @@ package final class KeyReader {
         request.listsLongKeys = true
     }
 
-    /// Waits until look-ups see some records, which are given as `PARTITION:OFFSET` with commas between them.
+    /// Waits until lookups see some records, which are given as `PARTITION:OFFSET` with commas between them.
     package func wait(for places: String, timeoutMs: Int64) throws {
         let goals = try places.split(separator: ",", omittingEmptySubsequences: false).map {
             place in
@@ -93,21 +93,21 @@ package final class KeyReader {
     /// Calls `show` with the result for each key, in the order of the keys.
     ///
     /// If the registry fails while other encodings of a missing key are tried, the results are shown before the error is thrown.
-    package func find(_ texts: [String], by speller: KeySpeller, _ show: (FoundKey) throws -> Void)
+    package func find(_ texts: [String], by serializer: KeySerializer, _ show: (FoundKey) throws -> Void)
         throws
     {
-        var rest = try texts.map(speller.key)[...]
+        var rest = try texts.map(serializer.key)[...]
         var failure: (any Error)?
         repeat {
             let found = try findFirst(of: rest, request) { index in
                 guard failure == nil || failure is Failure else { return [] }
                 do {
-                    return try speller.otherKeys(
+                    return try serializer.otherKeys(
                         texts[index], hasSchemas: hasSchemaKeys, first: firstKey)
                 } catch { failure = error }
                 return []
             }
-            if failure == nil, speller.hasTimeTexts, !hasSchemaKeys,
+            if failure == nil, serializer.hasTimeTexts, !hasSchemaKeys,
                 found.contains(where: { $0.hits.isEmpty }),
                 try firstKey(withPrefix: [0], from: []) != nil
             {
@@ -121,12 +121,12 @@ package final class KeyReader {
         if let failure { throw failure }
     }
 
-    /// Looks up keys by their exact bytes; nil unless the leaders confirm that all of the topic's keys use the encoding `spelling`.
+    /// Looks up keys by their exact bytes; nil unless the leaders confirm that all of the topic's keys use the encoding `encoding`.
     ///
     /// The result covers as many of the first keys as the leaders answer at once. If `ask` sends each key to only one leader,
     /// `partitioner` names the hash that it uses, and the leaders must confirm that too.
     package func find(
-        exactly keys: [[UInt8]], _ spelling: KeyLayout.Spelling, _ partitioner: KeyPartitioner?,
+        exactly keys: [[UInt8]], _ encoding: KeyLayout.KeyEncoding, _ partitioner: KeyPartitioner?,
         by ask: (LookUpKeysRequest) throws -> [LookUpKeysResponse]
     ) throws -> [FoundKey]? {
         guard keys.allSatisfy({ $0.count <= WantedKey.maxWholeBytes }) else { return nil }
@@ -135,7 +135,7 @@ package final class KeyReader {
         let answers: [LookUpKeysResponse] = try ask(request)
         layout = KeyLayout(of: answers)
         guard answers.allSatisfy({ $0.code == .none }),
-            [spelling, .none].contains(layout.spelling),
+            [encoding, .none].contains(layout.encoding),
             partitioner.map(layout.partitioners.contains) ?? true
         else { return nil }
         return FoundKey.all(of: request, in: answers)
@@ -241,12 +241,12 @@ package final class KeyReader {
     }
 
     /// Makes the serializer use the Protobuf message type of the first stored key, instead of the first message in the schema.
-    package func tellMessage(to speller: KeySpeller) throws {
-        guard try speller.isProtobuf, let key = try firstKey(withPrefix: [0], from: []),
+    package func tellMessage(to serializer: KeySerializer) throws {
+        guard try serializer.isProtobuf, let key = try firstKey(withPrefix: [0], from: []),
             let identifier = unsafe SchemaIdentifier(atFrontOf: key.span.bytes),
             let frame = try? SchemaFrame.read(key, identifier, .protobuf).frame
         else { return }
-        speller.message = frame.message
+        serializer.message = frame.message
     }
 
     private func firstKey(withPrefix prefix: [UInt8], from start: [UInt8]) throws -> [UInt8]? {
@@ -262,16 +262,16 @@ package final class KeyReader {
     /// Looks up as many of the first keys as the leaders answer at once.
     ///
     /// The lookup is repeated when a hit reveals the decoded key, because another leader may have that key in another encoding.
-    /// It is also repeated with each alternative that `respell` returns for the position of a key that was not found.
+    /// It is also repeated with each alternative that `reencode` returns for the position of a key that was not found.
     private func findFirst(
         of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest,
-        orElse respell: (Int) -> [WantedKey]
+        orElse reencode: (Int) -> [WantedKey]
     ) throws -> [FoundKey] {
         var keys = keys
         var readings: [Int: ArraySlice<WantedKey>] = [:]
         var settled: Set<Int> = []
         while true {
-            let found = try findSpellings(of: keys, pattern)
+            let found = try findEncodings(of: keys, pattern)
             keys = keys.prefix(found.count)
             var isChanged = false
             for (index, result) in zip(keys.indices, found) where !settled.contains(index) {
@@ -280,7 +280,7 @@ package final class KeyReader {
                     keys[index].identity = identity
                     settled.insert(index)
                 } else {
-                    guard let other = readings[index, default: respell(index)[...]].popFirst()
+                    guard let other = readings[index, default: reencode(index)[...]].popFirst()
                     else { continue }
                     keys[index] = other
                 }
@@ -291,7 +291,7 @@ package final class KeyReader {
     }
 
     /// Looks up keys, and falls back to the bytes of each encoding if a leader has no decoded keys, as during an upgrade.
-    private func findSpellings(of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest) throws
+    private func findEncodings(of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest) throws
         -> [FoundKey]
     {
         var found: [FoundKey]
@@ -307,9 +307,9 @@ package final class KeyReader {
         }
         guard !knowsSpellings else { return found }
         for (index, key) in zip(found.indices, keys) {
-            for spelling in key.spellings {
+            for encoding in key.spellings {
                 found[index].prefer(
-                    try results(for: [WantedKey(shortened: spelling.key)], pattern)[0])
+                    try results(for: [WantedKey(shortened: encoding.key)], pattern)[0])
             }
         }
         return found

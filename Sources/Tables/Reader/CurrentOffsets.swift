@@ -21,7 +21,7 @@ import Syscalls
 /// - After a rescaling, a key counts only in the partition that it hashes to now. Its records in the old one are ignored.
 /// - Below the log's start, the rows of the topic's upsert table stand for the records that retention has deleted. Any
 ///   record in the log replaces them. `OpenTable.olderRows` says when the table can be used.
-/// - If producers have put a key into several partitions, a scan gives a row in each, with a warning. A look-up gives the
+/// - If producers have put a key into several partitions, a scan gives a row in each, with a warning. A lookup gives the
 ///   one with the latest timestamp.
 ///
 /// The key index applies the same rule as records arrive. This class serves topics without an index, and filtered scans.
@@ -170,7 +170,7 @@ final class CurrentOffsets: CachedScan {
     }
 
     private func readLog(_ table: OpenTable, _ keys: TopicKeys) throws -> Offset {
-        var notes: KeyNotes = table.newNotes(partition)
+        var notes: KeyStatistics = table.newNotes(partition)
         defer { table.source.note(notes) }
         let fetched: FetchedRecords = try table.fetch(
             partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)

@@ -13,7 +13,7 @@ import ServiceMessages
 
 /// A filter that lists the keys of all rows that can pass it, so that the index can find them.
 ///
-/// The filter is still applied to those rows. So a look-up may find too many, but it must miss none.
+/// The filter is still applied to those rows. So a lookup may find too many, but it must miss none.
 struct KeyCondition {
     private let table: OpenTable
     private let names: [String]
@@ -91,8 +91,8 @@ struct KeyCondition {
         var hits: [LookUpKeysResponse.Hits] = []
         do {
             // Keys without a frame are asked for in any case, since producers may have changed their converter.
-            for spelling in [KeyFinder.Spelling.plain] + schemaIDs.map(KeyFinder.Spelling.schema) {
-                try finder.find(Array(keys.enumerated()), by: names, as: spelling) { _, found in
+            for encoding in [KeyFinder.KeyEncoding.plain] + schemaIDs.map(KeyFinder.KeyEncoding.schema) {
+                try finder.find(Array(keys.enumerated()), by: names, as: encoding) { _, found in
                     hits += found.hits.map { hit in
                         var small: LookUpKeysResponse.Hits = hit
                         small.body = Array(hit.body.prefix(1))

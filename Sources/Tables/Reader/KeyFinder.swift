@@ -17,7 +17,7 @@ import Syscalls
 /// Asks the key index for keys that are given as the values of their columns.
 struct KeyFinder {
     /// How the values are serialized into the bytes of a key.
-    enum Spelling: Equatable {
+    enum KeyEncoding: Equatable {
         /// By the key's subject if it has one, and else as text or JSON.
         case usual
         case plain
@@ -50,12 +50,12 @@ struct KeyFinder {
     ) throws {
         let layout: KeyLayout = table.plan.keyLayout
         defer { if !wanted.isEmpty, table.call.mayWait { table.plan.keyLayout = reader.layout } }
-        var keys: [[UInt8]] = try exactKeys(wanted, by: names, layout.spelling) ?? []
+        var keys: [[UInt8]] = try exactKeys(wanted, by: names, layout.encoding) ?? []
         var rest = wanted[...]
         let partitioner: KeyPartitioner? = layout.partitioners.first
         while !keys.isEmpty,
             let found = try reader.find(
-                exactly: keys, layout.spelling, partitioner,
+                exactly: keys, layout.encoding, partitioner,
                 by: { request in
                     try table.reserving {
                         try table.source.askLeaders(request, partitioner: partitioner)
@@ -70,15 +70,15 @@ struct KeyFinder {
         try find(Array(rest), by: names, show)
     }
 
-    /// Returns the bytes that the keys have in a topic whose keys all have one spelling; nil if any is in doubt.
+    /// Returns the bytes that the keys have in a topic whose keys all have one encoding; nil if any is in doubt.
     private func exactKeys(
         _ wanted: [(offset: Int, element: [JSON])], by names: [String],
-        _ spelling: KeyLayout.Spelling
+        _ encoding: KeyLayout.KeyEncoding
     ) throws -> [[UInt8]]? {
         var frame: [UInt8] = []
-        if case .framed(let own) = spelling {
+        if case .framed(let own) = encoding {
             frame = own
-        } else if spelling != .plain {
+        } else if encoding != .plain {
             return nil
         }
         guard names != ["__key"] else {
@@ -107,7 +107,7 @@ struct KeyFinder {
     /// Shows the result for each key with its number; `names` are `__key` or all columns of the key.
     func find(
         _ wanted: [(offset: Int, element: [JSON])], by names: [String],
-        as spelling: Spelling = .usual,
+        as encoding: KeyEncoding = .usual,
         _ show: (Int, FoundKey) throws -> Void
     ) throws {
         guard names != ["__key"] else {
@@ -115,11 +115,11 @@ struct KeyFinder {
         }
         let columns: [Column] = table.keyColumns(named: names)
         var schemaID: Int32?
-        if case .schema(let id) = spelling { schemaID = id }
+        if case .schema(let id) = encoding { schemaID = id }
         let hasSchema: Bool =
-            try spelling != .plain && table.modes.key.usesSchemas
+            try encoding != .plain && table.modes.key.usesSchemas
             && !table.supplier(of: .key).schemas.get().versions().isEmpty
-        // Each key repeats the names of its fields, as text and in each of its spellings.
+        // Each key repeats the names of its fields, as text and in each of its encodings.
         try table.memory.need(
             4 * wanted.count * columns.flatMap(\.sourceNames).joined().utf8.count, for: .key)
         let keys: [(Int, String)] = wanted.map { index, values in
@@ -141,13 +141,13 @@ struct KeyFinder {
         _ keys: [(index: Int, text: String)], as notation: KeyNotation, schemaID: Int32? = nil,
         skipsMisfits: Bool = false, _ show: (Int, FoundKey) throws -> Void
     ) throws {
-        let speller = KeySpeller(notation, schemaID: schemaID) { [table] in
+        let serializer = KeySerializer(notation, schemaID: schemaID) { [table] in
             try table.supplier(of: .key).schemas.get()
         }
-        if notation == .schema { try reader.tellMessage(to: speller) }
+        if notation == .schema { try reader.tellMessage(to: serializer) }
         var rest = keys[...]
         do {
-            try reader.find(keys.map(\.text), by: speller) {
+            try reader.find(keys.map(\.text), by: serializer) {
                 try show(rest.removeFirst().index, $0)
             }
         } catch is Failure where skipsMisfits && notation == .schema && rest.count == keys.count {
@@ -160,7 +160,7 @@ struct KeyFinder {
 }
 
 extension OpenTable {
-    /// Runs a look-up, and reserves the memory of its answers.
+    /// Runs a lookup, and reserves the memory of its answers.
     fileprivate func reserving(_ ask: () throws -> [LookUpKeysResponse]) throws
         -> [LookUpKeysResponse]
     {

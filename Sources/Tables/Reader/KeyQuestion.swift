@@ -4,7 +4,7 @@ import LakeColumns
 import RowPages
 import ServiceMessages
 
-/// The keys of a look-up: the names of some columns, and lists with a value for each.
+/// The keys of a lookup: the names of some columns, and lists with a value for each.
 package struct KeyQuestion {
     let values: [[JSON]]
     private let given: [ColumnName]

@@ -18,7 +18,7 @@ import ServiceMessages
 struct KeyRouter {
     private struct Destination: Equatable {
         let partition: Int32
-        let key: SpelledKey
+        let key: SerializedKey
 
         var json: JSON {
             .object([
@@ -46,7 +46,7 @@ struct KeyRouter {
         let mayLookUp: Bool =
             try table.hasIndex && !MaskedColumns(of: table).ids.contains(RecordColumn.key.id)
         // A sample of the log says nothing about the rows that only the lake still has.
-        let (forms, isComplete) = try table.keyForms(needsCensus: mayLookUp || table.mayRetireRows)
+        let (forms, isComplete) = try table.keyForms(needsAudit: mayLookUp || table.mayRetireRows)
         let names: [String] = try question.names(in: table, mayBeMasked: true)
         guard table.isWholeKey(names) else {
             throw TableReadError(
@@ -54,14 +54,14 @@ struct KeyRouter {
                 "by must name the whole key of topic \(table.topic.name): \(table.keyNames.joined(separator: ", "))"
             )
         }
-        let speller: TypedKeySpeller = try TypedKeySpeller(of: names, in: table, forms)
+        let serializer: TypedKeySerializer = try TypedKeySerializer(of: names, in: table, forms)
         let partitioner: KeyPartitioner = declared ?? forms.partitioner
         var byteCount: Int = 0
         var destinations: [[Destination]] = try question.values.map { values in
-            guard let key = try speller.spelling(of: values) else {
+            guard let key = try serializer.encoding(of: values) else {
                 throw TableReadError(
                     .badData,
-                    "\(JSON.array(values).text.prefix(200)) is no key of topic \(table.topic.name): \(speller.misfit)"
+                    "\(JSON.array(values).text.prefix(200)) is no key of topic \(table.topic.name): \(serializer.misfit)"
                 )
             }
             // A key in Connect's JSON has its whole schema, and the answer has each key in several copies.
@@ -109,14 +109,14 @@ struct KeyRouter {
     private func live(in found: FoundKey, like usual: Destination) -> [Destination] {
         found.hits.compactMap { hit in
             let bytes: [UInt8] = hit.key ?? usual.key.bytes
-            // Of a long key in another spelling, the index has only a part.
+            // Of a long key in another encoding, the index has only a part.
             guard !hit.body.isEmpty, hit.key == nil || bytes.count <= WantedKey.maxWholeBytes else {
                 return nil
             }
             let hasFrame: Bool = hit.key != nil && bytes.first == 0
             return Destination(
                 partition: hit.partition,
-                key: SpelledKey(bytes, header: hasFrame ? nil : usual.key.header))
+                key: SerializedKey(bytes, header: hasFrame ? nil : usual.key.header))
         }
     }
 
@@ -132,7 +132,7 @@ struct KeyRouter {
 
 extension OpenTable {
     /// Returns how the topic's keys are serialized, and whether all of them were examined.
-    func keyForms(needsCensus: Bool) throws -> (forms: KeyForms, isComplete: Bool) {
-        try source.keyForms(needsCensus: needsCensus) { _ = try TableSample(of: self, logRanges()) }
+    func keyForms(needsAudit: Bool) throws -> (forms: KeyForms, isComplete: Bool) {
+        try source.keyForms(needsAudit: needsAudit) { _ = try TableSample(of: self, logRanges()) }
     }
 }

@@ -85,10 +85,10 @@ struct LakeOnlyRows {
                     "the keys of the lake table of \(table.topic.name) cannot be read: \(error)")
             }
             guard all.isComplete else { return nil }
-            let speller: TypedKeySpeller = try TypedKeySpeller(
-                of: names, in: table, table.keyForms(needsCensus: false).forms)
+            let serializer: TypedKeySerializer = try TypedKeySerializer(
+                of: names, in: table, table.keyForms(needsAudit: false).forms)
             return try wanted.compactMap { lookup, tombstones in
-                guard let key = try speller.spelling(of: values[lookup]) else { return nil }
+                guard let key = try serializer.encoding(of: values[lookup]) else { return nil }
                 let hash: KeyHash = KeyHash(of: try keys.rowKey(of: key.bytes, header: key.header))
                 let pile: [Int64] = try all.piles.numbers(in: Positions.pile(of: hash))
                 let positions: [RowPage.Position] = stride(from: 0, to: pile.count, by: 5)

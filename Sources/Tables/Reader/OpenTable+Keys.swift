@@ -30,7 +30,7 @@ extension OpenTable {
     var hasIndex: Bool { configuration.definition.index != nil }
 
     /// The fields of the key for which the value has a column of the same name and type.
-    var namesakes: [(key: Column, value: Column)] {
+    var repeatedKeyFields: [(key: Column, value: Column)] {
         guard isKeyed, columns[.key].first?.kind == .record else { return [] }
         return keyColumns.compactMap { _, key in
             columns[.value].first { $0.name == key.name && [$0].outline == [key].outline }.map {
@@ -42,15 +42,15 @@ extension OpenTable {
     /// The pairs of those that engines may show as one column: every version of the key has had the field, and no record
     /// has had different values in the two.
     var twins: [(key: Column, value: Column)] {
-        let namesakes = namesakes
-        guard !namesakes.isEmpty else { return [] }
+        let repeatedKeyFields = repeatedKeyFields
+        guard !repeatedKeyFields.isEmpty else { return [] }
         let versions: [SubjectVersion] = (try? supplier(of: .key).versions()) ?? []
         let earlier: [[Column]] = (versions.count > 1 ? versions : []).compactMap { version in
             var own: TableColumns = TableColumns(mapping: 2)
             own.begin(.key, with: version.schema, taken: [])
             return own[.key].first?.parts
         }
-        return namesakes.filter { key, _ in
+        return repeatedKeyFields.filter { key, _ in
             !learned.apartFields.contains(key.name)
                 && earlier.allSatisfy {
                     $0.flatMap(\.sourceNames).contains(where: key.sourceNames.contains)
@@ -79,8 +79,8 @@ extension OpenTable {
     }
 
     /// Returns an empty tally of how a partition's keys are serialized and partitioned.
-    func newNotes(_ partition: Int32) -> KeyNotes {
-        topic.newNotes(partition) ?? KeyNotes(partition: partition, of: topic.partitions.count)
+    func newNotes(_ partition: Int32) -> KeyStatistics {
+        topic.newNotes(partition) ?? KeyStatistics(partition: partition, of: topic.partitions.count)
     }
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.

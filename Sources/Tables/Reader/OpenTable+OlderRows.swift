@@ -110,7 +110,7 @@ extension OpenTable {
         by keys: TopicKeys,
         _ take: (LakeOnlyKey, _ rowKey: [UInt8]?) throws -> Void
     ) throws -> Int64 {
-        var notes: KeyNotes = newNotes(partition)
+        var notes: KeyStatistics = newNotes(partition)
         defer { source.note(notes) }
         try memory.need(RowGroup.fullByteCount, for: .fetched)
         let keyFilter: PartitionKeyFilter? = topic.keyFilter(of: partition)

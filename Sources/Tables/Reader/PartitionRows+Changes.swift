@@ -47,7 +47,7 @@ extension PartitionRows {
     /// Notes the keys of a snapshot, because this broker's indexer may not have read them since its start.
     private func noteKeys(of hits: [LookUpKeysResponse.Hits]) throws {
         guard from ?? .zero < request.snapshot ?? .zero else { return }
-        var notes: KeyNotes = table.newNotes(partition)
+        var notes: KeyStatistics = table.newNotes(partition)
         let keys: TopicKeys = TopicKeys(table.supplier(of: .key))
         for hit in hits {
             guard let key = hit.key else { continue }

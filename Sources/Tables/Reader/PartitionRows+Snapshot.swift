@@ -50,7 +50,7 @@ extension PartitionRows {
                 first < log.lowerBound.rawValue
                 ? try storedRows(in: range, of: Set(wanted), log, snapshot)
                 : try rows(at: wanted, in: range, snapshot)
-            // A look-up has named all offsets at once.
+            // A lookup has named all offsets at once.
             if listed != nil, next.rawValue == range.upperBound { next = Offset(rawValue: limit) }
             return page
         } catch ClientError.refused(.offsetOutOfRange, _, _) {

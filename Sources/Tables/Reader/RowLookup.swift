@@ -36,7 +36,7 @@ final class RowLookup {
 
     func answer() throws -> ArrowRows {
         try table.loadColumns()
-        // A look-up would reveal whether a masked key exists.
+        // A lookup would reveal whether a masked key exists.
         if !table.masks.isEmpty { _ = try RowSelection(of: table).ownName(of: ColumnName("__key")) }
         let names: [String] = try question.names(in: table)
         // A list with a null finds nothing.

@@ -34,7 +34,7 @@ final class SelectedColumns {
         self.filter = filter
         self.splits = splits
         hasMasks = !table.masks.isEmpty
-        twins = table.namesakes.filter {
+        twins = table.repeatedKeyFields.filter {
             ids.contains($0.key.id) && !masked.contains($0.value.id)
                 && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
         }

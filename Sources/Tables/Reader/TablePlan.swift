@@ -21,9 +21,9 @@ final class TablePlan {
     let query: RowQuery
     /// What that query selects, with the page that it was last answered from.
     var reading: (selection: SelectedColumns, page: RowPage)?
-    /// The column names of the last look-up, as its caller gave them and as the table has them.
+    /// The column names of the last lookup, as its caller gave them and as the table has them.
     var lookedUpBy: (given: [ColumnName], columns: TableColumns, names: [String])?
-    /// The encoding and the partitioner that all keys had at the last look-up; the leaders confirm them at the next.
+    /// The encoding and the partitioner that all keys had at the last lookup; the leaders confirm them at the next.
     var keyLayout: KeyLayout = .unknown
 
     init(_ origin: Origin?, _ query: RowQuery) {

@@ -79,11 +79,11 @@ package protocol TableSource: AnyObject {
     func lineages(ofSchemas ids: [Int32], _ schemas: PartSchemas) throws -> [[CompiledSchema]]?
 
     /// Reports how some keys were serialized and partitioned, so that the broker notices producers that disagree.
-    func note(_ notes: KeyNotes)
+    func note(_ notes: KeyStatistics)
     /// Returns a warning if a key may have several rows; with `recounts`, such keys are counted again first.
     func warningOfKeys(recounts: Bool) -> String?
     /// Returns how the topic's keys are serialized, and whether all were examined; `sample` reads and reports a few.
-    func keyForms(needsCensus: Bool, sample: () throws -> Void) throws -> (
+    func keyForms(needsAudit: Bool, sample: () throws -> Void) throws -> (
         forms: KeyForms, isComplete: Bool
     )
 

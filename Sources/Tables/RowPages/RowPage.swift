@@ -21,7 +21,7 @@ package final class RowPage {
     /// A narrow page has met a record that it cannot decode.
     package struct NeedsAllColumns: Error {}
 
-    /// The columns that follow those of the table; the last is the index of the value that a look-up has found.
+    /// The columns that follow those of the table; the last is the index of the value that a lookup has found.
     package static let ownFields: [Field] = [
         Field(id: -1, name: "__change", type: .string, isRequired: true),
         Field(id: -2, name: "__change_offset", type: .long, isRequired: true),

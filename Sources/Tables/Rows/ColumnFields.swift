@@ -167,7 +167,7 @@ final class ColumnFields: PartFields {
         let bytes = unsafe text.span.bytes
         guard way.end.kind == .json || way.end.kind == .extra,
             let rest = rests.firstIndex(of: way.rest)
-        else { return body(bytes, value.spelling(in: way.end)) }
+        else { return body(bytes, value.encoding(in: way.end)) }
         json.read(json: bytes)
         return json.any(rest, in: bytes, for: use, body)
     }

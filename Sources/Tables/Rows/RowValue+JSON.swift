@@ -18,7 +18,7 @@ extension RowValue {
         return Array((json.string ?? json.text).utf8)
     }
 
-    func spelling(in column: Column) -> FieldSpelling {
+    func encoding(in column: Column) -> FieldEncoding {
         if case .floating(let number) = self, number.isInfinite {
             return .infinity(number < 0 ? -1 : 1)
         }
@@ -41,7 +41,7 @@ extension RowValue {
         }
     }
 
-    /// A struct, list or map without the parts that a printed record may omit or spell otherwise.
+    /// A struct, list or map without the parts that a printed record may omit or encode otherwise.
     func verbatim(among columns: [Column]) -> RowValue {
         guard case .group(let parts) = self, !columns.isEmpty else { return self }
         let zeros: [RowValue] = [.integer(0), .bytes([]), .group([])]

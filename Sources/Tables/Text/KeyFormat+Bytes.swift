@@ -23,7 +23,7 @@ extension KeyFormat {
         }
     }
 
-    /// The bytes under which a look-up seeks a key; `uuid` finds both forms of a UUID.
+    /// The bytes under which a lookup seeks a key; `uuid` finds both forms of a UUID.
     package func spellings(of text: String) throws(InputError) -> [[UInt8]] {
         guard self == .uuid else { return [try bytes(of: text)] }
         return [try bytes(of: text), try Self.binaryUUID.bytes(of: text)]

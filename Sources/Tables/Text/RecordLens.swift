@@ -131,7 +131,7 @@ package final class RecordLens {
         }
     }
 
-    /// Whether a look-up by a field could reveal what a mask hides, under any version of the topic's subjects.
+    /// Whether a lookup by a field could reveal what a mask hides, under any version of the topic's subjects.
     package func hides(_ field: IndexedField) throws -> Bool {
         guard field.path[0] == "value" else {
             return headerMask?.paths.mayHide(field.path) ?? false

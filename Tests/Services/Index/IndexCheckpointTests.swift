@@ -30,9 +30,9 @@ import Testing
         for number: Int64 in [1, 0, 0, 7, 1, 2, 9, 0, 9, 0, 0] { bytes.append(number: number) }
         var checkpoint = try #require(IndexCheckpoint(bytes))
         #expect(checkpoint.partitions[7]?.next.rawValue == 9)
-        #expect(checkpoint.partitions[7]?.unreviewedCount == 7)
-        checkpoint.beginReview(ofKeys: false)
-        #expect(checkpoint.reviewsKeys)
+        #expect(checkpoint.partitions[7]?.toReindexCount == 7)
+        checkpoint.beginReindexing(ofKeys: false)
+        #expect(checkpoint.reindexesKeys)
         for identifier: SchemaIdentifier? in [.id(3), .guid(4), nil] {
             checkpoint.schemas.note(5, of: .init(part: .key, identifier: identifier, mustBelong: true))
         }
@@ -43,14 +43,14 @@ import Testing
         throws
     {
         let key: [UInt8] = [0, 0, 0, 0, 3, 2]
-        let frame: KeyLayout.Spelling = .framed(Array(key.prefix(5)))
+        let frame: KeyLayout.KeyEncoding = .framed(Array(key.prefix(5)))
         var checkpoint = IndexCheckpoint(IndexDefinition([], keepsChanges: false))
         checkpoint.schemas.note(5, of: .init(part: .key, identifier: .id(3), mustBelong: false))
         unsafe checkpoint.note(
             key.span.bytes, frame, in: KeyPartitioner.crc32.partition(of: key, count: 1000),
             of: 1000)
         let stored = try #require(IndexCheckpoint(checkpoint.bytes))
-        #expect(stored.layout(inPartitions: 1000).spelling == frame)
+        #expect(stored.layout(inPartitions: 1000).encoding == frame)
         #expect(stored.layout(inPartitions: 1000).partitioners == [.crc32])
         #expect(stored.layout(inPartitions: 2000).partitioners == [])
         #expect(IndexCheckpoint(checkpoint.bytes.dropLast(6))?.layout(inPartitions: 1000) == .unknown)

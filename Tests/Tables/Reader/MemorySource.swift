@@ -120,10 +120,10 @@ final class MemorySource: TableSource, TableCaller {
     }
 
     func lineages(ofSchemas: [Int32], _: PartSchemas) -> [[CompiledSchema]]? { [] }
-    func note(_: KeyNotes) {}
+    func note(_: KeyStatistics) {}
     func warningOfKeys(recounts: Bool) -> String? { nil }
 
-    func keyForms(needsCensus: Bool, sample: () throws -> Void) -> (
+    func keyForms(needsAudit: Bool, sample: () throws -> Void) -> (
         forms: KeyForms, isComplete: Bool
     ) { (KeyForms(), true) }
 }

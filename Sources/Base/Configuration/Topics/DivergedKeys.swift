@@ -2,8 +2,8 @@
 package struct DivergedKeys: Equatable, Sendable {
     /// Keys with such a record in another partition than that of their newest one.
     package var splitCount: Int64 = 0
-    /// Keys with such a record in the same partition, but in another spelling.
-    package var respelledCount: Int64 = 0
+    /// Keys with such a record in the same partition, but in another encoding.
+    package var reencodedCount: Int64 = 0
 
 
     /// Reads what ``text`` gives.
@@ -11,19 +11,19 @@ package struct DivergedKeys: Equatable, Sendable {
         let counts: [Int64] = text?.split(separator: ",").compactMap { Int64($0) } ?? []
         guard counts.count == 2 else { return }
         splitCount = counts[0]
-        respelledCount = counts[1]
+        reencodedCount = counts[1]
     }
 
-    package var isEmpty: Bool { splitCount <= 0 && respelledCount <= 0 }
+    package var isEmpty: Bool { splitCount <= 0 && reencodedCount <= 0 }
 
     /// The value of the override; nil if there are no such keys.
-    package var text: String? { isEmpty ? nil : "\(splitCount),\(respelledCount)" }
+    package var text: String? { isEmpty ? nil : "\(splitCount),\(reencodedCount)" }
 
     /// Says what is wrong with a topic, without a capital and a period.
     package func problem(of topic: String) -> String {
         let kinds: [String] = [
             (splitCount, "in more than one partition"),
-            (respelledCount, "in more than one encoding"),
+            (reencodedCount, "in more than one encoding"),
         ].filter { $0.0 > 0 }.map { "\($0) \($0 == 1 ? "key" : "keys") \($1)" }
         return "topic \(topic) has \(kinds.joined(separator: " and "))"
     }

@@ -5,7 +5,7 @@
 package struct TopicState: Sendable, Equatable {
     /// The number of the deletion for which the topic is closed to producers, until its lake table has all records.
     package var closing: Int64?
-    /// What the last census of the topic's keys has found.
+    /// What the last key audit of the topic's keys has found.
     package var divergedKeys: DivergedKeys = DivergedKeys()
     /// Whether a dropped lake table of the topic had erased rows; it lasts until the next table's first commit.
     package private(set) var hadErasures: Bool = false

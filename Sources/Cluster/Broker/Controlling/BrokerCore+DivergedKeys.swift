@@ -6,7 +6,7 @@ import KafkaProtocol
 package import Syscalls
 
 extension BrokerCore {
-    /// Asks the controller, once, to record what a census has found; only the images tell whether it has.
+    /// Asks the controller, once, to record what a key audit has found; only the images tell whether it has.
     ///
     /// The request is an IncrementalAlterConfigs for the topic's hidden override, and needs CLUSTER_ACTION.
     package func report(_ keys: DivergedKeys, of topic: String) {
@@ -28,8 +28,8 @@ extension BrokerCore {
 }
 
 extension IncrementalAlterConfigsRequest {
-    /// What it reports, if it is a broker's report of a census.
-    package var census: (topic: String, keys: DivergedKeys)? {
+    /// What it reports, if it is a broker's report of a key audit.
+    package var keyAudit: (topic: String, keys: DivergedKeys)? {
         guard !validateOnly, resources.count == 1, resources[0].configs.count == 1,
             resources[0].resourceType == ConfigResource.topic("").kind.rawValue,
             resources[0].configs[0].name == TopicState.divergedKeysName
@@ -39,7 +39,7 @@ extension IncrementalAlterConfigsRequest {
 }
 
 extension Controller {
-    /// Keeps the result of a census with its topic, so that every broker warns readers and every replica holds tombstones.
+    /// Keeps the result of a key audit with its topic, so that every broker warns readers and every replica holds tombstones.
     package func record(_ keys: DivergedKeys, of topic: String, now: Timestamp) throws(ClusterError)
         -> Decision<ConfigResults>
     {

@@ -48,15 +48,15 @@ package final class BacklogMeter: Sendable {
 
     /// Keeps what was asked in this period or the one before; a period outlasts the interval of a scraper.
     private struct Cache {
-        var recent: [Question: RecordCensus] = [:]
-        var older: [Question: RecordCensus] = [:]
+        var recent: [Question: RangeCounts] = [:]
+        var older: [Question: RangeCounts] = [:]
         var periodEnd: Instant?
 
-        mutating func keep(_ census: RecordCensus, for question: Question, now: Instant) {
+        mutating func keep(_ counts: RangeCounts, for question: Question, now: Instant) {
             if periodEnd ?? now <= now || recent.count >= 20_000 {
                 self = Cache(older: recent, periodEnd: now.advanced(byMilliseconds: 120_000))
             }
-            recent[question] = census
+            recent[question] = counts
         }
     }
 
@@ -77,16 +77,16 @@ package final class BacklogMeter: Sendable {
             epoch: end.leaderEpoch, cleanedTo: replica.cleanedTo)
         let known = cache.withLock { $0.recent[question] ?? $0.older[question] }
         let range = Offset(rawValue: offsets.lowerBound)..<end.offset
-        guard let census = known ?? replica.census(of: range, stopsAtRecord: !isNear)
+        guard let counts = known ?? replica.counts(of: range, stopsAtRecord: !isNear)
         else { return backlog }
         let now = core.clock()
         // A far end is no part of the question, so an answer that has reached it does not last.
-        if isNear || !census.isComplete {
-            cache.withLock { $0.keep(census, for: question, now: now) }
+        if isNear || !counts.isComplete {
+            cache.withLock { $0.keep(counts, for: question, now: now) }
         }
-        backlog.unread -= census.vacant
-        backlog.isExact = census.isComplete
-        backlog.firstTimeMs = census.firstTimeMs ?? -1
+        backlog.unread -= counts.vacant
+        backlog.isExact = counts.isComplete
+        backlog.firstTimeMs = counts.firstTimeMs ?? -1
         return backlog
     }
 

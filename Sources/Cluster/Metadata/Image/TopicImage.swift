@@ -45,7 +45,7 @@ package struct TopicImage: Sendable, Equatable {
     /// Whether a rescaling has switched.
     package var isRescaled: Bool { scaling?.steps.isEmpty == false }
 
-    /// Says which records of a partition are no leftovers of a rescaling; nil if there can be none.
+    /// Says which records of a partition are no moved keys of a rescaling; nil if there can be none.
     package func keyFilter(of partition: Int32) -> PartitionKeyFilter? {
         scaling?.keyFilter(of: partition)
     }

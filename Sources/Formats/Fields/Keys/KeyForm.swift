@@ -3,7 +3,7 @@ package import Encoding
 import KafkaProtocol
 package import SchemaCore
 
-/// How a producer spells keys: the frame that names their schema, and the layout of their JSON.
+/// How a producer encodes keys: the frame that names their schema, and the layout of their JSON.
 ///
 /// Keys of one identity and one form have the same bytes, so any hash sends them to the same partition.
 package struct KeyForm: Equatable, Sendable {

@@ -43,10 +43,10 @@ package struct KeyTraits: OptionSet, Sendable {
     }
 }
 
-/// How the keys of a topic are spelled, and which hashes explain their partitions.
+/// How the keys of a topic are encoded, and which hashes explain their partitions.
 ///
-/// While all keys have one form and fit one hash, no key can have two spellings or be in two partitions. Noting that
-/// costs little, so those who read keys anyway do it, and a census is needed only if it ceases to hold.
+/// While all keys have one form and fit one hash, no key can have two encodings or be in two partitions. Noting that
+/// costs little, so those who read keys anyway do it, and a key audit is needed only if it ceases to hold.
 package struct KeyForms: Sendable {
     /// The keys of one form.
     package struct Use: Sendable {

@@ -85,7 +85,7 @@ package final class KeyIdentity {
     }
 
     /// Whether equal keys of this schema have equal bytes, which only Avro without lists and maps ensures.
-    package var hasOneSpelling: Bool {
+    package var hasOneEncoding: Bool {
         func isFlat(_ shape: Shape) -> Bool {
             shape.items.isEmpty && shape.fields.values.allSatisfy(isFlat)
         }

@@ -3,7 +3,7 @@ package import KafkaProtocol
 import SchemaCore
 import SchemaFormats
 
-/// Decides which keys of a topic are the same, for look-ups, tables and readers of rows.
+/// Decides which keys of a topic are the same, for lookups, tables and readers of rows.
 ///
 /// It finds the ``KeyIdentity`` of any key; that of a key with a frame begins with the name of its type.
 package final class TopicKeys {
@@ -17,7 +17,7 @@ package final class TopicKeys {
     }
     /// That of the last key's schema.
     package private(set) var converter: KeyConverter?
-    /// How the last key was spelled.
+    /// How the last key was encoded.
     package private(set) var form: KeyForm = .bytes
     /// Whether the last key begins with a frame under which no other bytes have its identity or its meaning.
     package private(set) var isExact: Bool = false

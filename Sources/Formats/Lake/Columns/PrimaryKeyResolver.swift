@@ -15,7 +15,7 @@ package struct PrimaryKeyResolver {
     package private(set) var mark: String = ""
     private let schemas: ListedSchemas = ListedSchemas()
     private let keys: TopicKeys
-    private var comparesSpellings: Bool = false
+    private var comparesEncodings: Bool = false
     private var hasChangedInlineSchema: Bool = false
     private let headerName: [UInt8] = Array(RecordPart.key.header.utf8)
 
@@ -39,28 +39,28 @@ package struct PrimaryKeyResolver {
 
     /// Compiles the table's key schemas, and throws what the supplier throws.
     ///
-    /// Without `comparesSpellings` it decodes only the keys whose name has several schemas, as version 0.3.0 does. Brokers
+    /// Without `comparesEncodings` it decodes only the keys whose name has several schemas, as version 0.3.0 does. Brokers
     /// exchange hashes of keys, so they must agree on that.
-    package init(of table: TableColumns, _ supplier: any TableSupplier, comparesSpellings: Bool)
+    package init(of table: TableColumns, _ supplier: any TableSupplier, comparesEncodings: Bool)
         throws
     {
         self.init()
-        self.comparesSpellings = comparesSpellings
+        self.comparesEncodings = comparesEncodings
         let changed: [KeySchema] = table.changedKeySchemas
         let listed: [KeySchema] = table.keySchemas ?? []
         keys.firstName = listed.first { $0.use.identifier == nil && !$0.name.isEmpty }?.name ?? ""
-        var known: [JSON] = comparesSpellings ? [JSON(keys.firstName)] : []
-        for key in comparesSpellings ? listed : changed {
+        var known: [JSON] = comparesEncodings ? [JSON(keys.firstName)] : []
+        for key in comparesEncodings ? listed : changed {
             guard let identifier = key.use.identifier else {
                 hasChangedInlineSchema = true
-                if !comparesSpellings { known.append(key.json) }
+                if !comparesEncodings { known.append(key.json) }
                 continue
             }
             guard let schema = try supplier.schema(for: key.use) else { continue }
             let lineage: Lineage? = try table.lineage(for: key.use, from: supplier)
             guard
                 let identity = try? KeyIdentity(schema, message: key.use.message, lineage: lineage),
-                changed.contains(key) || !identity.hasOneSpelling
+                changed.contains(key) || !identity.hasOneEncoding
             else { continue }
             schemas.all.append((identifier, schema, lineage))
             known.append(key.json)
@@ -89,7 +89,7 @@ package struct PrimaryKeyResolver {
         guard !mark.isEmpty, let identity = try? keys.identity(of: bytes, header: header) else {
             return bytes
         }
-        guard !comparesSpellings else { return keys.rowKey(of: key, identity) }
+        guard !comparesEncodings else { return keys.rowKey(of: key, identity) }
         if !keys.form.frame.isEmpty, let end = identity.firstIndex(of: 0) {
             return [0xff] + Array(identity[..<end]) + [0xff] + identity[(end + 1)...]
         }

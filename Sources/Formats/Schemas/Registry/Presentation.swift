@@ -62,7 +62,7 @@ struct Presentation {
             before: warning.map { [("warning", .string($0))] } ?? [])
     }
 
-    /// The answer to a look-up by id or GUID, which names the version only if the request names a subject.
+    /// The answer to a lookup by id or GUID, which names the version only if the request names a subject.
     var schema: [UInt8] {
         let highest = call.has("fetchMaxId") ? state.highestID(in: version.subject.context) : nil
         return version.schema.body(

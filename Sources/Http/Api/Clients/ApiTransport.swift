@@ -24,10 +24,10 @@ package struct ApiTransport: Sendable {
         self.charge = charge
     }
 
-    /// Lets a broker run the census of keyed topics, also without an admin listener.
+    /// Lets a broker run the key audit of keyed topics, also without an admin listener.
     ///
-    /// With ACLs, a census reads as the first of `super.users`, or else as the last reader of the topic's rows.
-    package func serveCensus(of broker: BrokerCore, version: String) {
+    /// With ACLs, a key audit reads as the first of `super.users`, or else as the last reader of the topic's rows.
+    package func serveKeyAudits(of broker: BrokerCore, version: String) {
         broker.service(KeyedTopics.self)?.watch.connect { broker, reader in
             let users: Set<ExactName>? = broker.configuration.authorization?.superUsers
             let own: Principal? =

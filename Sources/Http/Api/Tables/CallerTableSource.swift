@@ -185,19 +185,19 @@ private final class CallerTableSource: TableSource {
     }
 
     /// The caller, whose rights an examination of all keys may need.
-    private var reader: KeyWatch.Reader { (call.request.principal, call.request.address) }
+    private var reader: DivergenceMonitor.Reader { (call.request.principal, call.request.address) }
 
-    func note(_ notes: KeyNotes) { keyed.watch.take(notes, of: topic.id) }
+    func note(_ notes: KeyStatistics) { keyed.watch.take(notes, of: topic.id) }
 
     func warningOfKeys(recounts: Bool) -> String? {
         keyed.watch.warning(of: topic, on: call.broker, for: reader, recounts: recounts)
     }
 
-    func keyForms(needsCensus: Bool, sample: () throws -> Void) throws -> (
+    func keyForms(needsAudit: Bool, sample: () throws -> Void) throws -> (
         forms: KeyForms, isComplete: Bool
     ) {
         try keyed.watch.forms(
-            of: topic, on: call.broker, for: reader, isNeeded: needsCensus, sample: sample)
+            of: topic, on: call.broker, for: reader, isNeeded: needsAudit, sample: sample)
     }
 }
 

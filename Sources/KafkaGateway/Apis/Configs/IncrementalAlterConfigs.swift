@@ -43,7 +43,7 @@ package enum IncrementalAlterConfigs: Api {
                 return try context.broker.controller.recordLogout(
                     logout, now: context.loop.wallTime)
             }
-            if let (topic, keys) = request.census {
+            if let (topic, keys) = request.keyAudit {
                 return try context.broker.controller.record(
                     keys, of: topic, now: context.loop.wallTime)
             }

@@ -124,7 +124,7 @@ package enum ListOffsets: Api {
             }
         }
 
-        /// Repeats those look-ups; the loop is woken when another attempt may succeed.
+        /// Repeats those lookups; the loop is woken when another attempt may succeed.
         private mutating func retryLookups(
             _ response: inout ListOffsetsResponse, in loop: LoopContext
         ) {

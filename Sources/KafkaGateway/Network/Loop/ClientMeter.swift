@@ -25,7 +25,7 @@ package struct ClientFigures: Sendable {
 
 /// The figures of a client on one loop.
 ///
-/// Each connection keeps a reference to this object, which saves a dictionary look-up per request.
+/// Each connection keeps a reference to this object, which saves a dictionary lookup per request.
 final class ClientUse {
     /// The client id as encoded in a request.
     fileprivate let id: [UInt8]

@@ -24,7 +24,7 @@ extension ConsumeRun {
                 short.append((partition, end))
             }
             start = max(start, bounds.range.lowerBound)
-            // The look-up gives the end if it finds nothing, and by then the end may be past a new record.
+            // The lookup gives the end if it finds nothing, and by then the end may be past a new record.
             if let time = bounds.startTime, start < last {
                 let first = try client.offset(
                     .atOrAfter(time), topic: partition.topic, partition: partition.index,

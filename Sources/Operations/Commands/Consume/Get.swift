@@ -176,12 +176,12 @@ struct Get: ParsableCommand {
                 )
             }
         } else {
-            let speller = KeySpeller(notation, schemaID: keySchemaId) {
+            let serializer = KeySerializer(notation, schemaID: keySchemaId) {
                 formats.schemas(of: .key, SchemaCatalog(try decoding.registry.client(options)))
             }
-            speller.suspectsSchemas = decoding.parts.contains(.key)
+            serializer.suspectsSchemas = decoding.parts.contains(.key)
             var names: ArraySlice<String> = keys[...]
-            try reader.find(keys, by: speller) { found in
+            try reader.find(keys, by: serializer) { found in
                 let name = names.removeFirst()
                 if found.current == nil { missing.append(name) }
                 try show(found)

@@ -12,7 +12,7 @@ import Syscalls
 /// Refuses a rescaling that would hide rows, or make a group skip records, for a reason that the controller cannot see.
 struct RescalingCheck {
     private let leaders: TopicLeaders
-    private let keys: CommandCensus
+    private let keys: CommandKeyAudit
 
     private var topic: String { leaders.name }
 
@@ -21,29 +21,29 @@ struct RescalingCheck {
         _ options: ClientOptions
     ) throws {
         leaders = try TopicLeaders(of: topic, by: client)
-        keys = try CommandCensus(of: topic, by: client, registry, options)
+        keys = try CommandKeyAudit(of: topic, by: client, registry, options)
     }
 
-    /// Returns the census of the topic; with `isForced` its groups do not count.
-    func run(isForced: Bool) throws -> KeyCensus {
+    /// Returns the key audit of the topic; with `isForced` its groups do not count.
+    func run(isForced: Bool) throws -> KeyAudit {
         if !isForced { try checkGroups() }
         try checkOpenTransactions()
-        let census: KeyCensus = try keys.begin()
-        guard !census.readsTable else {
+        let keyAudit: KeyAudit = try keys.begin()
+        guard !keyAudit.readsTable else {
             throw Failure(
                 "the log of topic \(topic) has lost its beginning, so some rows may be only in its lake table",
                 advice: "Copy its rows to a new topic instead.")
         }
-        try census.run()
+        try keyAudit.run()
         // A key that is not where its hash says would be a row in no partition afterwards.
-        guard census.diverged.isEmpty, census.misplacedCount == 0 else {
+        guard keyAudit.diverged.isEmpty, keyAudit.misplacedCount == 0 else {
             throw Failure(
-                census.diverged.isEmpty
-                    ? "topic \(topic) has \(Count.of(census.misplacedCount, "key")) in another partition than \(keys.configuration.definition.partitioning) gives"
-                    : census.diverged.problem(of: topic),
+                keyAudit.diverged.isEmpty
+                    ? "topic \(topic) has \(Count.of(keyAudit.misplacedCount, "key")) in another partition than \(keys.configuration.definition.partitioning) gives"
+                    : keyAudit.diverged.problem(of: topic),
                 advice: "Run `\(commandLine("topic repair-keys", topic))` first.")
         }
-        return census
+        return keyAudit
     }
 
     /// A child inherits only a committed offset.
@@ -58,7 +58,7 @@ struct RescalingCheck {
         )
     }
 
-    /// The census does not see the records from the first open transaction on, which may be older than the partitioner.
+    /// The key audit does not see the records from the first open transaction on, which may be older than the partitioner.
     private func checkOpenTransactions() throws {
         let all: [Int32] = Array(leaders.partitions)
         let stable = leaders.ranges(of: all, .readCommitted)

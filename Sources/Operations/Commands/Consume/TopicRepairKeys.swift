@@ -38,18 +38,18 @@ struct TopicRepairKeys: ParsableCommand {
     func run() throws {
         if !dryRun { try options.announceCluster() }
         let client: KafkaClient = try options.client()
-        let keys: CommandCensus = try CommandCensus(of: topic, by: client, registry, options)
+        let keys: CommandKeyAudit = try CommandKeyAudit(of: topic, by: client, registry, options)
         try check(keys)
         if !dryRun { try RepairWriter.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
         var first: (keys: DivergedKeys, count: Int)?
         for _ in 0..<Self.maxRounds {
-            let census: KeyCensus = try keys.begin()
+            let keyAudit: KeyAudit = try keys.begin()
             let repair: KeyRepair = try KeyRepair(
-                after: census, keys.configuration, keys.schemas, keys.newSpool())
+                after: keyAudit, keys.configuration, keys.schemas, keys.newSpool())
             try repair.run(isDry: dryRun)
-            let found = first ?? (census.diverged, repair.keyCount)
+            let found = first ?? (keyAudit.diverged, repair.keyCount)
             first = found
-            guard dryRun || census.diverged.isEmpty || repair.keyCount == 0 else { continue }
+            guard dryRun || keyAudit.diverged.isEmpty || repair.keyCount == 0 else { continue }
             if repair.lacksPartitioner {
                 Notice.print(
                     "no hash explains the partitions of all keys, so each key stays in that of its newest record; "
@@ -57,13 +57,13 @@ struct TopicRepairKeys: ParsableCommand {
                 )
             }
             try report(found.keys, repaired: found.count)
-            return try checkNothingIsLeft(by: repair, after: census)
+            return try checkNothingIsLeft(by: repair, after: keyAudit)
         }
         throw Failure(
             "topic \(topic) still has keys in several places", advice: "Repeat the command.")
     }
 
-    private func checkNothingIsLeft(by repair: KeyRepair, after census: KeyCensus) throws {
+    private func checkNothingIsLeft(by repair: KeyRepair, after keyAudit: KeyAudit) throws {
         guard repair.skippedCount == 0 else {
             throw Failure(
                 "\(Count.of(repair.skippedCount, "key")) cannot be repaired, because Debezium has left a large value out of the newest record",
@@ -71,16 +71,16 @@ struct TopicRepairKeys: ParsableCommand {
                     "Have Debezium send these rows whole, as an incremental snapshot does, and repeat the command."
             )
         }
-        guard dryRun || census.diverged.isEmpty else {
+        guard dryRun || keyAudit.diverged.isEmpty else {
             throw Failure(
-                census.diverged.problem(of: topic),
+                keyAudit.diverged.problem(of: topic),
                 advice:
                     "Only its lake table has their rows. Write these keys again, and repeat the command."
             )
         }
     }
 
-    private func check(_ keys: CommandCensus) throws {
+    private func check(_ keys: CommandKeyAudit) throws {
         guard keys.configuration.isKeyed else {
             throw Failure(
                 "topic \(topic) is not compacted and has no upsert table, so none of its records replaces another"
@@ -105,7 +105,7 @@ struct TopicRepairKeys: ParsableCommand {
             return try Output.print(
                 JSON.object([
                     ("topic", .string(topic)), ("splitKeys", JSON(keys.splitCount)),
-                    ("respelledKeys", JSON(keys.respelledCount)), ("repairedKeys", JSON(count)),
+                    ("respelledKeys", JSON(keys.reencodedCount)), ("repairedKeys", JSON(count)),
                 ]))
         }
         let found: [String] = keys.isEmpty ? [] : [keys.problem(of: topic)]

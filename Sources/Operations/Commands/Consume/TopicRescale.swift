@@ -71,10 +71,10 @@ struct TopicRescale: ParsableCommand {
         if state.targetCount != count || dryRun {
             _ = try client.control(
                 .rescale, topic: topic, partitionCount: count, onlyValidating: true)
-            let census: KeyCensus = try RescalingCheck(of: topic, by: client, registry, options)
+            let keyAudit: KeyAudit = try RescalingCheck(of: topic, by: client, registry, options)
                 .run(isForced: force)
             guard !dryRun else {
-                return try reportPlan(from: state.partitionCount, to: count, census)
+                return try reportPlan(from: state.partitionCount, to: count, keyAudit)
             }
             state = try client.control(.rescale, topic: topic, partitionCount: count)
         }
@@ -114,10 +114,10 @@ struct TopicRescale: ParsableCommand {
         return ids.isEmpty ? "" : ": " + ids.sorted().prefix(10).joined(separator: ", ")
     }
 
-    private func reportPlan(from present: Int32, to count: Int32, _ census: KeyCensus) throws {
+    private func reportPlan(from present: Int32, to count: Int32, _ keyAudit: KeyAudit) throws {
         let share: Double = 1 - Double(present) / Double(count)
-        let records: Int = Int(Double(census.totals.records) * share)
-        let bytes: Int64 = Int64(Double(census.totals.bytes) * share)
+        let records: Int = Int(Double(keyAudit.totals.records) * share)
+        let bytes: Int64 = Int64(Double(keyAudit.totals.bytes) * share)
         guard !options.json else {
             return try Output.print(
                 JSON.object([

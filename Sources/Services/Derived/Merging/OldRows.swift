@@ -31,7 +31,7 @@ extension Record {
 
 /// The rows that the index of a merged table has for the keys of a round's changes.
 ///
-/// A look-up waits until the index has all that is committed, and each ``DerivedLog`` knows the rest. When the rows are
+/// A lookup waits until the index has all that is committed, and each ``DerivedLog`` knows the rest. When the rows are
 /// large, only those of the first keys are fetched, and the other changes wait for the next round.
 struct OldRows {
     private(set) var rows: [[UInt8]: MergedRow] = [:]

@@ -87,7 +87,7 @@ struct ChangeSearch {
 
     /// The records of the first links, as many as one page of the log has.
     ///
-    /// Nil stands for a leftover of a rescaling, which compaction may have removed.
+    /// Nil stands for a moved key of a rescaling, which compaction may have removed.
     private func records(of links: ArraySlice<ChangeLog.Links>) throws(Lookup.Stop) -> [Hit?] {
         guard let first = links.first else { return [] }
         var rest: ArraySlice<ChangeLog.Links> = links
@@ -131,7 +131,7 @@ struct ChangeSearch {
             throw Lookup.Stop(error, in: source)
         }
         pass(to: next)
-        // Compaction that has not passed the snapshot can have removed only leftovers of what a reader needs.
+        // Compaction that has not passed the snapshot can have removed only moved keys of what a reader needs.
         guard rest.first?.offset ?? next >= next,
             !hasMissed || source.replica.compactedEndOfSources(now: now) <= snapshot
         else { throw overtaken }

@@ -33,22 +33,22 @@ struct Lookup {
         let replica: Replica
         let log: StableRecords
         let mark: PartitionCheckpoint
-        /// The entries whose keys it does not have are leftovers of a rescaling.
+        /// The entries whose keys it does not have are moved keys of a rescaling.
         let keyFilter: PartitionKeyFilter?
     }
 
     let request: LookUpKeysRequest
-    /// Whether ``MarkerWait`` has waited for this look-up; a reader of changes goes by offsets, and needs no wait.
+    /// Whether ``MarkerWait`` has waited for this lookup; a reader of changes goes by offsets, and needs no wait.
     var hasMarkers: Bool
     /// Whether the last try has failed for want of ``revision``.
     private(set) var needsRegistry: Bool = false
-    /// The registry's revision after the look-up began, or why it is not known.
+    /// The registry's revision after the lookup began, or why it is not known.
     var revision: Result<Int, RegistryResponse>?
     /// The last stable offsets at the first try, in the order of the request.
     private var goals: [Offset] = []
     private var response: LookUpKeysResponse = LookUpKeysResponse()
 
-    /// A look-up fails at once if the index lacks more offsets, because waiting for its build would take too long.
+    /// A lookup fails at once if the index lacks more offsets, because waiting for its build would take too long.
     static let maxLag: Int64 = 200_000
 
     init(_ request: LookUpKeysRequest) {
@@ -134,7 +134,7 @@ struct Lookup {
         response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
-            terms: terms, schemas: checkpoint.schemas, spelling: layout.spelling, mayBlock: mayBlock)
+            terms: terms, schemas: checkpoint.schemas, encoding: layout.encoding, mayBlock: mayBlock)
         if request.countsUndecodable, let searchedPart {
             guard mayBlock else { throw .later }
             response.undecodableCount = Int32(try search.countUndecodable(in: searchedPart))
@@ -184,7 +184,7 @@ struct Lookup {
         request.field.hasPrefix("value.") ? .value : request.field.hasPrefix("key.") ? .key : nil
     }
 
-    /// Whether it asks for more than a review of keys leaves intact.
+    /// Whether it asks for more than a reindexing of keys leaves intact.
     private var needsIdentities: Bool {
         request.asksForChanges
             || request.keys.contains {
@@ -192,7 +192,7 @@ struct Lookup {
             }
     }
 
-    /// Throws unless the indexer has seen each change of the registry that came before the look-up, and could matter.
+    /// Throws unless the indexer has seen each change of the registry that came before the lookup, and could matter.
     ///
     /// A new version changes no key's identity, so keys depend only on schemas that were missing.
     private mutating func check(_ schemas: UsedSchemas) throws(Stop) {
@@ -244,8 +244,8 @@ struct Lookup {
             if next < min(goals[place], log.end), replica.evictsEarly {
                 response.isRebuiltAfterMoves = true
             }
-            if let rest = mark?.unreviewed, !rest.isEmpty,
-                searchedPart != nil || checkpoint.reviewsKeys && needsIdentities
+            if let rest = mark?.toReindex, !rest.isEmpty,
+                searchedPart != nil || checkpoint.reindexesKeys && needsIdentities
             {
                 next = rest.lowerBound
                 mark = nil

@@ -9,7 +9,7 @@ import LogEngine
 import ServiceToolkit
 import Syscalls
 
-/// Lets look-ups wait for the markers of the transactions that were committed before they began.
+/// Lets lookups wait for the markers of the transactions that were committed before they began.
 ///
 /// A coordinator answers a commit before it writes the markers, so a log cannot tell a committed transaction from an open
 /// one. Nor does it know the coordinator of a producer. So all coordinators are asked which transactions are decided. One
@@ -18,10 +18,10 @@ final class MarkerWait: Sendable {
     private typealias Resume = @Sendable (Set<ProducerID>?) -> Void
 
     private let runner: ServiceRunner
-    /// The look-ups that share the next question; nil while no question is under way.
+    /// The lookups that share the next question; nil while no question is under way.
     private let waiting: Lock<[Resume]?> = Lock(nil)
 
-    /// This leaves a look-up time to ask a coordinator's successor.
+    /// This leaves a lookup time to ask a coordinator's successor.
     private static let timeoutMs: Int64 = 2000
 
     init(_ runner: ServiceRunner) { self.runner = runner }
@@ -75,7 +75,7 @@ final class MarkerWait: Sendable {
         }
     }
 
-    /// Asks all coordinators at once for the look-ups that wait, and then for those that have come meanwhile.
+    /// Asks all coordinators at once for the lookups that wait, and then for those that have come meanwhile.
     private func askCoordinators() {
         let askers = waiting.withLock { waiting in
             defer { waiting = waiting?.isEmpty == false ? [] : nil }

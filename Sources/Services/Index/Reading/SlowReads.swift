@@ -1,10 +1,10 @@
 import Syscalls
 
-/// Keeps look-ups off the event loops for a while after one has waited for the disk there.
+/// Keeps lookups off the event loops for a while after one has waited for the disk there.
 struct SlowReads {
     private var restEnd: Instant?
 
-    /// After a look-up of at least `slowMs`, event loops do none for `restFactor` times as long.
+    /// After a lookup of at least `slowMs`, event loops do none for `restFactor` times as long.
     private static let restFactor: Int64 = 20
     private static let slowMs: Int64 = 5
 

@@ -22,13 +22,13 @@ struct StoreSearch {
     /// For each value that is sought, the terms of which a record must have one; nil if the request names no field.
     let terms: [[[UInt8]]]?
     let schemas: UsedSchemas
-    let spelling: KeyLayout.Spelling
+    let encoding: KeyLayout.KeyEncoding
     let mayBlock: Bool
 
     /// A response ends after the key that brings it to this size.
     static let usualBytes: Int = 1 << 20
-    /// A key with more spellings is not looked up on an event loop.
-    private static let fewSpellings: Int = 16
+    /// A key with more encodings is not looked up on an event loop.
+    private static let fewEncodings: Int = 16
 
     /// Lists the keys that may have a current record; the asker looks them up at all leaders.
     func list(into response: inout LookUpKeysResponse) throws(Stop) {
@@ -139,11 +139,11 @@ struct StoreSearch {
         }
     }
 
-    /// The newest entry of each partition among all spellings of a key, the winner first.
+    /// The newest entry of each partition among all encodings of a key, the winner first.
     private func newest(of asked: WantedKey) throws(Stop) -> (all: [Candidate], isAmbiguous: Bool) {
         var found: [Candidate] = try candidates(at: asked.key)
         if found.count > 1 { found.sort(by: Self.isNewer) }
-        guard mayHaveOtherSpellings(asked) else { return (found, false) }
+        guard mayHaveOtherEncodings(asked) else { return (found, false) }
         var others = asked.spellings.map { $0.key }
         let identity =
             asked.identity.isEmpty && schemas.hasWrappedKeys
@@ -154,9 +154,9 @@ struct StoreSearch {
             if schemas.hasKeys, schemas.missingCount(of: .key) == 0 { others = [] }
             others += try list(
                 below: keys.postings(of: term), [], from: [],
-                limit: mayBlock ? .max : Self.fewSpellings)
+                limit: mayBlock ? .max : Self.fewEncodings)
         }
-        guard mayBlock || others.count < Self.fewSpellings else { throw .later }
+        guard mayBlock || others.count < Self.fewEncodings else { throw .later }
         others.removeAll { $0 == asked.key }
         guard !others.isEmpty else { return (found, false) }
         let name: String? = ConnectSchema.structName(of: asked.key)
@@ -175,9 +175,9 @@ struct StoreSearch {
         return Self.newest(among: named)
     }
 
-    private func mayHaveOtherSpellings(_ asked: WantedKey) -> Bool {
+    private func mayHaveOtherEncodings(_ asked: WantedKey) -> Bool {
         let key: [UInt8] = asked.key
-        switch spelling {
+        switch encoding {
         case .none, .plain: return !asked.spellings.isEmpty
         case .framed(let frame):
             let payload: RawSpan = unsafe key.span.bytes.extracting(droppingFirst: frame.count)
@@ -231,12 +231,12 @@ struct StoreSearch {
         }
         guard found.contains(where: { sources[$0.place].keyFilter != nil }) else { return found }
         var rows: [Candidate] = []
-        for candidate in found where try !isLeftover(candidate) { rows.append(candidate) }
+        for candidate in found where try !isMovedKey(candidate) { rows.append(candidate) }
         return rows
     }
 
     /// Whether its key has left the partition in a rescaling.
-    private func isLeftover(_ candidate: Candidate) throws(Stop) -> Bool {
+    private func isMovedKey(_ candidate: Candidate) throws(Stop) -> Bool {
         let source: Lookup.Source = sources[candidate.place]
         guard let keyFilter = source.keyFilter else { return false }
         guard candidate.key.count > WantedKey.maxWholeBytes else {

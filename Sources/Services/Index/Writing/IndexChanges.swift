@@ -10,7 +10,7 @@ struct IndexChanges {
     private(set) var recordCount: Int64 = 0
     /// The error of a read from the store, after which the batch must not be written.
     private(set) var failure: KeyValueStoreError?
-    /// Whether a review has given a key another identity.
+    /// Whether reindexing has given a key another identity.
     private(set) var hasNewIdentities: Bool = false
     private var linker: RowLinker
     private let keys: IndexKeys
@@ -22,7 +22,7 @@ struct IndexChanges {
     private var place: [UInt8]
     private var slot: [UInt8] = []
 
-    /// Look-ups of new records wait for a batch, so it is small.
+    /// Lookups of new records wait for a batch, so it is small.
     static let usualBytes: Int = 256 << 10
 
     init(_ keys: IndexKeys, _ store: any KeyValueStore) {
@@ -125,7 +125,7 @@ struct IndexChanges {
         _ entry: IndexEntry, after old: IndexEntry?, _ identity: [UInt8]?, in history: ChangeLog
     ) {
         let key: [UInt8] = Array(place.dropFirst(keys.prefix.count + 1))
-        var others: [RowLinker.Spelling] = []
+        var others: [RowLinker.EncodedKey] = []
         do throws(KeyValueStoreError) {
             if let identity {
                 let digest: [UInt8] = WantedKey.digest(ofIdentity: identity)

@@ -9,7 +9,7 @@ import Telemetry
 
 /// Keeps the indexes in line with the topics' settings and logs, and rebuilds the store when it is damaged.
 ///
-/// It works in short rounds, so that a look-up never waits long for its topic. A pass visits every topic once, and may
+/// It works in short rounds, so that a lookup never waits long for its topic. A pass visits every topic once, and may
 /// take many rounds.
 final class Indexer {
     private let context: IndexContext
@@ -29,7 +29,7 @@ final class Indexer {
     private static let syncMs: Int64 = 60_000
     /// The pause after a failure of the store; a second failure within two pauses raises the alert even for damage.
     private static let retryMs: Int64 = 5000
-    /// A round leaves the rest of a pass to the next one after so much time, because look-ups may wait.
+    /// A round leaves the rest of a pass to the next one after so much time, because lookups may wait.
     private static let timeSliceMs: Int64 = 10
 
     init(_ context: IndexContext) { self.context = context }
@@ -37,7 +37,7 @@ final class Indexer {
     /// Has the next rounds visit every topic.
     func requestPass() { wantsPass = true }
 
-    /// Does a little for the topics that look-ups wait for, and for some others; returns whether there is more to do at once.
+    /// Does a little for the topics that lookups wait for, and for some others; returns whether there is more to do at once.
     func round(
         for awaited: Set<String>, on broker: BrokerCore, wake: @escaping @Sendable () -> Void
     ) -> Bool {

@@ -4,12 +4,12 @@ import KafkaProtocol
 import KeyValueStores
 import ServiceMessages
 
-/// Finds the row that each record of one batch replaces, among all spellings of its key.
+/// Finds the row that each record of one batch replaces, among all encodings of its key.
 ///
-/// The store does not have the batch yet, so this remembers the spellings and the rows that the batch has changed.
+/// The store does not have the batch yet, so this remembers the encodings and the rows that the batch has changed.
 struct RowLinker {
     /// A key of the store with its entry in the new record's partition and run.
-    typealias Spelling = (key: [UInt8], entry: IndexEntry)
+    typealias EncodedKey = (key: [UInt8], entry: IndexEntry)
 
     private struct RecordID: Hashable {
         let partition: Int32
@@ -52,14 +52,14 @@ struct RowLinker {
 
     /// Links a record with its predecessor; `old` is the last entry of its own bytes.
     mutating func link(
-        _ new: Spelling, after old: IndexEntry?, or others: [Spelling], in history: ChangeLog,
+        _ new: EncodedKey, after old: IndexEntry?, or others: [EncodedKey], in history: ChangeLog,
         _ batch: inout KeyBatch
     ) throws(KeyValueStoreError) {
-        let own: [Spelling] = old.map { [(new.key, $0)] } ?? []
-        var replaced: Spelling? = own.first { !$0.entry.isTombstone }
+        let own: [EncodedKey] = old.map { [(new.key, $0)] } ?? []
+        var replaced: EncodedKey? = own.first { !$0.entry.isTombstone }
         if !others.isEmpty {
             let name: String? = ConnectSchema.structName(of: new.key)
-            let equal: [Spelling] = others.filter {
+            let equal: [EncodedKey] = others.filter {
                 StructNames.match(name, ConnectSchema.structName(of: $0.key))
             }
             replaced = try row(named: name, among: own + equal, history)
@@ -85,16 +85,16 @@ struct RowLinker {
     }
 
     /// A key without a name can match several rows, so one with the same name comes first, and then the newest.
-    private func row(named name: String?, among spellings: [Spelling], _ history: ChangeLog)
-        throws(KeyValueStoreError) -> Spelling?
+    private func row(named name: String?, among spellings: [EncodedKey], _ history: ChangeLog)
+        throws(KeyValueStoreError) -> EncodedKey?
     {
-        var found: Spelling?
-        for spelling in spellings.sorted(by: { $0.entry.offset > $1.entry.offset }) {
-            let known: Bool? = rows[RecordID(of: spelling.entry)]
+        var found: EncodedKey?
+        for encoding in spellings.sorted(by: { $0.entry.offset > $1.entry.offset }) {
+            let known: Bool? = rows[RecordID(of: encoding.entry)]
             guard known != false else { continue }
-            if known == nil, try !history.isRow(spelling.entry.offset, store) { continue }
-            if ConnectSchema.structName(of: spelling.key) == name { return spelling }
-            found = found ?? spelling
+            if known == nil, try !history.isRow(encoding.entry.offset, store) { continue }
+            if ConnectSchema.structName(of: encoding.key) == name { return encoding }
+            found = found ?? encoding
         }
         return found
     }

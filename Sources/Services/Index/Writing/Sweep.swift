@@ -3,7 +3,7 @@ import Syscalls
 
 /// Removes the entries of a topic that no longer count, and then its outdated links, a few in each round.
 ///
-/// Look-ups skip such entries anyway, so the sweep only frees disk space.
+/// Lookups skip such entries anyway, so the sweep only frees disk space.
 struct Sweep {
     /// Where the sweep under way goes on, and the topic's garbage generation at its beginning.
     private var position: (next: [UInt8], garbageGeneration: Int64)?
@@ -12,7 +12,7 @@ struct Sweep {
 
     /// The pause between sweeps grows by a millisecond for each key, so a large index is swept less often.
     private static let pauseMs: Int64 = 5000
-    /// This keeps a round short, because look-ups may wait for the next one.
+    /// This keeps a round short, because lookups may wait for the next one.
     private static let keysInRound: Int64 = 2000
 
     var isUnderWay: Bool { position != nil }

@@ -17,10 +17,10 @@ final class TermFinder {
     /// The indexed fields of keys follow them, and then those of values.
     private let inKeys: PartFields
     private let inValues: PartFields
-    /// The identity of the last record's key, unless no other spelling can have it.
+    /// The identity of the last record's key, unless no other encoding can have it.
     private(set) var looseIdentity: [UInt8]?
-    /// How that key was spelled.
-    private(set) var spelling: KeyLayout.Spelling = .none
+    /// How that key was encoded.
+    private(set) var encoding: KeyLayout.KeyEncoding = .none
 
     private struct PartFields {
         let part: RecordPart
@@ -50,7 +50,7 @@ final class TermFinder {
         inValues = PartFields(of: .value, from: inKeys.numbers.upperBound, schemas)
     }
 
-    /// How the last record's key was spelled.
+    /// How the last record's key was encoded.
     var form: KeyForm { keys.form }
 
     /// Throws if the registry must be asked first.
@@ -58,9 +58,9 @@ final class TermFinder {
         looseIdentity = nil
         guard let key = record.key else { return [] }
         var terms: [[UInt8]] = []
-        spelling = .plain
+        encoding = .plain
         if let identity = try keys.identity(of: key, in: record) {
-            spelling = keys.isExact ? .framed(keys.form.frame) : .loose
+            encoding = keys.isExact ? .framed(keys.form.frame) : .loose
             for case let name? in [identity, keys.converter?.meaning(of: identity)] {
                 terms.append(IndexKeys.term(ofIdentity: name))
             }

@@ -62,7 +62,7 @@ final class TopicIndexer {
         context.note(nil, of: "older records of \(name)-\(partition)")
     }
 
-    /// Writes a batch of new records, one of a review and one of the sweep; returns whether there is more to do at once.
+    /// Writes a batch of new records, one of reindexing and one of the sweep; returns whether there is more to do at once.
     func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void) throws(KeyValueStoreError)
         -> Bool
     {
@@ -78,7 +78,7 @@ final class TopicIndexer {
         if !changes.wantsMore { hasMore = true }
         try commit(changes)
         changes = IndexChanges(keys, store)
-        for partition in hosted where review(partition, on: broker, into: &changes, wake) {
+        for partition in hosted where reindex(partition, on: broker, into: &changes, wake) {
             hasMore = true
             break
         }
@@ -95,7 +95,7 @@ final class TopicIndexer {
         return hasMore || sweep.isUnderWay
     }
 
-    /// Returns the topic's rescalings once the index has all their leftovers, and has those swept.
+    /// Returns the topic's rescalings once the index has all their moved keys, and has those swept.
     private func finishedScaling(on broker: BrokerCore) -> TopicScaling? {
         guard let scaling = broker.image.topics[topic]?.scaling, let step = scaling.steps.last,
             checkpoint.partitions.values.allSatisfy({
@@ -108,7 +108,7 @@ final class TopicIndexer {
         return scaling
     }
 
-    /// Begins a review if the registry gives indexed records another meaning.
+    /// Begins reindexing if the registry gives indexed records another meaning.
     private func followRegistry(on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void) {
         let replica = hosted.lazy.compactMap { broker.replica(of: self.topic, $0) }.first
         let changed = schemas.beginStep(replica?.configuration.validation, on: broker, wake)
@@ -116,7 +116,7 @@ final class TopicIndexer {
         context.log.info("reviewing an index, because its schemas have changed", ["topic": name])
         context.count(.rebuilds, 1)
         finder = TermFinder(checkpoint.fields, schemas)
-        checkpoint.beginReview(ofKeys: changed.contains(.key))
+        checkpoint.beginReindexing(ofKeys: changed.contains(.key))
     }
 
     /// Whether the tier may have purged a tombstone; it keeps no record of that, so the tombstone's age decides.
@@ -202,7 +202,7 @@ final class TopicIndexer {
                         firstChange, replica.compactedEndOfSources(now: broker.wallTime))
                 }
                 let isMerged: Bool = replica.configuration.definition.isMerged
-                var notes: KeyNotes? =
+                var notes: KeyStatistics? =
                     replica.configuration.isCompacted
                     ? broker.image.topics[topic]?.newNotes(partition) : nil
                 defer {
@@ -254,15 +254,15 @@ final class TopicIndexer {
     }
 
     /// Renews the terms of a page of older records; returns whether it has made progress.
-    private func review(
+    private func reindex(
         _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
         _ wake: @escaping @Sendable () -> Void
     ) -> Bool {
-        guard let mark = checkpoint.partitions[partition], !mark.unreviewed.isEmpty,
+        guard let mark = checkpoint.partitions[partition], !mark.toReindex.isEmpty,
             let replica = broker.replica(of: topic, partition),
             let log = replica.stableRecords(since: mark.anchor), mark.continues(in: log)
         else { return false }
-        let (start, end) = (mark.unreviewed.lowerBound, mark.unreviewed.upperBound)
+        let (start, end) = (mark.toReindex.lowerBound, mark.toReindex.upperBound)
         let readsAll: Bool = !checkpoint.fields.isEmpty || checkpoint.keepsChanges
         var lacksKey = false
         do throws(ReadError) {
@@ -276,8 +276,8 @@ final class TopicIndexer {
                 if !isKnown, record.hasLongKey { lacksKey = true }
                 return true
             }
-            checkpoint.partitions[partition]?.unreviewed = min(next, end)..<end
-            // Only a new run can add keys, because a review may miss a tombstone that is purged meanwhile.
+            checkpoint.partitions[partition]?.toReindex = min(next, end)..<end
+            // Only a new run can add keys, because reindexing may miss a tombstone that is purged meanwhile.
             // Links follow the identities, so they need a new run too.
             if lacksKey || checkpoint.keepsChanges && changes.hasNewIdentities { abandon(partition) }
             if next > start { context.note(nil, of: "older records of \(name)-\(partition)") }
@@ -318,7 +318,7 @@ final class TopicIndexer {
             if let key = record.key {
                 // A hidden child says nothing about the hash.
                 let shown: Int32? = mark.partition < partitionCount ? mark.partition : nil
-                checkpoint.note(key, finder.spelling, in: shown, of: partitionCount)
+                checkpoint.note(key, finder.encoding, in: shown, of: partitionCount)
             }
             return take(record, header, terms)
         }

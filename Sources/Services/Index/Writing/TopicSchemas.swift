@@ -14,7 +14,7 @@ import Syscalls
 
 /// Supplies the schemas of one topic's records, and notices when the registry gives them another meaning.
 ///
-/// The local copy of the registry may lag. A schema that is taken for missing and then arrives costs a review. So a
+/// The local copy of the registry may lag. A schema that is taken for missing and then arrives costs reindexing. So a
 /// record with an unknown schema waits for an answer that was asked for after the record became stable. Keys do not wait
 /// for a registry that fails, because a plain number can look like a frame.
 final class TopicSchemas {
@@ -56,7 +56,7 @@ final class TopicSchemas {
     var used: UsedSchemas
     /// The record that is being read.
     var position: (run: Int32, offset: Offset) = (0, .zero)
-    /// Whether a key with a frame may have several spellings: under two schemas, in a format other than Avro, or in a map.
+    /// Whether a key with a frame may have several encodings: under two schemas, in a format other than Avro, or in a map.
     private(set) var hasLooseKeys: Bool = false
     private let topic: String
     private let answers: Lock<Answers> = Lock(Answers())

@@ -8,7 +8,7 @@ import KafkaProtocol
 ///
 /// A table that is older than a rescaling has all earlier records from the parents, and begins in a child behind its
 /// copies. An upsert table first moves the child's rows there from the parent. A younger table reads each child whole, and
-/// passes over the parents' leftovers.
+/// passes over the parents' moved keys.
 struct TableScaling {
     private let topic: TopicImage
     /// The number of partitions when the table was made; 0 if all were empty.

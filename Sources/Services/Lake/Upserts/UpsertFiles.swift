@@ -43,7 +43,7 @@ final class UpsertFiles: RoundOutput {
     /// The partition's duplicates, which count as replaced by records with negative numbers.
     private var duplicates: [RowID] = []
     /// The forms of the partition's keys.
-    private var notes: KeyNotes?
+    private var notes: KeyStatistics?
     private let topicID: Uuid
     /// The partition's new file, and the records of the batch that are still to be copied into it.
     private var file: FileWriter

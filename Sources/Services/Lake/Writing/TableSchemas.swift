@@ -41,9 +41,9 @@ struct TableSchemas {
 
     /// Returns the identities of an upsert table's keys.
     func keys() async throws -> PrimaryKeyResolver {
-        let comparesSpellings: Bool = lake.broker.image.clusterVersion >= 3
+        let comparesEncodings: Bool = lake.broker.image.clusterVersion >= 3
         return try await use {
-            try PrimaryKeyResolver(of: columns, key, comparesSpellings: comparesSpellings)
+            try PrimaryKeyResolver(of: columns, key, comparesEncodings: comparesEncodings)
         }
     }
 

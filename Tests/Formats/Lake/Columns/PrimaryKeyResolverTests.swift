@@ -7,7 +7,7 @@ struct PrimaryKeyResolverTests {
 
     /// The keys of a table that has seen these schemas; 1 and 2 are versions of one record, and 3 is another.
     private func keys(
-        _ identifiers: [SchemaIdentifier], mapping: Int = 2, comparesSpellings: Bool = false
+        _ identifiers: [SchemaIdentifier], mapping: Int = 2, comparesEncodings: Bool = false
     ) throws -> PrimaryKeyResolver {
         let subject = try SubjectFixture(
             .avro,
@@ -21,7 +21,7 @@ struct PrimaryKeyResolverTests {
             try columns.evolve(for: SchemaUse(.key, identifier), by: subject)
         }
         return try PrimaryKeyResolver(
-            of: #require(TableColumns(columns.json)), subject, comparesSpellings: comparesSpellings)
+            of: #require(TableColumns(columns.json)), subject, comparesEncodings: comparesEncodings)
     }
 
     @Test func `keys are their bytes until a record has a second schema`() throws {
@@ -46,7 +46,7 @@ struct PrimaryKeyResolverTests {
 
     @Test(arguments: [false, true])
     func `spellings of JSON are one key only when all brokers compare them`(compares: Bool) throws {
-        let keys = try keys([], comparesSpellings: compares)
+        let keys = try keys([], comparesEncodings: compares)
         let identities = [#"{"a":1,"b":2}"#, #"{"b": 2, "a": 1}"#].map { text in
             let key = Array(text.utf8)
             return unsafe keys.identity(of: key.span.bytes, header: nil)

@@ -21,7 +21,7 @@ final class KeyCalls {
     private let call: ApiCall
     private let query: RecordQuery
     private let reader: KeyReader
-    private let speller: KeySpeller
+    private let serializer: KeySerializer
     private var text: [UInt8] = []
 
     static var endpoints: [Endpoint] {
@@ -53,7 +53,7 @@ final class KeyCalls {
             ?? .plain(formats.keyFormat ?? .text)
         let isPartial: Bool = try call.query.flag("partial")
         reader = KeyReader(of: query.topic) { try Self.ask($0, for: call, isPartial: isPartial) }
-        // A look-up would reveal whether a masked key exists.
+        // A lookup would reveal whether a masked key exists.
         guard !query.masks.contains(where: { $0.first == "key" }) else {
             throw ApiError(403, "strom.api.masked.fields applies to the keys of this topic")
         }
@@ -61,7 +61,7 @@ final class KeyCalls {
         guard notation == .schema || id == nil else {
             throw ApiError(400, "keySchemaId needs keyFormat=schema")
         }
-        speller = KeySpeller(notation, schemaID: id) {
+        serializer = KeySerializer(notation, schemaID: id) {
             formats.schemas(of: .key, OwnRegistry(call).catalog)
         }
         guard let places = call.query.text("waitFor") else { return }
@@ -69,7 +69,7 @@ final class KeyCalls {
         try reader.wait(for: places, timeoutMs: query.timeoutMs)
     }
 
-    /// Sends a look-up to the partition leaders; the local index answers for this broker's partitions.
+    /// Sends a lookup to the partition leaders; the local index answers for this broker's partitions.
     ///
     /// The local shortcut bypasses the Kafka request path, which enforces quotas, so it is used only if there are none.
     static func ask(
@@ -107,7 +107,7 @@ final class KeyCalls {
     private func one() throws -> HttpAnswer {
         var known: FoundKey?
         text += "{\"record\":".utf8
-        try reader.find([try Self.checked(call.parameters[1])], by: speller) { found in
+        try reader.find([try Self.checked(call.parameters[1])], by: serializer) { found in
             known = found
             try write(found)
         }
@@ -130,8 +130,8 @@ final class KeyCalls {
             throw ApiError(400, "the body must be {\"keys\": [...]}, with at most \(most) keys")
         }
         let keys = try given.map { json in
-            let isNumber = json.string == nil && [.int, .long].contains(speller.notation.format)
-            if speller.notation == .schema || isNumber { return json.text }
+            let isNumber = json.string == nil && [.int, .long].contains(serializer.notation.format)
+            if serializer.notation == .schema || isNumber { return json.text }
             guard let text = json.string else {
                 throw ApiError(
                     400, "each key must be a string",
@@ -140,7 +140,7 @@ final class KeyCalls {
             return text
         }
         text += "{\"records\":[".utf8
-        try reader.find(keys, by: speller, list)
+        try reader.find(keys, by: serializer, list)
         text += "]".utf8
         return answer()
     }
@@ -157,7 +157,7 @@ final class KeyCalls {
         let search = try KeySearch(
             field: field, text: Self.checked(value ?? prefix ?? ""),
             from: call.query.text("from").map(Self.checked),
-            to: call.query.text("to").map(Self.checked), speller.notation)
+            to: call.query.text("to").map(Self.checked), serializer.notation)
         let indexed = field.flatMap(IndexedField.init)
         if let indexed { try query.checkOpen(indexed, in: reader) }
         guard let start = Base64.bytes(ofAddress: call.query.text("cursor") ?? "") else {

@@ -4,7 +4,7 @@ import RecordText
 import ServiceMessages
 
 extension RecordQuery {
-    /// Refuses a look-up by a field that a mask may hide, because its result would tell the field's value.
+    /// Refuses a lookup by a field that a mask may hide, because its result would tell the field's value.
     ///
     /// The topic's records may have the schemas of other subjects, so the first record of the index is looked at too.
     /// The refusal thus does not depend on the value that is sought.

@@ -16,7 +16,7 @@ internal import Syscalls
 /// Three nodes with the faults of a ``ClusterWorld``, and a keyed table that is merged or, in odd seeds, rescaled.
 ///
 /// The table has an index, old rows, an upsert table and its histories. In the end its log is compared with a model (MG1,
-/// RS1, RS2), and look-ups and the lake with its log. Every fifth seed is diskless.
+/// RS1, RS2), and lookups and the lake with its log. Every fifth seed is diskless.
 package final class DerivedWorld: SeededWorld {
     private typealias Rows = [String: (offset: Offset, value: String)]
 
@@ -276,7 +276,7 @@ package final class DerivedWorld: SeededWorld {
         }
     }
 
-    /// Compares the look-ups of all keys in a partition, and a snapshot of its changes, with its rows.
+    /// Compares the lookups of all keys in a partition, and a snapshot of its changes, with its rows.
     private func checkIndex(of partition: Int32, against rows: Rows) throws {
         var lookup: LookUpKeysRequest = LookUpKeysRequest()
         lookup.topic = Self.name

@@ -7,7 +7,7 @@ internal import LogEngine
 internal import ServiceMessages
 internal import Syscalls
 
-/// IX1: a look-up gives what a consumer of the leader's committed records keeps, and has read all that was stable when it
+/// IX1: a lookup gives what a consumer of the leader's committed records keeps, and has read all that was stable when it
 /// began.
 ///
 /// All of it runs in the world's one thread.

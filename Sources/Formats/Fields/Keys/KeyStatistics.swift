@@ -1,7 +1,7 @@
 package import KafkaProtocol
 
 /// The forms of the keys that somebody has read in a stretch of a partition.
-package struct KeyNotes: Sendable {
+package struct KeyStatistics: Sendable {
     package let partition: Int32
     package let partitionCount: Int
     package private(set) var forms: KeyForms = KeyForms()
@@ -9,7 +9,7 @@ package struct KeyNotes: Sendable {
     package private(set) var end: Int64 = 0
     private let keyFilter: PartitionKeyFilter?
 
-    /// The keys that `keyFilter` does not have are leftovers of a rescaling, and are not noted.
+    /// The keys that `keyFilter` does not have are moved keys of a rescaling, and are not noted.
     package init(partition: Int32, of partitionCount: Int, only keyFilter: PartitionKeyFilter? = nil) {
         self.keyFilter = keyFilter
         self.partition = partition

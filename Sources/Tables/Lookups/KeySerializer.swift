@@ -10,7 +10,7 @@ import SchemaFormats
 import ServiceMessages
 import Syscalls
 
-/// How a user gives the keys of a look-up.
+/// How a user gives the keys of a lookup.
 package enum KeyNotation: Equatable, CaseIterable, Sendable {
     case plain(KeyFormat)
     case base64
@@ -46,7 +46,7 @@ package enum KeyNotation: Equatable, CaseIterable, Sendable {
 ///
 /// The identity matches every encoding that the brokers can decode. If the brokers do not use the key's registry, they cannot
 /// decode it, so the key's bytes under each version of its schema are sent too.
-package final class KeySpeller {
+package final class KeySerializer {
     package let notation: KeyNotation
     /// Whether the keys may have schemas that the brokers do not know.
     package var suspectsSchemas: Bool = false

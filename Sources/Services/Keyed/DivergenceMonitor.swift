@@ -15,7 +15,7 @@ import Telemetry
 /// The indexer, the lake writer and the readers of rows report the encodings and partitioners of the keys that they read. While
 /// these agree, nothing more is done. Otherwise a key audit reads the whole topic, and the controller records its result. The
 /// leader of partition 0 then raises the alert, and repeats the audit until the keys are repaired.
-package final class KeyWatch: Sendable {
+package final class DivergenceMonitor: Sendable {
     /// Somebody who may read a topic.
     package typealias Reader = (principal: Principal, address: IPAddress)
     /// Creates a client of the broker's cluster; the topic's last reader is passed in case the client needs its permissions.
@@ -57,15 +57,15 @@ package final class KeyWatch: Sendable {
     func add(_ topic: Uuid) { update(topic) { _ in } }
 
     /// Takes the forms of keys that were read.
-    package func take(_ notes: KeyNotes, of topic: Uuid) {
+    package func take(_ notes: KeyStatistics, of topic: Uuid) {
         if !notes.forms.isEmpty { update(topic) { $0.add(notes) } }
     }
 
     // MARK: For readers and writers
 
-    /// Returns the forms of a topic's keys, and whether a census has seen them all.
+    /// Returns the forms of a topic's keys, and whether a key audit has seen them all.
     ///
-    /// It calls `sample` unless that was done just now. With `isNeeded`, a census begins if there has been none.
+    /// It calls `sample` unless that was done just now. With `isNeeded`, a key audit begins if there has been none.
     package func forms(
         of topic: TopicImage, on broker: BrokerCore, for reader: Reader, isNeeded: Bool,
         sample: () throws -> Void
@@ -82,9 +82,9 @@ package final class KeyWatch: Sendable {
             update(topic.id) { $0.sampledAt = now }
         }
         let found: WatchedTopic = settled(topic, on: broker, for: reader) { known, _ in
-            isNeeded && known.census == nil
+            isNeeded && known.keyAudit == nil
         }
-        return (found.forms, found.census != nil)
+        return (found.forms, found.keyAudit != nil)
     }
 
     /// Returns a warning for a reader if the topic's keys have or may have diverged; it may wait two seconds for an audit.
@@ -113,15 +113,15 @@ package final class KeyWatch: Sendable {
             + "`\(command) --dry-run` counts them"
     }
 
-    /// Runs an audit if `wantsCensus` says so, waits briefly for it, and returns what is then known about the topic.
+    /// Runs an audit if `wantsAudit` says so, waits briefly for it, and returns what is then known about the topic.
     private func settled(
         _ topic: TopicImage, on broker: BrokerCore, for reader: Reader,
-        wantsCensus: (WatchedTopic, TopicConfiguration) -> Bool
+        wantsAudit: (WatchedTopic, TopicConfiguration) -> Bool
     ) -> WatchedTopic {
         state.withLock { $0.readers[topic.id] = reader }
         var known: WatchedTopic = update(topic.id) { $0 }
-        // A census that was under way may have missed the reader's keys, so a second one can follow.
-        for _ in 0..<2 where wantsCensus(known, broker.configuration(of: topic)) {
+        // A key audit that was under way may have missed the reader's keys, so a second one can follow.
+        for _ in 0..<2 where wantsAudit(known, broker.configuration(of: topic)) {
             begin(topic, on: broker, forReader: true)
             guard let start = update(topic.id, { $0.runningSince }) else {
                 return update(topic.id) { $0 }
@@ -136,9 +136,9 @@ package final class KeyWatch: Sendable {
         return known
     }
 
-    // MARK: The census
+    // MARK: The key audit
 
-    /// Begins each census that is due, and states the alerts.
+    /// Begins each key audit that is due, and states the alerts.
     func proceed(on broker: BrokerCore) {
         var alerts: [NodeAlert] = []
         for (id, known) in state.withLock({ $0.topics }) {
@@ -149,7 +149,7 @@ package final class KeyWatch: Sendable {
                 }
                 continue
             }
-            if !known.forms.isUniform() || known.census?.diverged.isEmpty == false
+            if !known.forms.isUniform() || known.keyAudit?.diverged.isEmpty == false
                 || !topic.definition.state.divergedKeys.isEmpty,
                 let alert = proceed(topic, known, on: broker)
             {
@@ -192,12 +192,12 @@ package final class KeyWatch: Sendable {
             return
         }
         queue.add { [self] in
-            let result: WatchedTopic.Census?
+            let result: WatchedTopic.AuditResult?
             do {
                 let client: KafkaClient = dial(broker, reader)
                 client.isAbandoned = { [self] in state.withLock { $0.isStopping } }
-                result = try CensusJob(of: topic, on: broker, workspace).run(
-                    by: client, after: update(topic.id) { $0.census })
+                result = try KeyAuditJob(of: topic, on: broker, workspace).run(
+                    by: client, after: update(topic.id) { $0.keyAudit })
             } catch {
                 result = nil
                 if !broker.isStopping {

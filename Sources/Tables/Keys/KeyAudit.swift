@@ -14,7 +14,7 @@ import Syscalls
 /// The audit first finds the last record for each key's bytes in each partition, and then groups these records by decoded key.
 /// Each step is a `KeyComparison`, so its memory is bounded. Below the log start offset, the audit reads the rows of the topic's
 /// upsert table in the lake instead of records.
-package final class KeyCensus {
+package final class KeyAudit {
     package private(set) var diverged: DivergedKeys = DivergedKeys()
     /// The live records that are not in the partition which the topic's declared hash gives.
     package private(set) var misplacedCount: Int = 0
@@ -42,7 +42,7 @@ package final class KeyCensus {
     package private(set) var totals: (records: Int, bytes: Int) = (0, 0)
 
     private static let fetchBytes: Int32 = 512 << 10
-    /// A partition that gives nothing for so long fails the census.
+    /// A partition that gives nothing for so long fails the key audit.
     private static let maxStallMs: Int64 = 30_000
 
     /// Determines the offsets to read; the comparisons take at most `maxBytes` of memory together.
@@ -111,7 +111,7 @@ package final class KeyCensus {
             try proceed()
             for places in try identities.nextKeys().values {
                 if places.isSplit { diverged.splitCount += 1 }
-                if places.isRespelled { diverged.respelledCount += 1 }
+                if places.isRespelled { diverged.reencodedCount += 1 }
                 try take(places)
             }
         }
@@ -188,7 +188,7 @@ package final class KeyCensus {
     }
 
     private func proceed() throws {
-        if leaders.client.isAbandoned() { throw Failure("the census was ended") }
+        if leaders.client.isAbandoned() { throw Failure("the key audit was ended") }
     }
 
     private func comparison<Facts>() -> KeyComparison<Facts> {

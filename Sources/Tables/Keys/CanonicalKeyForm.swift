@@ -22,7 +22,7 @@ enum KeyFamily {
 }
 
 /// The canonical encoding and partitioner of a key family: the encoding of its newest key, and the hash that partitions it.
-struct KeyHome {
+struct CanonicalKeyForm {
     let form: KeyForm?
     let partitioner: KeyPartitioner
     /// Nil if the keys are only bytes.
@@ -39,7 +39,7 @@ struct KeyHome {
     }
 
     /// Re-encodes a key in the canonical encoding; nil if that encoding cannot represent the key.
-    func spelling(of key: SpelledKey, by keys: TopicKeys) throws -> SpelledKey? {
+    func encoding(of key: SerializedKey, by keys: TopicKeys) throws -> SerializedKey? {
         guard let writer else { return nil }
         let identity: [UInt8] = try keys.identity(of: key.bytes, header: key.header) ?? key.bytes
         let text: [UInt8] = Array(identity[(identity.firstIndex(of: 0).map { $0 + 1 } ?? 0)...])

@@ -10,8 +10,8 @@ import SchemaFormats
 import Spooling
 import Syscalls
 
-/// What a command needs for a census of a topic's keys: its settings, its schemas, and room on the disk.
-struct CommandCensus {
+/// What a command needs for a key audit of a topic's keys: its settings, its schemas, and room on the disk.
+struct CommandKeyAudit {
     let configuration: TopicConfiguration
     let schemas: KeySchemas
     private let topic: String
@@ -41,9 +41,9 @@ struct CommandCensus {
         Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
     }
 
-    /// Returns a census of the records that the topic has now, which has not run yet.
-    func begin() throws -> KeyCensus {
-        try KeyCensus(
+    /// Returns a key audit of the records that the topic has now, which has not run yet.
+    func begin() throws -> KeyAudit {
+        try KeyAudit(
             of: TopicLeaders(of: topic, by: client), configuration, schemas,
             maxBytes: Self.maxBytes,
             ReservedMemory { _ in }, newSpool: newSpool)

@@ -8,8 +8,8 @@ import SchemaCore
 import SchemaFormats
 
 /// Serializes the values of a key's columns into the bytes that the topic's producers would write for that key.
-final class TypedKeySpeller {
-    /// Why the last key had no spelling.
+final class TypedKeySerializer {
+    /// Why the last key had no encoding.
     private(set) var misfit: String = "the topic has no schema for keys"
     private let table: OpenTable
     /// Empty for `__key`.
@@ -49,14 +49,14 @@ final class TypedKeySpeller {
     }
 
     /// Nil if no form can hold the key.
-    func spelling(of values: [JSON]) throws -> SpelledKey? {
+    func encoding(of values: [JSON]) throws -> SerializedKey? {
         guard !columns.isEmpty else {
             misfit = "it is no string in Base64"
-            return values[0].string.flatMap { Base64.bytes($0) }.map { SpelledKey($0) }
+            return values[0].string.flatMap { Base64.bytes($0) }.map { SerializedKey($0) }
         }
         guard table.modes.key.usesSchemas else {
             misfit = "it is null"
-            return values[0] == .null ? nil : SpelledKey(Array(values[0].plainText.utf8))
+            return values[0] == .null ? nil : SerializedKey(Array(values[0].plainText.utf8))
         }
         let values: [JSON] = zip(values, columns).map { $0.withNulls(for: $1) }
         let named: JSON = table.key(values, of: columns)

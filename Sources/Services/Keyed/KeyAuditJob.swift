@@ -13,7 +13,7 @@ import Syscalls
 import Telemetry
 
 /// A key audit that a broker runs, on a thread that may block.
-struct CensusJob {
+struct KeyAuditJob {
     private let topic: TopicImage
     private let broker: BrokerCore
     private let workspace: KeyWorkspace
@@ -28,7 +28,7 @@ struct CensusJob {
     }
 
     /// Counts the keys, and has the controller record the result; if the topic has not changed, the `last` result is reused.
-    func run(by client: KafkaClient, after last: WatchedTopic.Census?) throws -> WatchedTopic.Census
+    func run(by client: KafkaClient, after last: WatchedTopic.AuditResult?) throws -> WatchedTopic.AuditResult
     {
         let configuration: TopicConfiguration = broker.configuration(of: topic)
         let leaders: TopicLeaders = try TopicLeaders(of: topic.name, by: client)
@@ -43,22 +43,22 @@ struct CensusJob {
             PartSchemas(
                 .key, of: topic.name, configuration.validation.keyStrategy, try registry().catalog)
         }
-        let census: KeyCensus = try KeyCensus(
+        let keyAudit: KeyAudit = try KeyAudit(
             of: leaders, configuration, schemas,
             maxBytes: workspace.comparisonBytes, memory,
             newSpool: { [workspace] in workspace.newSpool(for: "census") })
         // A table can lose a replaced row while the log stays as it is.
-        if let last, last.ranges == census.ranges, last.diverged.isEmpty || !census.readsTable,
+        if let last, last.ranges == keyAudit.ranges, last.diverged.isEmpty || !keyAudit.readsTable,
             last.partitioning == configuration.definition.partitioning
         {
             report(last.diverged)
             return last
         }
-        try census.run()
-        report(census.diverged)
-        return WatchedTopic.Census(
-            ranges: census.ranges, forms: census.forms, diverged: census.diverged,
-            partitioning: configuration.definition.partitioning, isSmall: census.isSmall)
+        try keyAudit.run()
+        report(keyAudit.diverged)
+        return WatchedTopic.AuditResult(
+            ranges: keyAudit.ranges, forms: keyAudit.forms, diverged: keyAudit.diverged,
+            partitioning: configuration.definition.partitioning, isSmall: keyAudit.isSmall)
     }
 
     private func registry() throws -> RecordSchemas {
