@@ -49,7 +49,7 @@ package final class DynamicSettings: Sendable {
     ///
     /// The controller checks each value. Only this broker knows the listeners and logins that they must fit. `security`
     /// is asked about changes of TLS and SASL.
-    package func complaint(
+    package func validationError(
         about changes: [ConfigChange], replacingAll: Bool, in image: MetadataImage,
         security: (BrokerConfiguration, _ hasPeers: Bool) -> String?
     ) -> ClusterError? {

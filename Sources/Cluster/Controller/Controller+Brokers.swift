@@ -38,14 +38,14 @@ extension Controller {
         let decision = try register(broker, now: now) { draft in
             guard let earlier = draft.image.brokers[broker.id],
                 earlier.incarnation != broker.incarnation
-            else { return broker.complaint(in: draft.image) }
+            else { return broker.validationError(in: draft.image) }
             let session = known.state(
                 of: earlier, at: instant,
                 timeoutMs: draft.configuration.membership.sessionTimeoutMs)
             let hasEnded =
                 session == .ended
                 || session == .disconnected && (isSuccessor || broker.hasPlace(of: earlier))
-            return hasEnded ? broker.complaint(in: draft.image) : .duplicateBroker
+            return hasEnded ? broker.validationError(in: draft.image) : .duplicateBroker
         }
         sessions.withLock { $0.begin(broker.id, epoch: decision.value, at: instant) }
         return decision

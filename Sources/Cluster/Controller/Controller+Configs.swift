@@ -147,7 +147,7 @@ extension Draft {
         guard !name.isEmpty else { return }
         let key = GroupSettings.deadLetterTopic
         let prefix = configuration.shares.deadLetterPrefix
-        guard TopicName.complaint(about: name) == nil, !name.hasPrefix("__"),
+        guard TopicName.validationError(about: name) == nil, !name.hasPrefix("__"),
             name != SchemasTopic.name
         else {
             throw .badValue(key, value: name, allowed: "the name of a topic that is not internal")
@@ -200,8 +200,8 @@ extension Draft {
                 throw .invalidRequest("The name of a topic may not be empty.")
             }
             guard image.topics[resource.name] != nil else {
-                if let complaint = TopicName.complaint(about: resource.name) {
-                    throw .invalidTopicName("Topic name is invalid: \(complaint)")
+                if let validationError = TopicName.validationError(about: resource.name) {
+                    throw .invalidTopicName("Topic name is invalid: \(validationError)")
                 }
                 throw .unknownTopic(name: resource.name)
             }

@@ -66,11 +66,11 @@ extension Draft {
             return try finishMigration(members)
         }
         let present = image.features[update.feature, default: 0]
-        if let complaint = unsupported(update, members: members)
-            ?? complaint(about: update, at: present)
+        if let validationError = unsupported(update, members: members)
+            ?? validationError(about: update, at: present)
         {
             throw .invalidUpdateVersion(
-                "Invalid update version \(update.level) for feature \(update.feature). \(complaint)"
+                "Invalid update version \(update.level) for feature \(update.feature). \(validationError)"
             )
         }
         guard update.level != present else { return }
@@ -86,14 +86,14 @@ extension Draft {
             unableNode(for: FeatureUpdate(name, to: $0, .upgrade), members) == nil
         }
         let update: FeatureUpdate = FeatureUpdate(name, to: level ?? 1, .upgrade)
-        if let complaint = unableNode(for: update, members) {
-            throw .invalidUpdateVersion("The migration needs Strom on all nodes. \(complaint)")
+        if let validationError = unableNode(for: update, members) {
+            throw .invalidUpdateVersion("The migration needs Strom on all nodes. \(validationError)")
         }
         setLevel(of: update.feature, to: update.level)
     }
 
     /// Returns why the change from the level `present` is not allowed; nil if it is.
-    private func complaint(about update: FeatureUpdate, at present: Int16) -> String? {
+    private func validationError(about update: FeatureUpdate, at present: Int16) -> String? {
         guard let direction = update.direction else {
             return "The controller does not support the given upgrade type."
         }
@@ -131,7 +131,7 @@ extension Draft {
     func unsupported(_ update: FeatureUpdate, members: Set<Int32>? = nil) -> String? {
         guard update.level >= 0 else { return "A feature version cannot be less than 0." }
         let isOwn = update.level > 0 && update.feature.hasPrefix("strom.")
-        return (isOwn ? image.migrationComplaint(about: update.feature) : nil)
+        return (isOwn ? image.migrationError(about: update.feature) : nil)
             ?? unableNode(for: update, members)
     }
 

@@ -61,12 +61,12 @@ extension Draft {
         }
         if let pointer = wanted.tierPointer {
             let error =
-                wanted.complaint(aboutEpochsOf: before, ledBy: leader)
+                wanted.validationError(aboutEpochsOf: before, ledBy: leader)
                 ?? setTier(pointer, of: index, in: topic, from: before)
             return error.map { Answer(index, $0) }
                 ?? Answer(index, image.topics[topic.id]?.anyPartition(index) ?? before)
         }
-        if let error = wanted.complaint(about: before, ledBy: leader) {
+        if let error = wanted.validationError(about: before, ledBy: leader) {
             return Answer(index, error)
         }
         let areEligible = wanted.inSync.allSatisfy {
@@ -118,15 +118,15 @@ extension Wanted {
     }
 
     /// Returns the error for this proposal, given the partition's current state; nil if the proposal is valid.
-    fileprivate func complaint(
+    fileprivate func validationError(
         about partition: PartitionImage, ledBy broker: Int32
     ) -> ErrorCode? {
-        complaint(aboutEpochsOf: partition, ledBy: broker)
+        validationError(aboutEpochsOf: partition, ledBy: broker)
             ?? (isConsistent(with: partition) ? nil : .invalidRequest)
     }
 
     /// Returns an error unless the sender leads the partition and names its current epochs.
-    fileprivate func complaint(
+    fileprivate func validationError(
         aboutEpochsOf partition: PartitionImage, ledBy broker: Int32
     ) -> ErrorCode? {
         // A sender with newer epochs has learned them from a newer controller, so this controller is deposed.

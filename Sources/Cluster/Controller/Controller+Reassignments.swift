@@ -48,9 +48,9 @@ extension Draft {
         guard let target = move.replicas else {
             return try cancel(move.partition, topic, partition)
         }
-        let complaint = Placement.complaint(
+        let validationError = Placement.validationError(
             about: target, factor: nil, brokers: image.brokers.keys)
-        if let complaint { throw .invalidReplicaAssignment(complaint) }
+        if let validationError { throw .invalidReplicaAssignment(validationError) }
         try checkStaying(target.filter { !partition.replicas.contains($0) })
         let present = partition.replicas.count - partition.adding.count
         guard allowsReplicationFactorChange || target.count == present else {

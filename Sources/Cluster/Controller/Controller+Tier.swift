@@ -8,8 +8,8 @@ package import Syscalls
 extension Controller {
     /// Gives the cluster its ``MetadataImage/tierName``, unless it has one.
     package func nameTier(now: Timestamp) throws(ClusterError) -> Decision<String> {
-        let check = try decide(now: now) { $0.image.migrationComplaint(about: "Tiered storage") }
-        if let complaint = check.value { throw .invalidConfig(complaint) }
+        let check = try decide(now: now) { $0.image.migrationError(about: "Tiered storage") }
+        if let validationError = check.value { throw .invalidConfig(validationError) }
         return try decide(now: now) { $0.nameTier() }
     }
 }

@@ -161,8 +161,8 @@ extension Draft {
         guard name != TopicName.clusterMetadata else {
             throw .invalidRequest("Creation of internal topic \(name) is prohibited.")
         }
-        if let complaint = TopicName.complaint(about: name) {
-            throw .invalidTopicName("Topic name is invalid: \(complaint)")
+        if let validationError = TopicName.validationError(about: name) {
+            throw .invalidTopicName("Topic name is invalid: \(validationError)")
         }
         guard image.topics[name] == nil else { throw .topicExists(name: name) }
         if let other = image.topics.colliding(with: name) {
@@ -257,9 +257,9 @@ extension Draft {
     }
 
     func checkAssignment(_ brokers: [Int32], factor: Int?) throws(ClusterError) {
-        let complaint = Placement.complaint(
+        let validationError = Placement.validationError(
             about: brokers, factor: factor, brokers: image.brokers.keys)
-        if let complaint { throw .invalidReplicaAssignment(complaint) }
+        if let validationError { throw .invalidReplicaAssignment(validationError) }
         try checkStaying(brokers)
         guard brokers.contains(where: isLive) else {
             throw .invalidReplicaAssignment(
@@ -300,7 +300,7 @@ extension Draft {
         return mentionedOnce(topics).map { position in
             let topic = topics[position]
             let error =
-                complaint(about: topic, found: found[position], mentions)
+                validationError(about: topic, found: found[position], mentions)
                 ?? found[position].flatMap { self.image.protection(ofTopic: $0.name) }
                 ?? refusal(toDelete: found[position])
             guard error == nil, let image = found[position] else {
@@ -346,7 +346,7 @@ extension Draft {
         }
     }
 
-    private func complaint(
+    private func validationError(
         about topic: Controller.TopicReference, found: TopicImage?, _ mentions: Mentions
     ) -> ClusterError? {
         switch (topic.name, topic.id) {

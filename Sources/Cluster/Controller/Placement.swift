@@ -3,7 +3,7 @@ enum Placement {
     /// Returns Kafka's error message for an invalid replica list, or nil.
     ///
     /// `factor` is the replication factor of the topic's other partitions, if it has any.
-    static func complaint(
+    static func validationError(
         about replicas: [Int32], factor: Int?, brokers: some Collection<Int32>
     ) -> String? {
         guard !replicas.isEmpty else {

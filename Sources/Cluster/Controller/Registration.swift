@@ -56,13 +56,13 @@ extension Registration {
 
     /// What is wrong with it in a cluster whose brokers and finalized features are those of `image`, in
     /// Kafka's words; nil for nothing.
-    package func complaint(in image: MetadataImage) -> ClusterError? {
-        complaint(aboutEndpoints: endpoints)
-            ?? complaint(aboutDirectoriesIn: image)
-            ?? complaint(aboutFeatures: image.features)
+    package func validationError(in image: MetadataImage) -> ClusterError? {
+        validationError(aboutEndpoints: endpoints)
+            ?? validationError(aboutDirectoriesIn: image)
+            ?? validationError(aboutFeatures: image.features)
     }
 
-    private func complaint(aboutEndpoints endpoints: [Endpoint]) -> ClusterError? {
+    private func validationError(aboutEndpoints endpoints: [Endpoint]) -> ClusterError? {
         guard !endpoints.isEmpty else {
             return .invalidRegistration("No listeners specified in request")
         }
@@ -72,7 +72,7 @@ extension Registration {
         return nil
     }
 
-    private func complaint(aboutDirectoriesIn image: MetadataImage) -> ClusterError? {
+    private func validationError(aboutDirectoriesIn image: MetadataImage) -> ClusterError? {
         let level = image.features[SupportedFeature.metadataVersion, default: 0]
         guard level >= SupportedFeature.metadataVersionWithDirectories else { return nil }
         guard !directories.isEmpty else {
@@ -98,7 +98,7 @@ extension Registration {
     }
 
     /// A feature that the cluster has not finalized counts as finalized at level 0.
-    private func complaint(aboutFeatures finalized: [String: Int16]) -> ClusterError? {
+    private func validationError(aboutFeatures finalized: [String: Int16]) -> ClusterError? {
         guard features.contains(where: { $0.name == SupportedFeature.metadataVersion }) else {
             return .invalidRegistration(
                 "Request features do not contain '\(SupportedFeature.metadataVersion)'")

@@ -4,7 +4,7 @@ package import SchemaFormats
 
 /// Reads the values of some paths from the keys or the values of a topic, with the types of a table's columns.
 ///
-/// The filler that makes a table's row checks the whole payload, and notes only what the paths lead
+/// The column decoder that makes a table's row checks the whole payload, and notes only what the paths lead
 /// through. A reader belongs to one thread, and reuses its buffers from record to record.
 package final class FieldReader {
     /// What the bytes have turned out to be.

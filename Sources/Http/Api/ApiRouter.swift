@@ -88,7 +88,7 @@ package final class ApiRouter: Sendable {
                 if endpoint.isQuick, let answer = try runAtOnce(endpoint, request, parameters) {
                     return reply.send(answer.guarded)
                 }
-                try workers.start(in: endpoint.lane, for: request.user) { [self] in
+                try workers.start(in: endpoint.pool, for: request.user) { [self] in
                     run(endpoint, request, parameters, beginPoll: reply.beginPoll) { result in
                         do { reply.send(try result.get().guarded) } catch {
                             reply.send(refusal(ApiError(error)))
@@ -153,7 +153,7 @@ package final class ApiRouter: Sendable {
         let (call, lease) = (running.call, running.lease)
         var result: Result<HttpAnswer, any Error> = Result(catching: step)
         if case .failure(let poll as LongPoll) = result {
-            return workers.resume(poll, of: call.request, in: running.endpoint.lane) { [self] in
+            return workers.resume(poll, of: call.request, in: running.endpoint.pool) { [self] in
                 // The client is dropped, because its connection still waits for an answer.
                 guard !workers.isStopping else { return running.done(.failure(ApiError.stopping)) }
                 guard !running.call.request.hasLeft() else {

@@ -16,7 +16,7 @@ package final class AnswerStream: Sendable {
     private let state: Lock<ReadResult>
     private let rest: HttpAnswer.Pieces
     private let hold: HttpMemory.Reservation
-    private let lane: RouteLane
+    private let limiter: RouteLimiter
     /// Whether the next piece may be long in coming; the stream then keeps no room for it.
     private let waits: Bool
     private let wake: @Sendable () -> Void
@@ -24,12 +24,12 @@ package final class AnswerStream: Sendable {
     /// `hold` has the bytes of the first piece.
     init(
         _ first: [UInt8], rest: @escaping HttpAnswer.Pieces, _ hold: HttpMemory.Reservation,
-        _ lane: RouteLane, waits: Bool, wake: @escaping @Sendable () -> Void
+        _ limiter: RouteLimiter, waits: Bool, wake: @escaping @Sendable () -> Void
     ) {
         state = Lock(.bytes(first[...]))
         self.rest = rest
         self.hold = hold
-        self.lane = lane
+        self.limiter = limiter
         self.waits = waits
         self.wake = wake
     }
@@ -42,7 +42,7 @@ package final class AnswerStream: Sendable {
             return bytes.isEmpty ? nil : .bytes(bytes.prefix(count))
         }
         if let taken { return taken }
-        guard lane.start({ [self] _ in take(nextPiece()) }) else { return .broken }
+        guard limiter.start({ [self] _ in take(nextPiece()) }) else { return .broken }
         return .later
     }
 

@@ -13,18 +13,18 @@ package final class HttpCapacity: Sendable {
     /// How many connections each socket keeps open.
     package let connections: Int
     let memory: HttpMemory
-    let probes: RouteLane
-    let pages: RouteLane
+    let probes: RouteLimiter
+    let pages: RouteLimiter
     let logins: LoginQueue
-    let services: RouteLane
+    let services: RouteLimiter
     /// The catalog's half of the services' slots; an object store that hangs must not block the registry.
-    let catalog: RouteLane
+    let catalog: RouteLimiter
     /// The API's slots, which are fewer than the other half so that some always remain for the registry.
-    let api: RouteLane
-    /// The calls of the API that wait for new records; together with any other lane, they leave slots for the registry.
-    let polls: RouteLane
+    let api: RouteLimiter
+    /// The calls of the API that wait for new records; together with any other limiter, they leave slots for the registry.
+    let polls: RouteLimiter
     /// Where a ``DuplexStream`` waits for its client to read.
-    let stalls: RouteLane
+    let stalls: RouteLimiter
     package let apiSlots: Int
     /// Receives the reason whenever a request gets 503 for lack of memory or slots.
     let report: @Sendable (_ shortage: String) -> Void
@@ -44,25 +44,25 @@ package final class HttpCapacity: Sendable {
         let byMemory = ledger.ceiling / 4 / Self.byteCount(ofConnectionWithTLS: false)
         connections = max(min(openFiles / 16, byMemory, 1024), 64)
         memory = HttpMemory(ledger)
-        probes = RouteLane(
+        probes = RouteLimiter(
             slots: .max, WorkQueue(name: "strom-probes", .serial, execution: execution))
-        pages = RouteLane(
+        pages = RouteLimiter(
             slots: connections / 4, WorkQueue(name: "strom-metrics", .serial, execution: execution)
         )
         logins = LoginQueue(
             slots: connections / 8, delayMs: failedLoginDelayMs, execution: execution)
-        services = RouteLane(sharing: connections / 2)
-        catalog = RouteLane(sharing: connections / 4, within: services)
+        services = RouteLimiter(sharing: connections / 2)
+        catalog = RouteLimiter(sharing: connections / 4, within: services)
         apiSlots = connections / 5
-        api = RouteLane(sharing: apiSlots, within: services)
-        polls = RouteLane(sharing: apiSlots, within: services)
-        stalls = RouteLane(
+        api = RouteLimiter(sharing: apiSlots, within: services)
+        polls = RouteLimiter(sharing: apiSlots, within: services)
+        stalls = RouteLimiter(
             slots: apiSlots / 4, WorkQueue(name: "strom-stalls", .serial, execution: execution),
             within: api)
     }
 
     /// Where the requests of a route wait.
-    func lane(of route: HttpRoute) -> RouteLane {
+    func limiter(of route: HttpRoute) -> RouteLimiter {
         switch route.service {
         case .metrics: route.isOpen ? probes : pages
         case .catalog: catalog
@@ -73,7 +73,7 @@ package final class HttpCapacity: Sendable {
 
     /// Drops the work that has not begun, and waits for the rest.
     package func stop() {
-        for lane in [probes, pages, stalls] { lane.stop() }
+        for limiter in [probes, pages, stalls] { limiter.stop() }
         logins.stop()
     }
 }

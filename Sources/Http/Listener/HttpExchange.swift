@@ -29,7 +29,7 @@ package final class HttpExchange: Sendable {
         /// The library sends the answer from these bytes, until it releases the exchange.
         var answerBody: [UInt8] = []
         /// The request's slot, which a stream with a queue of its own keeps until it ends.
-        var slot: RouteLane.Slot?
+        var slot: RouteLimiter.Slot?
         /// Decides on the request once its body has come.
         var lateCheck: (@Sendable (RouteRequest) -> Admission)?
     }
@@ -220,15 +220,15 @@ package final class HttpExchange: Sendable {
 
     private func ask(_ request: RouteRequest) {
         let user: String = request.user
-        let hasSlot = capacity.lane(of: route).start(for: user) { [self] slot in
-            let held: Lock<RouteLane.Slot?> = Lock(slot)
+        let hasSlot = capacity.limiter(of: route).start(for: user) { [self] slot in
+            let held: Lock<RouteLimiter.Slot?> = Lock(slot)
             // A streamed answer keeps its call, and so this function, which therefore must not keep the exchange.
             let reply = HttpReply { [polls = capacity.polls] in
                 guard let other = polls.takeSlot(for: user) else { return false }
                 _ = held.withLock { exchange(&$0, with: other) }
                 return true
             } to: { [self] answer in
-                let slot: RouteLane.Slot? = held.withLock { $0.take() }
+                let slot: RouteLimiter.Slot? = held.withLock { $0.take() }
                 if answer.queue != nil { state.withLock { $0.slot = slot } }
                 withExtendedLifetime(slot) { finish(with: answer) }
                 wake()
@@ -278,9 +278,9 @@ package final class HttpExchange: Sendable {
         }
         state.withLock { $0.answerReservation = answerReservation }
         guard let rest = answer.rest else { return answer }
-        let lane = answer.queue.map { RouteLane(slots: .max, $0) } ?? capacity.pages
+        let limiter = answer.queue.map { RouteLimiter(slots: .max, $0) } ?? capacity.pages
         let stream = AnswerStream(
-            answer.body, rest: rest, answerReservation, lane, waits: answer.queue != nil, wake: wake
+            answer.body, rest: rest, answerReservation, limiter, waits: answer.queue != nil, wake: wake
         )
         state.withLock { $0.stream = stream }
         return answer

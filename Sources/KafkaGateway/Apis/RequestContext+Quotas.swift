@@ -13,7 +13,7 @@ extension RequestContext {
     /// A zone or lanes in the id do not make another client, unless a quota names the whole id.
     var client: QuotaClient {
         let whole = QuotaClient(user: connection.principal.name, id: header.clientID ?? "")
-        guard image.allowsStandIns, whole.id.contains("diskless_"),
+        guard image.allowsVirtualBrokers, whole.id.contains("diskless_"),
             case let route = ClientRoute(of: whole.id), image.hasRelays || route.lanes > 1,
             !image.quotas.names(idOf: whole)
         else { return whole }

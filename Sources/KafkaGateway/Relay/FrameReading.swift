@@ -26,7 +26,7 @@ struct FrameReading {
     /// One for each extent; empty before the downloads have begun.
     private var downloads: [Answer<ExtentCache.Outcome>] = []
 
-    /// A frame refers to at most so many objects of a write-ahead log, and to one parcel.
+    /// A frame refers to at most so many objects of a write-ahead log, and to one relay object.
     static let maxWalObjects: Int = 16
 
     /// Returns nil if a piece lies outside its extent; `plain` finds the bytes of the others.

@@ -14,7 +14,7 @@ import Telemetry
 /// The relay's end of a relayed connection: it passes a client's frames on to the target, in their order.
 ///
 /// The relay ends TLS and the login. Every other frame becomes a Relay request, over a connection that belongs to this
-/// client alone. A Produce first waits for its parcel, and holds back the frames behind it.
+/// client alone. A Produce first waits for its relay object, and holds back the frames behind it.
 ///
 /// That connection can end and be made anew at any time. So the requests have numbers, and only one that follows no
 /// unanswered request names the client. The target accepts any other only right behind its predecessor (ZR1). After a
@@ -76,10 +76,10 @@ final class RelayLine {
 
     /// A broker that is fenced may never answer, and other brokers have its partitions.
     func isTargetLive(in loop: LoopContext) -> Bool {
-        loop.image.allowsStandIns && loop.image.brokers[target]?.isFenced == false
+        loop.image.allowsVirtualBrokers && loop.image.brokers[target]?.isFenced == false
     }
 
-    /// Sends the requests up to the first that waits for its parcel.
+    /// Sends the requests up to the first that waits for its relay object.
     func sendReady(in loop: LoopContext) {
         while let next = unsent.first, next.number == answeredEnd || !mustDrain(in: loop),
             let frame = next.takeFrame()
@@ -159,7 +159,7 @@ extension RelayRequest.Client {
 }
 
 extension RequestContext {
-    /// Whether the client may write to a topic of its Produce; otherwise it must not fill the store with parcels.
+    /// Whether the client may write to a topic of its Produce; otherwise it must not fill the store with relay objects.
     ///
     /// The target decides, and logs the refusal.
     fileprivate func mayWrite(_ frame: RawSpan, bodyAt position: Int) -> Bool {

@@ -7,13 +7,13 @@ import Relaying
 import Syscalls
 import Telemetry
 
-/// A client's request at its relay: it waits for its parcel, for the target, and for the records of the reply.
+/// A client's request at its relay: it waits for its relay object, for the target, and for the records of the reply.
 final class RelayedRequest: Waiting {
     typealias Response = Answer<Result<PeerReply<RelayResponse>, PeerFailure>>
 
     private enum Stage {
         /// The store is to have the frame by this time.
-        case packing([UInt8], Answer<ParcelWriter.ContentLocation?>, until: Instant)
+        case packing([UInt8], Answer<RelayObjectWriter.ContentLocation?>, until: Instant)
         case ready(RelayedFrame)
         case sent
         case reading(RelayResponse, FrameReading)
@@ -38,8 +38,8 @@ final class RelayedRequest: Waiting {
     private var frameByteCount: Int
     private var taken: ByteBuffer = ByteBuffer()
 
-    /// Half of the time for which a parcel is kept.
-    private static let maxParcelAgeMs: Int64 = 30_000
+    /// Half of the time for which a relay object is kept.
+    private static let maxRelayObjectAgeMs: Int64 = 30_000
 
     init(
         _ frame: RawSpan, hasRecords: Bool, number: Int64, on line: RelayLine,
@@ -63,8 +63,8 @@ final class RelayedRequest: Waiting {
             prepare(bytes, at: nil)
             return
         }
-        let location: Answer<ParcelWriter.ContentLocation?> = Answer(to: context.loop)
-        let waitMs: Int64 = parts.parcels.add(
+        let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: context.loop)
+        let waitMs: Int64 = parts.relayObjects.add(
             .frame(bytes), for: line.target,
             isAwaited: connection.producerLimits.isLastRequest(behind: connection.waitCount),
             location.give)
@@ -73,7 +73,7 @@ final class RelayedRequest: Waiting {
 
     deinit { if hasRecords { service.writeCount.add(-1) } }
 
-    private func prepare(_ bytes: [UInt8], at location: ParcelWriter.ContentLocation?) {
+    private func prepare(_ bytes: [UInt8], at location: RelayObjectWriter.ContentLocation?) {
         var frame: RelayedFrame = RelayedFrame()
         if let location {
             frame.append(location.start..<location.start + bytes.count, of: location.extent)
@@ -85,7 +85,7 @@ final class RelayedRequest: Waiting {
         stage = .ready(frame)
     }
 
-    /// Returns what the line sends, once; nil while the parcel is under way.
+    /// Returns what the line sends, once; nil while the relay object is under way.
     func takeFrame() -> RelayedFrame? {
         guard case .ready(let frame) = stage else { return nil }
         stage = .sent
@@ -137,7 +137,7 @@ final class RelayedRequest: Waiting {
     private func proceed(in loop: LoopContext) -> Reply? {
         switch stage {
         case .packing(let bytes, let answer, let end):
-            let location: ParcelWriter.ContentLocation?? = answer.current
+            let location: RelayObjectWriter.ContentLocation?? = answer.current
             guard line.isTargetLive(in: loop) else { return fail(in: loop) }
             if location == nil {
                 guard loop.now >= end else { return nil }
@@ -180,8 +180,8 @@ final class RelayedRequest: Waiting {
         let response: RelayResponse = reply.response
         switch ErrorCode(rawValue: response.errorCode) {
         case .none: break
-        // The parcel of a request that a quota has held back for long may have been deleted in order.
-        case .kafkaStorageError where loop.now.milliseconds(since: begun) < Self.maxParcelAgeMs:
+        // The relay object of a request that a quota has held back for long may have been deleted in order.
+        case .kafkaStorageError where loop.now.milliseconds(since: begun) < Self.maxRelayObjectAgeMs:
             parts.store.noteFailure(
                 "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")",
                 at: loop.now)

@@ -6,7 +6,7 @@ import Relaying
 
 /// Describes a reply for a relay, with references to the object store in the place of its records.
 ///
-/// The newest records are in the write-ahead log already. The others are missing, and need a parcel.
+/// The newest records are in the write-ahead log already. The others are missing, and need a relay object.
 struct ReplyReferences {
     let reply: Reply
     /// The slices that were not found, in their order.
@@ -14,7 +14,7 @@ struct ReplyReferences {
     /// For each slice, its ranges in the write-ahead log; nil if it is missing.
     private var found: [[(object: WalLocations.Object, range: Range<Int>)]?] = []
 
-    /// A relay downloads whole objects, so a few bytes in each of many are cheaper in a parcel.
+    /// A relay downloads whole objects, so a few bytes in each of many are cheaper in a relay object.
     private static let maxObjectBytes: Int = 32 << 20
 
     /// Without `places`, all slices are missing.
@@ -36,11 +36,11 @@ struct ReplyReferences {
 
     var missingBytes: Int { missing.reduce(0) { $0 + $1.count } }
 
-    /// Returns the pieces of the reply; without a parcel, the missing slices are spliced in as plain bytes.
-    func frame(withMissingAt parcel: ParcelWriter.ContentLocation?) -> RelayedFrame {
+    /// Returns the pieces of the reply; without a relay object, the missing slices are spliced in as plain bytes.
+    func frame(withMissingAt relayObject: RelayObjectWriter.ContentLocation?) -> RelayedFrame {
         var frame: RelayedFrame = RelayedFrame()
         var position: Int = 0
-        var start: Int = parcel?.start ?? 0
+        var start: Int = relayObject?.start ?? 0
         for (splice, ranges) in zip(reply.splices, found) {
             frame.append(plain: .bytes(reply.bytes.array(in: position..<splice.position)))
             position = splice.position
@@ -50,8 +50,8 @@ struct ReplyReferences {
                     frame.append(
                         range, of: StoreExtent(object.key, whole, checksum: object.checksum))
                 }
-            } else if let parcel {
-                frame.append(start..<start + splice.byteCount, of: parcel.extent)
+            } else if let relayObject {
+                frame.append(start..<start + splice.byteCount, of: relayObject.extent)
                 start += splice.byteCount
             } else {
                 frame.append(plain: .spliced(byteCount: splice.byteCount))

@@ -8,17 +8,17 @@ import Relaying
 import Syscalls
 import Telemetry
 
-/// A relayed frame at its target: it is read from its parcel and served, and the records of its reply get references.
+/// A relayed frame at its target: it is read from its relay object and served, and the records of its reply get references.
 final class ServedFrame: Waiting {
     private enum Stage {
         case reading(FrameReading)
         /// There was no memory to begin it.
         case postponed([UInt8], until: Instant)
         case serving(any Waiting)
-        /// There is no memory for the parcel of its reply yet.
+        /// There is no memory for the relay object of its reply yet.
         case unpacked(Reply, until: Instant)
         /// The store is to have the records that the write-ahead log lacks by this time.
-        case packing(ReplyReferences, Answer<ParcelWriter.ContentLocation?>, until: Instant)
+        case packing(ReplyReferences, Answer<RelayObjectWriter.ContentLocation?>, until: Instant)
     }
 
     private var stage: Stage
@@ -28,7 +28,7 @@ final class ServedFrame: Waiting {
     private let client: RelayedClient
     private let parts: RelayService.Parts
     private var context: RequestContext
-    /// The bytes that it has entered in the ledger for a parcel.
+    /// The bytes that it has entered in the ledger for a relay object.
     private var charged: Int = 0
 
     init(
@@ -77,7 +77,7 @@ final class ServedFrame: Waiting {
         }
     }
 
-    /// A wait keeps the account that it has when it begins to wait, so a parcel is entered apart.
+    /// A wait keeps the account that it has when it begins to wait, so a relay object is entered apart.
     private(set) lazy var account: MemoryAccount = waiting?.account ?? .waits
     var isAwaitedAtStop: Bool { waiting?.isAwaitedAtStop ?? !isPlain }
     var canEndEarly: Bool { waiting?.canEndEarly ?? false }
@@ -125,12 +125,12 @@ final class ServedFrame: Waiting {
         case .serving: return nil
         case .unpacked(let reply, _): return pack(reply, in: loop)
         case .packing(let references, let answer, let end):
-            let location: ParcelWriter.ContentLocation?? = answer.current
+            let location: RelayObjectWriter.ContentLocation?? = answer.current
             if location == nil {
                 guard loop.now >= end else { return nil }
                 parts.store.noteFailure(RelayStore.slowness, at: loop.now)
             }
-            return wrap(references, parcel: location ?? nil, in: loop)
+            return wrap(references, relayObject: location ?? nil, in: loop)
         }
     }
 
@@ -163,12 +163,12 @@ final class ServedFrame: Waiting {
         }
     }
 
-    /// Finds or stores the records of a reply; it returns nil while it waits for a parcel.
+    /// Finds or stores the records of a reply; it returns nil while it waits for a relay object.
     private func pack(_ reply: Reply, in loop: LoopContext) -> Reply? {
         let usesStore: Bool = !wantsPlainBytes && !parts.store.isFailing
         let references = ReplyReferences(reply, in: usesStore ? parts.places : nil)
         guard usesStore, !references.missing.isEmpty, let relay = client.info.relay else {
-            return wrap(references, parcel: nil, in: loop)
+            return wrap(references, relayObject: nil, in: loop)
         }
         if let next = loop.retryTime(forMemoryOf: references.missingBytes) {
             stage = .unpacked(reply, until: next)
@@ -176,17 +176,17 @@ final class ServedFrame: Waiting {
         }
         charged = references.missingBytes
         loop.memory.ledger.enter(charged, in: .replies)
-        let location: Answer<ParcelWriter.ContentLocation?> = Answer(to: loop)
-        let waitMs: Int64 = parts.parcels.add(.slices(references.missing), for: relay, location.give)
+        let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: loop)
+        let waitMs: Int64 = parts.relayObjects.add(.slices(references.missing), for: relay, location.give)
         stage = .packing(references, location, until: loop.now.advanced(byMilliseconds: waitMs))
         return nil
     }
 
     private func wrap(
-        _ references: ReplyReferences, parcel: ParcelWriter.ContentLocation?, in loop: LoopContext
+        _ references: ReplyReferences, relayObject: RelayObjectWriter.ContentLocation?, in loop: LoopContext
     ) -> Reply {
         let reply: Reply = references.reply
-        let isPlain: Bool = parcel == nil && !references.missing.isEmpty
+        let isPlain: Bool = relayObject == nil && !references.missing.isEmpty
         let isHeld: Bool = isPlain && reply.byteCount > loop.relayedPieceBytes
         let plainCount: Int =
             isHeld ? reply.byteCount - reply.bytes.count : isPlain ? references.missingBytes : 0
@@ -196,7 +196,7 @@ final class ServedFrame: Waiting {
         var response: RelayResponse = RelayResponse()
         response.frame =
             isHeld
-            ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: parcel)
+            ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: relayObject)
         client.held = isHeld ? reply : nil
         response.errors = reply.errors.map { code, count in
             var entry: RelayResponse.Errors = RelayResponse.Errors()

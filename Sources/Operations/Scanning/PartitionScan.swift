@@ -11,7 +11,7 @@ final class PartitionScan {
     /// What all partitions of a page share.
     struct Tools {
         let source: RecordSource
-        let lens: RecordLens
+        let decoder: MaskingDecoder
         let writer: RecordWriter
         let budget: ScanBudget
         let isBackward: Bool
@@ -108,7 +108,7 @@ final class PartitionScan {
     func advance(wanting count: Int, room: Int) throws {
         let maxMatches = room > 0 ? min(quota, count) : edgeTime == nil ? 0 : 1
         defer { byteCount = matches.reduce(0) { $0 + $1.text.count } }
-        tools.lens.beginFetch()
+        tools.decoder.beginFetch()
         try tools.isBackward ? readBackward(maxMatches, room) : readForward(maxMatches, room)
         quota = min(4 * quota, count)
     }
@@ -116,9 +116,9 @@ final class PartitionScan {
     private func passes(_ record: borrowing Record, at place: RecordPosition) throws -> Bool {
         tools.budget.countRecord(
             of: (record.key?.byteCount ?? 0) + (record.value?.byteCount ?? 0),
-            open: tools.lens.openByteCount(of: record))
+            open: tools.decoder.openByteCount(of: record))
         return try times.contains(place.timestamp)
-            && tools.lens.passes(record, at: place, in: partition)
+            && tools.decoder.passes(record, at: place, in: partition)
     }
 
     private func readForward(_ maxMatches: Int, _ room: Int) throws {

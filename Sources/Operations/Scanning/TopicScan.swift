@@ -38,13 +38,13 @@ package final class TopicScan {
     package init(
         from cursor: ScanCursor, isBackward: Bool, limit: Int, countsLosses: Bool,
         _ source: RecordSource,
-        _ lens: RecordLens,
+        _ decoder: MaskingDecoder,
         _ writer: RecordWriter, _ budget: ScanBudget
     ) {
         start = cursor
         wanted = limit
         tools = .init(
-            source: source, lens: lens, writer: writer, budget: budget, isBackward: isBackward)
+            source: source, decoder: decoder, writer: writer, budget: budget, isBackward: isBackward)
         // A partition that was added since the cursor was made is read from its start.
         while start.offsets.count < source.leaders.partitions.count { start.offsets.append(.zero) }
         guard countsLosses || !start.versions.isEmpty else { return }

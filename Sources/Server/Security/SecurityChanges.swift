@@ -41,12 +41,12 @@ struct SecurityChanges: Sendable {
 
     var hooks: SecurityHooks {
         var hooks = SecurityHooks()
-        hooks.complaint = { complaint(about: $0, hasPeers: $1) }
+        hooks.validationError = { validationError(about: $0, hasPeers: $1) }
         hooks.take = { take($0) }
         return hooks
     }
 
-    private func complaint(about wanted: BrokerConfiguration, hasPeers: Bool) -> String? {
+    private func validationError(about wanted: BrokerConfiguration, hasPeers: Bool) -> String? {
         for name in [started.brokerListenerName, started.quorumListenerName] where hasPeers {
             let old = started.logins[name]
             let new = wanted.logins[name]

@@ -16,8 +16,8 @@ package struct WalLimits: Sendable {
     /// The size of a probe, unless the store has failed: then it is as large as the largest objects.
     package var probeBytes: Int = 64 << 10
 
-    /// A parcel between zones is deleted after this time.
-    package var parcelMs: Int64 = 60_000
+    /// A relay object between zones is deleted after this time.
+    package var relayObjectMs: Int64 = 60_000
 
     /// At most so many objects are unconfirmed, so all before the last eight of a list were confirmed.
     static let maxUnconfirmed: Int = 8

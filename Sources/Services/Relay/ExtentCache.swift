@@ -40,7 +40,7 @@ package final class ExtentCache: Sendable {
 
     /// Whether a broker of this cluster can have written the extent.
     package func isValid(_ extent: StoreExtent) -> Bool {
-        (extent.key.hasPrefix(store.folder.path) || extent.key.hasPrefix(store.folder.parcels))
+        (extent.key.hasPrefix(store.folder.path) || extent.key.hasPrefix(store.folder.relayObjects))
             && extent.start >= 0 && 0...Self.maxBytes + ledger.maxRequestBytes ~= Int(extent.length)
     }
 

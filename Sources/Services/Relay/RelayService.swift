@@ -18,7 +18,7 @@ package final class RelayService: Service {
     /// What uses the store and the network; it is made for the first relayed request.
     package struct Parts: Sendable {
         package let store: RelayStore
-        package let parcels: ParcelWriter
+        package let relayObjects: RelayObjectWriter
         package let extents: ExtentCache
         package let places: WalLocations
         /// Each client costs a handshake and a login there, so these are not the connections that the quorum uses.
@@ -31,7 +31,7 @@ package final class RelayService: Service {
     /// How many Produce requests of this broker's clients wait for a leader in another zone.
     package let writeCount: Tally = Tally()
     private let store: (any ObjectStore)?
-    private let parcelMs: Int64
+    private let relayObjectMs: Int64
     private let context: ServiceContext
     private let parts: Lock<Parts?> = Lock(nil)
     private let lineCount: Lock<Int> = Lock(0)
@@ -54,13 +54,13 @@ package final class RelayService: Service {
     /// The service of a node with this store.
     package static func factory(_ store: (any ObjectStore)?, limits: WalLimits) -> ServiceFactory {
         ServiceFactory(metrics: [ZoneTraffic.total, ZoneTraffic.byClient] + counters) {
-            RelayService(store, parcelMs: limits.parcelMs, $0)
+            RelayService(store, relayObjectMs: limits.relayObjectMs, $0)
         }
     }
 
-    private init(_ store: (any ObjectStore)?, parcelMs: Int64, _ context: ServiceContext) {
+    private init(_ store: (any ObjectStore)?, relayObjectMs: Int64, _ context: ServiceContext) {
         self.store = store
-        self.parcelMs = parcelMs
+        self.relayObjectMs = relayObjectMs
         self.context = context
     }
 
@@ -74,7 +74,7 @@ package final class RelayService: Service {
             if let parts { return parts }
             let store = RelayStore(store, of: name, process: broker.incarnation, context)
             parts = Parts(
-                store: store, parcels: ParcelWriter(store, on: broker),
+                store: store, relayObjects: RelayObjectWriter(store, on: broker),
                 extents: ExtentCache(store, context.memory), places: places,
                 peers: broker.makePeers(clientID: "strom-relay-\(broker.nodeID)"))
             return parts
@@ -98,8 +98,8 @@ package final class RelayService: Service {
                 parts.store.probeIfDue(at: round.now)
                 parts.extents.expire(at: round.now)
             },
-            PeriodicTask(everyMs: parcelMs / 6) { [self] round in
-                parts.withLock { $0 }?.parcels.delete(olderThanMs: parcelMs, at: round.now)
+            PeriodicTask(everyMs: relayObjectMs / 6) { [self] round in
+                parts.withLock { $0 }?.relayObjects.delete(olderThanMs: relayObjectMs, at: round.now)
             },
         ]
     }
@@ -108,7 +108,7 @@ package final class RelayService: Service {
         traffic.write(to: &page)
         let parts: Parts? = parts.withLock { $0 }
         let tallies: [Tally?] = [
-            parts?.parcels.count, parts?.parcels.byteCount, parts?.extents.downloadCount,
+            parts?.relayObjects.count, parts?.relayObjects.byteCount, parts?.extents.downloadCount,
             plainBytes,
         ]
         for (metric, tally) in zip(Self.counters, tallies) {
@@ -117,15 +117,15 @@ package final class RelayService: Service {
         }
     }
 
-    /// Waits until the relayed producers have their answers, and deletes the parcels; the broker has left its cluster.
+    /// Waits until the relayed producers have their answers, and deletes the relay objects; the broker has left its cluster.
     ///
     /// A producer without idempotence would otherwise send records again that its leader has.
     package func drain() {
         guard let parts = parts.withLock({ $0 }) else { return }
         let end: Instant = context.clock().advanced(byMilliseconds: Self.maxDrainMs)
         while writeCount.value > 0, context.clock() < end { Thread.sleep(milliseconds: 10) }
-        while !parts.parcels.isEmpty, !parts.store.isFailing, context.clock() < end {
-            parts.parcels.delete(olderThanMs: 0, at: context.clock())
+        while !parts.relayObjects.isEmpty, !parts.store.isFailing, context.clock() < end {
+            parts.relayObjects.delete(olderThanMs: 0, at: context.clock())
             Thread.sleep(milliseconds: 10)
         }
     }

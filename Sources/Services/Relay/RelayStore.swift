@@ -17,8 +17,8 @@ package final class RelayStore: Sendable {
     }
 
     let folder: WalFolder
-    /// The beginning of the keys of this process's parcels.
-    let parcels: String
+    /// The beginning of the keys of this process's relay objects.
+    let relayObjects: String
     let memory: ServiceAccount
     let clock: @Sendable () -> Instant
     /// Downloads have threads of their own, so that uploads which hang delay no consumer.
@@ -41,7 +41,7 @@ package final class RelayStore: Sendable {
     {
         self.store = store
         folder = WalFolder(of: cluster)
-        parcels = "\(folder.parcels)\(process)/"
+        relayObjects = "\(folder.relayObjects)\(process)/"
         memory = context.memory.openAccount("relay")
         clock = context.clock
         log = context.log
@@ -80,7 +80,7 @@ package final class RelayStore: Sendable {
         }
     }
 
-    /// Uploads a parcel, but never to another store than the cluster's, where no sweep would delete its records.
+    /// Uploads a relay object, but never to another store than the cluster's, where no sweep would delete its records.
     func put(_ key: String, _ bytes: [UInt8], hasHome: Bool) -> Result<Void, ObjectStoreError> {
         call { store in
             if hasHome, !isHomeKnown.withLock({ $0 }) {
@@ -102,7 +102,7 @@ package final class RelayStore: Sendable {
         }
         guard isDue else { return }
         probeCount.add(1)
-        uploads.add { [self, key = "\(parcels)probe-\(probeCount.value)"] in
+        uploads.add { [self, key = "\(relayObjects)probe-\(probeCount.value)"] in
             endProbe(call { try probe($0, with: key) }, begunAt: now)
         }
     }

@@ -108,7 +108,7 @@ package final class ZoneTraffic: Sendable {
                 return now.milliseconds(since: use.lastGrowth ?? now) < Self.keptMs ? use : nil
             }
         }
-        guard image.hasRelays, image.allowsStandIns else { return [] }
+        guard image.hasRelays, image.allowsVirtualBrokers else { return [] }
         // The HTTP API has no zone, and its users cannot give it one.
         return busiest.filter {
             $0.key.name != "strom-api" && $0.value.byteCount >= Self.minListedBytes

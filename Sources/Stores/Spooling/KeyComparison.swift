@@ -14,7 +14,7 @@ package protocol SpooledFacts {
 
 /// Brings the facts about each key together, such as its row and its last record.
 ///
-/// Keys that exceed its memory go into piles on the disk, by a byte of their hashes. Each pile is then compared in the
+/// Keys that exceed its memory go into spill buckets on the disk, by a byte of their hashes. Each spill bucket is then compared in the
 /// same way, by the next byte.
 package final class KeyComparison<Facts: SpooledFacts> {
     /// About what a key takes in memory.
@@ -25,12 +25,12 @@ package final class KeyComparison<Facts: SpooledFacts> {
     private let spool: Spool
     private var spooledBytes: Int = 0
     private var entries: [KeyHash: Facts] = [:]
-    /// The pile that the entries come from, how many bytes of their hashes are equal, and how much of it was read.
-    private var source: (pile: SpooledFile, depth: Int) = (SpooledFile(), 0)
+    /// The spill bucket that the entries come from, how many bytes of their hashes are equal, and how much of it was read.
+    private var source: (bucket: SpooledFile, depth: Int) = (SpooledFile(), 0)
     private var readBytes: Int = 0
     /// The entries that were moved to the disk, by the next byte of their hashes; empty if all fit into memory.
-    private var piles: [SpooledFile] = []
-    private var waiting: [(pile: SpooledFile, depth: Int)] = []
+    private var buckets: [SpooledFile] = []
+    private var waiting: [(bucket: SpooledFile, depth: Int)] = []
 
     private static var storedBytes: Int { 8 * (2 + Facts.width) }
     private static var keysPerStep: Int { 16_384 }
@@ -40,24 +40,24 @@ package final class KeyComparison<Facts: SpooledFacts> {
         self.spool = spool
     }
 
-    package var byteCount: Int { Self.keyBytes * (piles.isEmpty ? entries.count : maxKeys) }
+    package var byteCount: Int { Self.keyBytes * (buckets.isEmpty ? entries.count : maxKeys) }
 
-    /// About the memory that it holds now, which is mostly for the locations of its piles after a ``pause()``.
+    /// About the memory that it holds now, which is mostly for the locations of its spill buckets after a ``pause()``.
     package var heldBytes: Int {
-        (piles + waiting.map(\.pile)).reduce(Self.keyBytes * entries.count) {
+        (buckets + waiting.map(\.bucket)).reduce(Self.keyBytes * entries.count) {
             $0 + 64 + 16 * $1.pieces.count
         }
     }
 
     /// Does one step after the last facts were added, and returns the keys that it has completed.
     package func nextKeys() throws(SpoolError) -> [KeyHash: Facts] {
-        guard readBytes == source.pile.count else {
+        guard readBytes == source.bucket.count else {
             try readSource()
             return [:]
         }
-        if !piles.isEmpty { try spill() }
-        for pile in piles where pile.count > 0 { waiting.append((pile, source.depth + 1)) }
-        piles = []
+        if !buckets.isEmpty { try spill() }
+        for bucket in buckets where bucket.count > 0 { waiting.append((bucket, source.depth + 1)) }
+        buckets = []
         isDone = waiting.isEmpty
         if let next = waiting.popLast() {
             source = next
@@ -84,18 +84,18 @@ package final class KeyComparison<Facts: SpooledFacts> {
             throw SpoolError(
                 description: "its keys need over a quarter of the free room on the disk")
         }
-        if piles.isEmpty { piles = [SpooledFile](repeating: SpooledFile(), count: 256) }
+        if buckets.isEmpty { buckets = [SpooledFile](repeating: SpooledFile(), count: 256) }
         for (key, facts) in entries {
             let bytes: [UInt8] = [UInt8](numbers: [key.high, key.low] + facts.numbers)
-            piles[Int(bytes[source.depth])].append(unsafe bytes.span.bytes)
+            buckets[Int(bytes[source.depth])].append(unsafe bytes.span.bytes)
         }
         entries.removeAll(keepingCapacity: true)
-        for index in piles.indices { try spool.take(from: &piles[index]) }
+        for index in buckets.indices { try spool.take(from: &buckets[index]) }
     }
 
     private func readSource() throws(SpoolError) {
-        let end: Int = min(readBytes + Self.keysPerStep * Self.storedBytes, source.pile.count)
-        let bytes: [UInt8] = try source.pile.numbers(in: readBytes..<end)
+        let end: Int = min(readBytes + Self.keysPerStep * Self.storedBytes, source.bucket.count)
+        let bytes: [UInt8] = try source.bucket.numbers(in: readBytes..<end)
         readBytes = end
         for at in stride(from: 0, to: bytes.count / 8, by: Self.storedBytes / 8) {
             let key = KeyHash(high: bytes.number(at), low: bytes.number(at + 1))

@@ -117,7 +117,7 @@ package final class Filter {
         case .pattern(let path, let pattern):
             return record.any(path, of: paths, for: .comparison) { text, _ in
                 spend(flat.patterns[pattern].steps(for: text))
-                    && flat.patterns[pattern].clue.occurs(in: text)
+                    && flat.patterns[pattern].prefilter.occurs(in: text)
                     && flat.patterns[pattern].compiled.occurs(in: text)
             }
         case .order(let path, let use, let orders, let literals):
@@ -164,9 +164,9 @@ package final class Filter {
     }
 
     private func hasText(_ record: borrowing RecordView) -> Bool {
-        guard let clue = search?.clue else { return true }
+        guard let prefilter = search?.prefilter else { return true }
         return record.anyText { bytes in
-            guard clue.occurs(in: bytes) || Clue.mayBeDisguised(in: bytes), let search else {
+            guard prefilter.occurs(in: bytes) || LiteralPrefilter.mayBeDisguised(in: bytes), let search else {
                 return false
             }
             if occurs(search, in: bytes) { return true }

@@ -26,7 +26,7 @@ package final class KeyRepair {
     private let configuration: TopicConfiguration
     private let schemas: KeySchemas
     private let declared: KeyPartitioner?
-    private var due: NumberPiles
+    private var due: NumberSpillBuckets
     private let startMs: Int64 = Timestamp.now().rawValue
     /// The canonical encoding and partitioner of each key family; nil until the audit has seen all encodings.
     private var homes: [KeyFamily?: CanonicalKeyForm]?
@@ -71,7 +71,7 @@ package final class KeyRepair {
         self.schemas = schemas
         self.configuration = configuration
         declared = KeyPartitioner(rawValue: configuration.definition.partitioning.rawValue)
-        due = NumberPiles(spool)
+        due = NumberSpillBuckets(spool)
         var count: Int = 0
         try keyAudit.run { places in
             guard try places.stale != nil || isAwayFromHome(places.newest) else { return }
@@ -109,8 +109,8 @@ package final class KeyRepair {
         var writer: RepairWriter = RepairWriter(
             keyAudit.leaders, ends: keyAudit.ranges.map(\.upperBound),
             hasAppendTimes: configuration.messageTimestampType == .logAppendTime)
-        for pile in 0..<due.count {
-            let numbers: [Int64] = try due.numbers(in: pile)
+        for bucket in 0..<due.count {
+            let numbers: [Int64] = try due.numbers(in: bucket)
             let keys: [IdentityLocations] = stride(
                 from: 0, to: numbers.count, by: IdentityLocations.width
             ).map {

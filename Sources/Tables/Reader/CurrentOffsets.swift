@@ -60,7 +60,7 @@ final class CurrentOffsets: CachedScan {
     /// Nil when the winners are known.
     private var lasts: KeyComparison<Last>?
     private var firstName: String?
-    private var winners: NumberPiles
+    private var winners: NumberSpillBuckets
     /// The first offset of each stretch, and the number of records in the last one.
     private var starts: [Int64]
     private var recordCount: Int = 0
@@ -79,7 +79,7 @@ final class CurrentOffsets: CachedScan {
         lasts = KeyComparison(
             maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes,
             source.newSpool())
-        winners = NumberPiles(source.newSpool())
+        winners = NumberSpillBuckets(source.newSpool())
     }
 
     var byteCount: Int {

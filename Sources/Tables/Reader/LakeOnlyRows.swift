@@ -28,17 +28,17 @@ struct LakeOnlyRows {
 
     /// Five numbers for each row, in buckets by hash: the two halves of its key's hash, its partition, offset and time.
     private final class Positions: CachedScan {
-        var piles: NumberPiles
+        var buckets: NumberSpillBuckets
         var ends: [Int32: Int64] = [:]
         var firstName: String?
         var isComplete: Bool = false
 
-        init(_ spool: Spool) { piles = NumberPiles(spool) }
+        init(_ spool: Spool) { buckets = NumberSpillBuckets(spool) }
 
-        var byteCount: Int { piles.byteCount + 1024 * piles.count }
-        var usesDisk: Bool { piles.usesDisk }
+        var byteCount: Int { buckets.byteCount + 1024 * buckets.count }
+        var usesDisk: Bool { buckets.usesDisk }
 
-        static func pile(of hash: KeyHash) -> Int { Int(hash.low & 0x3ff) }
+        static func bucket(of hash: KeyHash) -> Int { Int(hash.low & 0x3ff) }
     }
 
     private let table: OpenTable
@@ -90,15 +90,15 @@ struct LakeOnlyRows {
             return try wanted.compactMap { lookup, tombstones in
                 guard let key = try serializer.encoding(of: values[lookup]) else { return nil }
                 let hash: KeyHash = KeyHash(of: try keys.rowKey(of: key.bytes, header: key.header))
-                let pile: [Int64] = try all.piles.numbers(in: Positions.pile(of: hash))
-                let positions: [RowPage.Position] = stride(from: 0, to: pile.count, by: 5)
-                    .filter { KeyHash(high: pile[$0], low: pile[$0 + 1]) == hash }
+                let bucket: [Int64] = try all.buckets.numbers(in: Positions.bucket(of: hash))
+                let positions: [RowPage.Position] = stride(from: 0, to: bucket.count, by: 5)
+                    .filter { KeyHash(high: bucket[$0], low: bucket[$0 + 1]) == hash }
                     .filter { at in
                         tombstones.allSatisfy {
-                            Int64($0.partition) != pile[at + 2] && $0.timestamp < pile[at + 4]
+                            Int64($0.partition) != bucket[at + 2] && $0.timestamp < bucket[at + 4]
                         }
                     }
-                    .map { RowPage.Position(partition: pile[$0 + 2], offset: pile[$0 + 3]) }
+                    .map { RowPage.Position(partition: bucket[$0 + 2], offset: bucket[$0 + 3]) }
                 return positions.isEmpty ? nil : (lookup, positions)
             }
         }
@@ -119,9 +119,9 @@ struct LakeOnlyRows {
                     of: snapshot, (all.ends[partition] ?? 0)..<start, in: partition, by: keys
                 ) { row, key in
                     guard let hash = key.map(KeyHash.init(of:)) else { return }
-                    try all.piles.append(
+                    try all.buckets.append(
                         [hash.high, hash.low, Int64(partition), row.offset, row.timeMs],
-                        to: Positions.pile(of: hash))
+                        to: Positions.bucket(of: hash))
                 }
             }
         }

@@ -256,7 +256,7 @@ package final class RowPage {
     ) throws -> [UInt8] {
         var isChosen: [Bool] = try results(of: filter)
         for row in skipped { isChosen[row.index] = false }
-        mendUpdates(without: Set(skipped.map(\.index)))
+        repairUpdates(without: Set(skipped.map(\.index)))
         // A struct can be chosen together with its fields, so the stream may be many times the rows.
         try reserve(rows.byteCount + 2 * arrowBytes(of: arrow.columns))
         return arrow.stream(of: rows, where: isChosen)

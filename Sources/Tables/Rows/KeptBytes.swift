@@ -24,16 +24,16 @@ final class KeptBytes {
 
     private struct Search {
         let filter: Filter
-        let lens: RecordLens
+        let decoder: MaskingDecoder
 
-        init(_ filter: Filter, _ options: RecordLens.Options) {
-            var options: RecordLens.Options = options
+        init(_ filter: Filter, _ options: MaskingDecoder.Options) {
+            var options: MaskingDecoder.Options = options
             options.filter = filter
             self.filter = filter
-            lens = RecordLens(options, ReservedMemory { _ in })
+            decoder = MaskingDecoder(options, ReservedMemory { _ in })
         }
 
-        init?(_ condition: String, _ options: RecordLens.Options) {
+        init?(_ condition: String, _ options: MaskingDecoder.Options) {
             guard let filter = try? Filter(condition, time: { _ in nil }) else { return nil }
             self.init(filter, options)
         }
@@ -46,7 +46,7 @@ final class KeptBytes {
     private var hasUnknownFields: Search?
 
     /// `value` has the ways of the filter's paths through the columns.
-    init(_ options: RecordLens.Options, _ filter: Filter, _ value: ColumnFields, unwraps: Bool) {
+    init(_ options: MaskingDecoder.Options, _ filter: Filter, _ value: ColumnFields, unwraps: Bool) {
         func search(in member: String) -> Search {
             var paths: [FieldPath] = filter.paths
             for (index, own) in value.ways.enumerated() where !own.steps.isEmpty {
@@ -63,7 +63,7 @@ final class KeptBytes {
             hasUnknownFields = Search(#"value contains '"@unknown":'"#, options)
         }
         guard value.ways.contains(where: \.isRoot) else { return }
-        var undecoded: RecordLens.Options = options
+        var undecoded: MaskingDecoder.Options = options
         undecoded.schemas[.value] = nil
         raw = Search(filter, undecoded)
     }
@@ -74,7 +74,7 @@ final class KeptBytes {
     {
         func holds(_ search: Search?, _ bytes: [UInt8]) throws -> Bool {
             guard let search else { return false }
-            let fields: any PartFields = try search.lens.read(
+            let fields: any PartFields = try search.decoder.read(
                 .value, unsafe bytes.span.bytes, header: bytes.isEmpty ? nil : header)
             return try test(search.filter, bytes, fields)
         }

@@ -9,7 +9,7 @@ import SchemaFormats
 /// Applies a filter to the rows of a table, with the result that it has for their records.
 ///
 /// A row keeps the bytes of its key and headers, and those of a value that its columns do not hold whole. These go
-/// through a `RecordLens`, as in `strom consume`. For other values the paths are followed through the columns.
+/// through a `MaskingDecoder`, as in `strom consume`. For other values the paths are followed through the columns.
 package final class RowFilter {
     /// The filter's result is unknown, because the row lacks information that its record had.
     package struct Doubt: Error {
@@ -28,7 +28,7 @@ package final class RowFilter {
     package private(set) var keepsMatch: Bool = false
 
     private let filter: Filter
-    private let lens: RecordLens
+    private let decoder: MaskingDecoder
     private let key: ColumnFields
     private let value: ColumnFields
     private let headers: HeaderList = HeaderList()
@@ -44,10 +44,10 @@ package final class RowFilter {
     private var schemas: [Int64: RowSchema] = [:]
 
     /// The options must have a filter without a search.
-    package init(_ options: RecordLens.Options, for table: TableColumns) {
+    package init(_ options: MaskingDecoder.Options, for table: TableColumns) {
         guard let filter = options.filter else { preconditionFailure("there is no filter") }
         self.filter = filter
-        lens = RecordLens(options, ReservedMemory { _ in })
+        decoder = MaskingDecoder(options, ReservedMemory { _ in })
         key = ColumnFields(.key, of: table, for: filter.paths)
         value = ColumnFields(.value, of: table, for: filter.paths)
         parts = RecordView.Parts(key: key, value: value, headers: headers)
@@ -133,10 +133,10 @@ package final class RowFilter {
         try read(.value, kept, pairs, provesPaths: !hasSchema)
         let keyBytes = own(.key).bytes ?? []
         let valueBytes = kept ?? []
-        wasUndecoded = readsMembers.key && own(.key) != .null && lens.flaw(of: .key) != nil
+        wasUndecoded = readsMembers.key && own(.key) != .null && decoder.flaw(of: .key) != nil
         if !wasUndecoded, readsMembers.value, let kept, isBad || !hasSchema {
             wasUndecoded =
-                isBad || (kept.first == 0 ? lens.flaw(of: .value) != nil : !Self.isJSON(kept))
+                isBad || (kept.first == 0 ? decoder.flaw(of: .value) != nil : !Self.isJSON(kept))
         }
         var facts: RecordView.Facts = (
             Int32(clamping: own(.partition).integer ?? -1), own(.offset).integer ?? -1,
@@ -237,7 +237,7 @@ package final class RowFilter {
         let array = kept ?? []
         let bytes = unsafe array.span.bytes
         let header = Self.header(of: part, in: pairs)
-        let stored = kept == nil ? nil : try lens.read(part, bytes, header: header)
+        let stored = kept == nil ? nil : try decoder.read(part, bytes, header: header)
         fields.stored = provesPaths ? stored : nil
         for path in unknownPaths where filter.paths[path].root == root {
             if fields.any(path, in: bytes, for: .presence, { _, _ in true }) {

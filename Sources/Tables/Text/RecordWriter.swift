@@ -27,14 +27,14 @@ package final class RecordWriter {
         package init() {}
     }
 
-    private let lens: RecordLens
+    private let decoder: MaskingDecoder
     private let style: Style
     private var output: [UInt8] = []
     private var masked: [JSON] = []
     private var truncated: [JSON] = []
 
-    package init(_ lens: RecordLens, _ style: Style) {
-        self.lens = lens
+    package init(_ decoder: MaskingDecoder, _ style: Style) {
+        self.decoder = decoder
         self.style = style
     }
 
@@ -52,15 +52,15 @@ package final class RecordWriter {
         write("offset", JSON(place.offset.rawValue))
         write("timestamp", JSON(place.timestamp))
         if let mark = place.uncommitted { write("transaction", .string(mark.rawValue)) }
-        try lens.loadHeaders(of: record)
-        if let fields = lens.options.fields {
+        try decoder.loadHeaders(of: record)
+        if let fields = decoder.options.fields {
             try write(fields, of: record, (partition, place.offset.rawValue, place.timestamp))
         } else {
-            try write(lens.key, of: record, as: style.keyEncoding)
-            try write(lens.value, of: record, as: style.valueEncoding)
+            try write(decoder.key, of: record, as: style.keyEncoding)
+            try write(decoder.value, of: record, as: style.valueEncoding)
             try writeHeaders()
         }
-        if lens.hidesHeader { masked.append("headers") }
+        if decoder.hidesHeader { masked.append("headers") }
         if !masked.isEmpty { write("masked", .array(masked)) }
         if !truncated.isEmpty { write("truncated", .array(truncated)) }
         output += "}".utf8
@@ -70,15 +70,15 @@ package final class RecordWriter {
     private func write(_ list: FieldList, of record: borrowing Record, _ facts: RecordView.Facts)
         throws
     {
-        for part in [lens.key, lens.value] { try part.read(record, needsText: false) }
-        let (json, isCut) = try lens.fields(
+        for part in [decoder.key, decoder.value] { try part.read(record, needsText: false) }
+        let (json, isCut) = try decoder.fields(
             list, facts, key: record.key, value: record.value, limit: style.previewBytes)
         write("fields", json)
         if isCut { truncated.append("fields") }
-        for part in [lens.key, lens.value] { noteFlaws(of: part) }
+        for part in [decoder.key, decoder.value] { noteFlaws(of: part) }
     }
 
-    private func noteFlaws(of part: PartLens) {
+    private func noteFlaws(of part: MaskingPartDecoder) {
         if let error = part.decodingError {
             write(
                 part.part.rawValue + "Error", part.mask == nil ? "\(error)" : "it cannot be decoded"
@@ -87,7 +87,7 @@ package final class RecordWriter {
         if part.masking != .untouched { masked.append(.string(part.part.rawValue)) }
     }
 
-    private func write(_ part: PartLens, of record: borrowing Record, as asked: PartEncoding?)
+    private func write(_ part: MaskingPartDecoder, of record: borrowing Record, as asked: PartEncoding?)
         throws
     {
         let name = part.part.rawValue
@@ -160,8 +160,8 @@ package final class RecordWriter {
     }
 
     private func writeHeaders() throws {
-        let headers = lens.headers
-        try lens.memory.need(
+        let headers = decoder.headers
+        try decoder.memory.need(
             output.count + 16 * min(style.previewBytes, headers.byteCount + 16 * headers.count),
             for: .record)
         var listed: [JSON] = []
@@ -214,7 +214,7 @@ package final class RecordWriter {
     }
 
     private func reserve(_ byteCount: Int) throws {
-        try lens.memory.need(2 * output.count + byteCount, for: .record)
+        try decoder.memory.need(2 * output.count + byteCount, for: .record)
         output.reserveCapacity(output.count + byteCount + byteCount / 16 + 128)
     }
 }

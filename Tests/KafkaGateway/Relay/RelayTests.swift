@@ -87,9 +87,9 @@ import Testing
     }
 
     @Test func `a reference must lie within an extent of the cluster's parcels`() throws {
-        let parcel = try #require(world.broker.image.tierName) + "/parcels/a/1"
+        let relayObject = try #require(world.broker.image.tierName) + "/parcels/a/1"
         for (key, length, range) in [
-            ("lake/t", 9, 0..<9), (parcel, 9, 1..<10), (parcel, Int(Int32.max), 0..<9),
+            ("lake/t", 9, 0..<9), (relayObject, 9, 1..<10), (relayObject, Int(Int32.max), 0..<9),
         ] {
             let response = try relay(0) {
                 $0.frame = RelayedFrame()

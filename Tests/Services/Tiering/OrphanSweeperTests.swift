@@ -63,7 +63,7 @@ import Testing
         ]
         let old = [
             folder.key(0, of: sealed), folder.key(1, of: open), folder.key(5, of: gone),
-            folder.parcels + "process/7",
+            folder.relayObjects + "process/7",
         ]
         for key in kept + old { tiered.store.objects[key] = [1] }
         tiered.tick(4, everyMs: OrphanSweep.intervalMs)

@@ -5,15 +5,15 @@ import KafkaProtocol
 import RecordText
 import Testing
 
-/// Calls `body` with a lens, and with a record that has this value.
+/// Calls `body` with a decoder, and with a record that has this value.
 func withRecord<Answer>(
     _ value: some Sequence<UInt8>, filter: Filter? = nil, fields: FieldList? = nil,
-    _ body: (RecordLens, borrowing Record, RecordPosition) throws -> Answer
+    _ body: (MaskingDecoder, borrowing Record, RecordPosition) throws -> Answer
 ) throws -> Answer? {
-    var options = RecordLens.Options()
+    var options = MaskingDecoder.Options()
     options.filter = filter
     options.fields = fields
-    let lens = RecordLens(options, ReservedMemory { _ in })
+    let decoder = MaskingDecoder(options, ReservedMemory { _ in })
     let place = RecordPosition(
         offset: Offset(rawValue: .max), timestamp: -1, hasAppendTime: false, leaderEpoch: .none)
     var builder = RecordBatchBuilder()
@@ -21,7 +21,7 @@ func withRecord<Answer>(
     let buffer = builder.finish()
     var answer: Result<Answer, any Error>?
     try RecordBatch(atFrontOf: buffer.bytes).forEachRecord { record in
-        answer = Result { try body(lens, record, place) }
+        answer = Result { try body(decoder, record, place) }
         return true
     }
     return try answer?.get()

@@ -39,7 +39,7 @@ import Testing
         table.evolve(
             for: SchemaUse(.value, nil),
             schema: try SchemaType.avro.parse(Self.schema, references: []))
-        var options = RecordLens.Options()
+        var options = MaskingDecoder.Options()
         options.filter = try Filter(text) { _ in nil }
         #expect(try verdict(of: RowFilter(options, for: table)) == wanted)
     }

@@ -3,7 +3,7 @@
 /// The port tells the relay where a connection leads. It is the first one of the range plus the other broker's id.
 package struct RelayPorts: Sendable, Equatable, CustomStringConvertible {
     package static let setting: String = "strom.relay.ports"
-    /// The id of a stand-in has three digits for each of its two brokers.
+    /// The id of a virtual broker has three digits for each of its two brokers.
     package static let nodeIDs: Range<Int32> = 0..<1000
 
     /// By the names of the listeners.

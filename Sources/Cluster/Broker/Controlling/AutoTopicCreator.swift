@@ -85,8 +85,8 @@ extension BrokerCore {
     ///
     /// `done` is called once, on any thread, with the reason if the topic may not be there.
     package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
-        if let complaint = image.migrationComplaint(about: "The schema registry") {
-            return done(complaint)
+        if let validationError = image.migrationError(about: "The schema registry") {
+            return done(validationError)
         }
         let topic = schemasTopic
         guard controller.isActive else {

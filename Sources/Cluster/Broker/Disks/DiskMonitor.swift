@@ -26,7 +26,7 @@ package final class DiskMonitor: Sendable {
         descriptors = DescriptorShortage(core)
     }
 
-    /// The tasks for the scheduler's coordination lane, which must not block on disk I/O.
+    /// The tasks for the scheduler's coordination queue, which must not block on disk I/O.
     var tasks: [PeriodicTask] {
         [
             PeriodicTask(everyMs: 1000) { [self] round in checkDisks(now: round.now) },
@@ -35,7 +35,7 @@ package final class DiskMonitor: Sendable {
         ] + descriptors.tasks
     }
 
-    /// The tasks for the scheduler's files lane, which may block on disk I/O.
+    /// The tasks for the scheduler's files queue, which may block on disk I/O.
     var probeTasks: [PeriodicTask] {
         [
             PeriodicTask(everyMs: 500) { [self] round in

@@ -122,7 +122,7 @@ final class RetiredDirectories: Sendable {
     ) throws(Errno) -> Bool {
         let bytes = try PartitionMetadata.read(from: partition.description, on: disk)
         if let topic, PartitionMetadata(topicID: topic).isDamaged(in: bytes) {
-            mendMetadata(of: partition, in: topic)
+            repairMetadata(of: partition, in: topic)
             return false
         }
         let id = PartitionMetadata(text: bytes)?.topicID
@@ -149,7 +149,7 @@ final class RetiredDirectories: Sendable {
     }
 
     /// What the disk refuses is tried again by the next start.
-    private func mendMetadata(of partition: TopicPartition, in topic: Uuid) {
+    private func repairMetadata(of partition: TopicPartition, in topic: Uuid) {
         let path = "\(partition)/\(PartitionMetadata.fileName)"
         brokerLog.log.warning(
             "the topic's id in a file is damaged; writing it anew", ["file": path])

@@ -120,8 +120,8 @@ private struct Facts {
             return "another process\(place ?? "") has the node id \(broker.nodeID); it must stop, "
                 + "or be silent for broker.session.timeout.ms"
         }
-        let complaint = broker.member.registration.complaint(in: broker.image)
-        return "\(name(leader)) refuses with \(error)" + (complaint.map { ": \($0.message)" } ?? "")
+        let validationError = broker.member.registration.validationError(in: broker.image)
+        return "\(name(leader)) refuses with \(error)" + (validationError.map { ": \($0.message)" } ?? "")
     }
 
     private func problem(with leader: Int32) -> String? {

@@ -40,7 +40,7 @@ package final class MetadataGate: Sendable {
         }
     }
 
-    /// The same for a periodic task of the lane for files, which goes on with the returned round.
+    /// The same for a periodic task of the queue for files, which goes on with the returned round.
     package func pass(_ round: SchedulerRound, on core: BrokerCore) -> SchedulerRound? {
         pass(at: round.trustedTime, on: core, wake: core.signal.wake).map { time in
             var round: SchedulerRound = round
@@ -51,7 +51,7 @@ package final class MetadataGate: Sendable {
 }
 
 extension PeriodicTask {
-    /// Work of the lane for files that makes lasting decisions by settings; a run that is due waits at a ``MetadataGate``.
+    /// Work of the queue for files that makes lasting decisions by settings; a run that is due waits at a ``MetadataGate``.
     ///
     /// While `isWanted` is false, no run becomes due, and the controller is not asked.
     package static func withLatestSettings(

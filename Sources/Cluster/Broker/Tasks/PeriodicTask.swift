@@ -2,7 +2,7 @@ package import Syscalls
 
 /// A piece of background work, and how often it runs.
 ///
-/// Each part of the broker lists its own; ``LocalBroker`` joins the lists of each ``SchedulerLane``.
+/// Each part of the broker lists its own; ``LocalBroker`` joins the lists of each ``SchedulerQueue``.
 package struct PeriodicTask: Sendable {
     /// Milliseconds between two runs; nil for a run in every round.
     fileprivate let intervalMs: Int64?

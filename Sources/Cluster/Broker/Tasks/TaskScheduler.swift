@@ -3,9 +3,9 @@ package import Syscalls
 
 /// The two lists of periodic tasks, each with a thread of its own.
 ///
-/// File tasks can block for many seconds on a slow disk with many active logs. The coordination lane keeps expiring
+/// File tasks can block for many seconds on a slow disk with many active logs. The coordination queue keeps expiring
 /// sessions and completing rebalances meanwhile.
-package enum SchedulerLane: Sendable {
+package enum SchedulerQueue: Sendable {
     case files
     case coordination
 }
@@ -15,8 +15,8 @@ package enum SchedulerLane: Sendable {
 /// It has no thread: whoever runs the broker calls ``wait(in:now:)`` and ``tick(_:now:wallTime:asleepMs:)``.
 package final class TaskScheduler: Sendable {
     private struct State {
-        var schedules: [SchedulerLane: TaskSchedule]
-        /// Since when the lane for coordination sleeps; nil during a round.
+        var schedules: [SchedulerQueue: TaskSchedule]
+        /// Since when the queue for coordination sleeps; nil during a round.
         var sleepsSince: Instant?
     }
 
@@ -31,7 +31,7 @@ package final class TaskScheduler: Sendable {
     /// After a longer sleep the whole process must have stood still.
     private static let pauseMs: Int64 = 1000
 
-    /// A round runs the tasks of its lane in this order.
+    /// A round runs the tasks of its queue in this order.
     init(
         _ core: BrokerCore, trustedClock: TrustedClock, files: [PeriodicTask],
         coordination: [PeriodicTask]
@@ -44,10 +44,10 @@ package final class TaskScheduler: Sendable {
             ]))
     }
 
-    /// Waits until there is something to do in a lane, or it is time to look.
+    /// Waits until there is something to do in a queue, or it is time to look.
     ///
     /// - Returns: false once the broker stops.
-    package func wait(in lane: SchedulerLane, now: Instant) -> Bool {
+    package func wait(in lane: SchedulerQueue, now: Instant) -> Bool {
         switch lane {
         case .files: return core.signal.sleep(milliseconds: Self.maxSleepMs, in: lane)
         case .coordination:
@@ -59,7 +59,7 @@ package final class TaskScheduler: Sendable {
         }
     }
 
-    /// How long the lane for coordination may sleep: until the next deadline of a coordinator.
+    /// How long the queue for coordination may sleep: until the next deadline of a coordinator.
     ///
     /// At least 10 ms, so that what is due almost together is done together. At most 200 ms, because a new
     /// deadline may be earlier. What is overdue was just tried, and the disk refused it.
@@ -77,12 +77,12 @@ package final class TaskScheduler: Sendable {
         tick(.coordination, now: now, wallTime: wallTime, asleepMs: asleepMs)
     }
 
-    /// Runs the tasks of a lane that are due.
+    /// Runs the tasks of a queue that are due.
     ///
-    /// One thread calls it for each lane, at least every few hundred milliseconds unless the disk keeps it.
+    /// One thread calls it for each queue, at least every few hundred milliseconds unless the disk keeps it.
     /// `asleepMs` is how long the machine has slept so far, during which `now` stood still.
     package func tick(
-        _ lane: SchedulerLane, now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0
+        _ lane: SchedulerQueue, now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0
     ) {
         core.setWallTime(wallTime)
         core.syncs.tick(now: now)

@@ -73,7 +73,7 @@ extension StreamsGroupHeartbeatRequest.Topology {
         guard own.isEmpty else {
             return "Use of Kafka internal topics \(own) in a Kafka Streams topology is prohibited."
         }
-        let invalid = names.filter { TopicName.complaint(about: $0) != nil }
+        let invalid = names.filter { TopicName.validationError(about: $0) != nil }
         guard !invalid.isEmpty else { return nil }
         return "Topic names \(invalid.joined(separator: ",")) are not valid topic names."
     }

@@ -14,7 +14,7 @@ extension MetadataImage {
     }
 
     /// Why something that only Strom has cannot be used yet; nil if it can.
-    package func migrationComplaint(about subject: String) -> String? {
+    package func migrationError(about subject: String) -> String? {
         guard isMigrating else { return nil }
         return "\(subject) is not available while the cluster can go back to Apache Kafka. "
             + "Run `strom migrate finish` first."
@@ -28,7 +28,7 @@ extension MetadataImage {
             })
                 || name == "remote.storage.enable" && value.lowercased() != "false"
         else { return nil }
-        return migrationComplaint(about: name).map { .invalidConfig($0) }
+        return migrationError(about: name).map { .invalidConfig($0) }
     }
 }
 

@@ -17,7 +17,7 @@ package enum TopicName {
     package static let maximumLength = 249
 
     /// What is wrong with a name, in Kafka's words; nil for nothing.
-    package static func complaint(about name: String) -> String? {
+    package static func validationError(about name: String) -> String? {
         let count = name.utf8.count
         if name.isEmpty { return "the empty string is not allowed" }
         if name == "." || name == ".." { return "'\(name)' is not allowed" }

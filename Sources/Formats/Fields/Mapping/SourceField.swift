@@ -79,7 +79,7 @@ package struct SourceField {
         if inner.kind == .union { step.nullBranch = inner.step.nullBranch }
     }
 
-    /// Has the filler note its values on the tape.
+    /// Has the column decoder note its values on the tape.
     mutating func note() {
         step.leaf = Step.noted
         if step.action == .wrapper { parts[0].note() }

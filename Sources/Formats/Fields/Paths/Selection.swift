@@ -1,7 +1,7 @@
 import Encoding
 import SchemaCore
 
-/// Marks the fields of a schema that paths lead through, so that a filler notes them on its `Tape`.
+/// Marks the fields of a schema that paths lead through, so that a column decoder notes them on its `Tape`.
 ///
 /// Each such field is labelled with the positions that name it, so reading a record compares no names.
 /// A recursive type is unrolled as far as a path goes into it.

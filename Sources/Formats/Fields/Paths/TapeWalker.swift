@@ -3,7 +3,7 @@ import Encoding
 import Parquet
 import SchemaCore
 
-/// Follows paths through the values that a filler has noted on its `Tape`.
+/// Follows paths through the values that a column decoder has noted on its `Tape`.
 ///
 /// Where a value is JSON text, or a path asks for what only its printed form has, a `JSONWalker` goes on.
 final class TapeWalker {

@@ -18,7 +18,7 @@ enum GroupCalls {
                 .json(try reset($0, executes: true))
             },
             Endpoint("GET", "/groups/{group}/offsets", query: ["name"]) { .json(try offsets($0)) },
-            Endpoint("POST", "/groups/{group}/offsets", query: ["name"], lane: .writes) {
+            Endpoint("POST", "/groups/{group}/offsets", query: ["name"], pool: .writes) {
                 .json(try commit($0))
             },
             Endpoint("POST", "/groups/{group}/delete-offsets", query: ["name"]) {

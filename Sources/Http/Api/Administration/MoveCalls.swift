@@ -12,7 +12,7 @@ enum MoveCalls {
     static var endpoints: [Endpoint] {
         [
             Endpoint("GET", "/moves") { .json(try list($0)) },
-            Endpoint("POST", "/moves/plan", lane: .scans, changes: false) { .json(try plan($0)) },
+            Endpoint("POST", "/moves/plan", pool: .scans, changes: false) { .json(try plan($0)) },
             Endpoint("POST", "/moves") { .json(try start($0)) },
             Endpoint("POST", "/moves/cancel") { .json(try cancel($0)) },
             Endpoint("PUT", "/moves/throttle") { .json(try throttle($0)) },

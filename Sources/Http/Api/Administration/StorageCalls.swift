@@ -13,7 +13,7 @@ enum StorageCalls {
             Endpoint("GET", "/tables") { .json(try tables($0)) },
             Endpoint("GET", "/tables/{table}") { .json(try table($0).json) },
             Endpoint("DELETE", "/tables/{table}") { .json(try drop($0)) },
-            Endpoint("POST", "/tables/{table}/flush", lane: .scans) { .json(try flush($0)) },
+            Endpoint("POST", "/tables/{table}/flush", pool: .scans) { .json(try flush($0)) },
         ]
     }
 

@@ -14,10 +14,10 @@ enum TransactionCalls {
             Endpoint("GET", "/transactions", query: ["state"]) { .json(try list($0)) },
             Endpoint("GET", "/transactions/{id}", query: ["name"]) { .json(try describe($0)) },
             Endpoint("POST", "/transactions/{id}/abort", query: ["name"]) { .json(try abort($0)) },
-            Endpoint("POST", "/transactions/{id}/prepare", query: ["name"], lane: .writes) {
+            Endpoint("POST", "/transactions/{id}/prepare", query: ["name"], pool: .writes) {
                 .json(try prepare($0))
             },
-            Endpoint("POST", "/transactions/{id}/commit", query: ["name"], lane: .writes) {
+            Endpoint("POST", "/transactions/{id}/commit", query: ["name"], pool: .writes) {
                 .json(try commit($0))
             },
             Endpoint("GET", "/hanging-transactions", query: ["topic", "maxTimeoutMs"]) {

@@ -4,19 +4,19 @@ import Security
 import ServiceToolkit
 import Syscalls
 
-/// The thread pools of the API, one for each ``Endpoint/Lane`` and one for streams.
+/// The thread pools of the API, one for each ``Endpoint/WorkerPool`` and one for streams.
 ///
-/// Threads start when there is work, and have a lower priority than the event loops. Each lane accepts a limited number
+/// Threads start when there is work, and have a lower priority than the event loops. Each pool accepts a limited number
 /// of calls, so a flood of one kind leaves room for the others.
 final class ApiWorkers: Sendable {
     private struct State {
-        /// The calls of each lane that run or wait.
+        /// The calls of each pool that run or wait.
         var calls: [SharedBudget]
         var scans: ScanTurns<@Sendable () -> Void> = ScanTurns()
         var isStopping: Bool = false
     }
 
-    /// The pool of each lane, in the order of the lanes.
+    /// The threads of each pool, in the order of the pools.
     private let queues: [WorkQueue] = [
         queue("strom-api", threads: 16), queue("strom-scan", threads: 16),
         queue("strom-produce", threads: 16), queue("strom-keys", threads: 16),
@@ -29,13 +29,13 @@ final class ApiWorkers: Sendable {
     private let followers: Lock<SharedBudget>
     private let state: Monitor<State>
 
-    /// Creates pools in which the streams and one lane together cannot take all `slots` that the listener gives the
+    /// Creates pools in which the streams and one pool together cannot take all `slots` that the listener gives the
     /// API.
     init(slots: Int) {
         let maxStreams: Int = min(64, slots / 3)
         followers = Lock(SharedBudget(limit: maxStreams, share: 0.5))
         state = Monitor(
-            State(calls: Endpoint.Lane.allCases.map { _ in SharedBudget(limit: slots / 2) }))
+            State(calls: Endpoint.WorkerPool.allCases.map { _ in SharedBudget(limit: slots / 2) }))
         streams = Self.queue("strom-follow", threads: maxStreams)
     }
 
@@ -45,12 +45,12 @@ final class ApiWorkers: Sendable {
 
     var isStopping: Bool { state.withLock { $0.isStopping } }
 
-    /// Starts a call, or lets it wait; one user gets only a share of a lane.
-    func start(in lane: Endpoint.Lane, for user: String, _ work: @escaping @Sendable () -> Void)
+    /// Starts a call, or lets it wait; one user gets only a share of a pool.
+    func start(in pool: Endpoint.WorkerPool, for user: String, _ work: @escaping @Sendable () -> Void)
         throws(ApiError)
     {
         let hasSlot = state.withLock { state in
-            !state.isStopping && state.calls[lane.rawValue].take(for: user)
+            !state.isStopping && state.calls[pool.rawValue].take(for: user)
         }
         guard hasSlot else {
             throw isStopping
@@ -59,30 +59,30 @@ final class ApiWorkers: Sendable {
         let call: @Sendable () -> Void = { [self] in
             work()
             state.withLock {
-                $0.calls[lane.rawValue].giveBack(of: user)
-                if lane == .scans { $0.scans.end(of: user) }
+                $0.calls[pool.rawValue].giveBack(of: user)
+                if pool == .scans { $0.scans.end(of: user) }
             }
             state.wakeAll()
-            if lane == .scans { startScan() }
+            if pool == .scans { startScan() }
         }
-        guard lane == .scans else { return queues[lane.rawValue].add(call) }
+        guard pool == .scans else { return queues[pool.rawValue].add(call) }
         state.withLock { $0.scans.add(call, of: user) }
         startScan()
     }
 
     private func startScan() {
         if let scan = state.withLock({ $0.scans.next() }) {
-            queues[Endpoint.Lane.scans.rawValue].add(scan)
+            queues[Endpoint.WorkerPool.scans.rawValue].add(scan)
         }
     }
 
-    /// Goes on with a call of a lane after its long poll; the listener's limit on those bounds how many can wait here.
+    /// Goes on with a call of a pool after its long poll; the listener's limit on those bounds how many can wait here.
     func resume(
-        _ poll: LongPoll, of request: RouteRequest, in lane: Endpoint.Lane,
+        _ poll: LongPoll, of request: RouteRequest, in pool: Endpoint.WorkerPool,
         _ work: @escaping @Sendable () -> Void
     ) {
         polls.watch(poll, unless: request.hasLeft) { [self] in
-            if isStopping { work() } else { queues[lane.rawValue].add(work) }
+            if isStopping { work() } else { queues[pool.rawValue].add(work) }
         }
     }
 

@@ -5,7 +5,7 @@ import ClusterBroker
 /// The function runs on a worker thread, so it may block.
 struct Endpoint: Sendable {
     /// The thread pool of an endpoint; the pools are separate so that long calls do not delay short ones.
-    enum Lane: Int, CaseIterable {
+    enum WorkerPool: Int, CaseIterable {
         case calls, scans, writes, lookups, rows
     }
 
@@ -14,7 +14,7 @@ struct Endpoint: Sendable {
     let segments: [String]
     /// The names that the query may have.
     let query: [String]
-    let lane: Lane
+    let pool: WorkerPool
     /// Whether `strom.api.read.only` refuses it.
     let changes: Bool
     /// Whether it is tried on the listener's thread first; see ``ApiCall/beginWaiting()``.
@@ -23,14 +23,14 @@ struct Endpoint: Sendable {
 
     /// Creates an endpoint whose `path` is relative to `/api/v1`, or absolute if `root` is true.
     @inline(never) init(
-        _ method: String, _ path: String, query: [String] = [], lane: Lane = .calls,
+        _ method: String, _ path: String, query: [String] = [], pool: WorkerPool = .calls,
         changes: Bool? = nil, root: Bool = false, isQuick: Bool = false,
         run: @escaping @Sendable (ApiCall) throws -> HttpAnswer
     ) {
         self.method = method
         segments = (root ? [] : ["api", "v1"]) + path.split(separator: "/").map(String.init)
         self.query = query
-        self.lane = lane
+        self.pool = pool
         self.isQuick = isQuick
         self.changes = changes ?? (method != "GET")
         self.run = run

@@ -5,26 +5,26 @@ extension Endpoint {
     static var records: [Endpoint] {
         let one = "/topics/{topic}/partitions/{partition}/records/{offset}"
         return [
-            Endpoint("GET", "/topics/{topic}/records", query: RecordQuery.names, lane: .scans) {
+            Endpoint("GET", "/topics/{topic}/records", query: RecordQuery.names, pool: .scans) {
                 try RecordPages.answer($0)
             },
-            Endpoint("GET", one, query: RecordQuery.encodings, lane: .scans) {
+            Endpoint("GET", one, query: RecordQuery.encodings, pool: .scans) {
                 try OneRecord($0).json()
             },
-            Endpoint("GET", one + "/{part}", lane: .scans) { try OneRecord($0).attachment() },
-            Endpoint("POST", "/topics/{topic}/records", lane: .writes) { try Producing.answer($0) },
-            Endpoint("POST", "/imports", lane: .writes) { try Producing.beginImport($0) },
-            Endpoint("POST", "/imports/end", lane: .writes) { try Producing.endImport($0) },
+            Endpoint("GET", one + "/{part}", pool: .scans) { try OneRecord($0).attachment() },
+            Endpoint("POST", "/topics/{topic}/records", pool: .writes) { try Producing.answer($0) },
+            Endpoint("POST", "/imports", pool: .writes) { try Producing.beginImport($0) },
+            Endpoint("POST", "/imports/end", pool: .writes) { try Producing.endImport($0) },
             Endpoint(
-                "POST", "/topics/{topic}/redrive/preview", query: RedriveCalls.names, lane: .scans,
+                "POST", "/topics/{topic}/redrive/preview", query: RedriveCalls.names, pool: .scans,
                 changes: false
             ) { try RedriveCalls.answer($0, sends: false) },
-            Endpoint("POST", "/topics/{topic}/redrive", query: RedriveCalls.names, lane: .scans) {
+            Endpoint("POST", "/topics/{topic}/redrive", query: RedriveCalls.names, pool: .scans) {
                 try RedriveCalls.answer($0, sends: true)
             },
-            Endpoint("POST", "/topics/{topic}", lane: .writes, root: true) { ProxyV2.answer($0) },
+            Endpoint("POST", "/topics/{topic}", pool: .writes, root: true) { ProxyV2.answer($0) },
             Endpoint(
-                "POST", "/v3/clusters/{cluster}/topics/{topic}/records", lane: .writes, root: true
+                "POST", "/v3/clusters/{cluster}/topics/{topic}/records", pool: .writes, root: true
             ) {
                 ProxyV3.answer($0)
             },

@@ -19,7 +19,7 @@ extension Endpoint {
         return [
             Endpoint(
                 "GET", "/topics/{topic}/table", query: ["topicId", "time", "statistics"],
-                lane: .rows
+                pool: .rows
             ) {
                 .json(
                     try TableReader(for: $0, cache).describe(
@@ -27,12 +27,12 @@ extension Endpoint {
                         withStatistics: $0.query.flag("statistics")))
             },
             Endpoint(
-                "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, lane: .rows
+                "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, pool: .rows
             ) {
                 HttpAnswer(try TableReader(for: $0, cache).read(PageRequest(of: $0)))
             },
             Endpoint(
-                "POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false,
+                "POST", "/topics/{topic}/lookups", query: read, pool: .lookups, changes: false,
                 isQuick: true
             ) {
                 // A larger call is not tried on the listener's thread.
@@ -40,7 +40,7 @@ extension Endpoint {
                 return HttpAnswer(try TableReader(for: $0, cache).lookUp(KeyQuestion(of: $0)))
             },
             Endpoint(
-                "POST", "/topics/{topic}/places", query: ["topicId"], lane: .lookups, changes: false
+                "POST", "/topics/{topic}/places", query: ["topicId"], pool: .lookups, changes: false
             ) {
                 .json(try TableReader(for: $0, cache).locate(KeyQuestion(of: $0)))
             },

@@ -46,11 +46,11 @@ struct ConfigAlteration {
     /// Validates the changes, and submits the valid ones to the controller through `make`.
     ///
     /// `elsewhere` handles resources that the controller does not store, such as broker loggers: it applies the changes
-    /// or returns an error. `complaint` is the API's own check of a single change.
+    /// or returns an error. `validationError` is the API's own check of a single change.
     init<Change: AskedChange>(
         _ resources: [(type: Int8, name: String, changes: [Change])], in context: RequestContext,
         elsewhere: (_ type: Int8, _ name: String, _ changes: [Change]) -> ClusterError?,
-        complaint: (Change) -> ClusterError? = { _ in nil },
+        validationError: (Change) -> ClusterError? = { _ in nil },
         make: ([ResourceChange<Change>]) throws(ClusterError) ->
             Controller.Decision<
                 Controller.ConfigResults
@@ -62,8 +62,8 @@ struct ConfigAlteration {
         for (type, name, changes) in resources {
             guard let resource = Self.resource(type, name) else { continue }
             let error =
-                Self.complaint(about: changes, of: resource, in: context)
-                ?? changes.lazy.compactMap(complaint).first
+                Self.validationError(about: changes, of: resource, in: context)
+                ?? changes.lazy.compactMap(validationError).first
             if let error {
                 errors[resource] = error
             } else {
@@ -106,12 +106,12 @@ struct ConfigAlteration {
             return false
         }
         return resources.contains { type, name, changes in
-            resource(type, name).flatMap { complaint(about: changes, of: $0, in: context) } != nil
+            resource(type, name).flatMap { validationError(about: changes, of: $0, in: context) } != nil
         }
     }
 
     /// A client changes the settings of one broker through that broker, which checks and forwards the request.
-    private static func complaint<Change: AskedChange>(
+    private static func validationError<Change: AskedChange>(
         about changes: [Change], of resource: ConfigResource, in context: RequestContext
     ) -> ClusterError? {
         // A controller of Kafka would store some of Strom's configs.
@@ -136,10 +136,10 @@ struct ConfigAlteration {
                 "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
             )
         }
-        return context.broker.core.settings.complaint(
+        return context.broker.core.settings.validationError(
             about: changes.compactMap(\.change), replacingAll: Change.replacesAll,
             in: context.image,
-            security: context.loop.security.complaint)
+            security: context.loop.security.validationError)
     }
 
     /// Refuses to cordon a directory of another node, whose paths this one does not know; a cordon may end.

@@ -73,8 +73,8 @@ package enum DescribeConfigs: Api {
         let name = resource.resourceName
         switch ConfigResource.Kind(rawValue: resource.resourceType) {
         case .topic:
-            if let complaint = TopicName.complaint(about: name) {
-                throw .invalidTopicName("Topic name is invalid: \(complaint)")
+            if let validationError = TopicName.validationError(about: name) {
+                throw .invalidTopicName("Topic name is invalid: \(validationError)")
             }
             guard context.image.topics[name] != nil else { throw .unknownTopic(name: nil) }
             return TopicSettings.describe(

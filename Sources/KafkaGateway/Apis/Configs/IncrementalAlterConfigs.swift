@@ -37,7 +37,7 @@ package enum IncrementalAlterConfigs: Api {
             resources(of: request), in: context,
             elsewhere: { type, name, changes in
                 alterElsewhere(type, name, changes, validateOnly: request.validateOnly, context)
-            }, complaint: complaint
+            }, validationError: validationError
         ) { changes throws(ClusterError) in
             if let logout = request.logout, context.image.clusterVersion >= 2 {
                 return try context.broker.controller.recordLogout(
@@ -82,7 +82,7 @@ package enum IncrementalAlterConfigs: Api {
         guard ConfigResource.Kind(rawValue: type) == .brokerLogger else {
             return ConfigAlteration.unsupported(type)
         }
-        if let complaint = changes.lazy.compactMap(complaint).first { return complaint }
+        if let validationError = changes.lazy.compactMap(validationError).first { return validationError }
         do throws(ClusterError) {
             try LoggerConfigs.alter(
                 changes.compactMap(\.change), of: name, validateOnly: validateOnly,
@@ -94,7 +94,7 @@ package enum IncrementalAlterConfigs: Api {
     }
 
     /// The error for a change with an unknown operation type; nil if the type is known.
-    private static func complaint(
+    private static func validationError(
         about change: IncrementalAlterConfigsRequest.Resources.Configs
     ) -> ClusterError? {
         change.change == nil

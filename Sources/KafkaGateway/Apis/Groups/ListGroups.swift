@@ -15,7 +15,7 @@ package enum ListGroups: Api {
         _ request: ListGroupsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         var response = ListGroupsResponse()
-        // Tools ask every broker, and would count the groups of a stand-in twice.
+        // Tools ask every broker, and would count the groups of a virtual broker twice.
         guard context.connection.relay == nil else { return .reply(context.reply(response)) }
         var states = Set(request.statesFilter.map { $0.lowercased() })
         // Kafka's filter has a spelling of its own for this state of streams groups.

@@ -21,7 +21,7 @@ extension ProduceResponse.NodeEndpoints: NodeEndpoint {}
 extension RequestContext {
     /// Names the current leader if `error` means that the client's metadata is outdated, and adds its address, once.
     ///
-    /// For a diskless partition that may be a stand-in.
+    /// For a diskless partition that may be a virtual broker.
     func leader<Endpoint: NodeEndpoint>(
         after error: ErrorCode, _ topic: RequestedTopic, _ partition: Int32,
         addingTo endpoints: inout [Endpoint]
@@ -32,8 +32,8 @@ extension RequestContext {
         else { return nil }
         guard var address = image.brokers[leader.id].flatMap(address(of:)) else { return leader }
         if topic.isRelayable {
-            let standIns: StandIns? = StandIns(for: [address], in: self)
-            address = standIns?.address(of: leader.id, for: partition, of: topic.id) ?? address
+            let virtualBrokers: VirtualBrokers? = VirtualBrokers(for: [address], in: self)
+            address = virtualBrokers?.address(of: leader.id, for: partition, of: topic.id) ?? address
         }
         if !endpoints.contains(where: { $0.nodeId == address.id }) {
             var endpoint = Endpoint()

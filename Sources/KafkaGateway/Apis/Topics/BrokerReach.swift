@@ -17,7 +17,7 @@ struct BrokerReach {
     }
 
     /// Why this client cannot reach the leader: there is none (M-6), or not on its listener (M-7).
-    func complaint(about leader: Int32) -> ErrorCode? {
+    func validationError(about leader: Int32) -> ErrorCode? {
         guard let isReachable = live[leader] else { return .leaderNotAvailable }
         return isReachable ? nil : unreachable
     }

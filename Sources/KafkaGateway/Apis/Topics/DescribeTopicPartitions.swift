@@ -88,7 +88,7 @@ package enum DescribeTopicPartitions: Api {
 
     private static func unknown(_ name: String) -> Entry {
         var entry = Entry()
-        let isLegal = TopicName.complaint(about: name) == nil
+        let isLegal = TopicName.validationError(about: name) == nil
         entry.errorCode =
             (isLegal ? ErrorCode.unknownTopicOrPartition : .invalidTopicException).rawValue
         entry.name = name
@@ -108,7 +108,7 @@ package enum DescribeTopicPartitions: Api {
             let image = topic.partitions[index]
             var partition = Entry.Partitions()
             partition.partitionIndex = Int32(index)
-            partition.leaderId = reach.complaint(about: image.leader) == nil ? image.leader : -1
+            partition.leaderId = reach.validationError(about: image.leader) == nil ? image.leader : -1
             partition.leaderEpoch = image.leaderEpoch.rawValue
             partition.replicaNodes = image.replicas
             partition.isrNodes = image.isr

@@ -37,10 +37,10 @@ package enum Metadata: Api {
         response.controllerId = context.controllerID
         response.topics = topics(request, in: context)
         var addresses: [NodeAddress] = addresses(for: request, response.topics, in: context)
-        if let standIns = StandIns(for: addresses, in: context) {
+        if let virtualBrokers = VirtualBrokers(for: addresses, in: context) {
             context.checkZone()
-            replaceLeaders(in: &response.topics, by: standIns, context.image)
-            addresses += standIns.addresses
+            replaceLeaders(in: &response.topics, by: virtualBrokers, context.image)
+            addresses += virtualBrokers.addresses
         }
         response.brokers = addresses.map { address in
             var broker = MetadataResponse.Brokers()
@@ -64,14 +64,14 @@ package enum Metadata: Api {
     }
 
     private static func replaceLeaders(
-        in entries: inout [Entry], by standIns: StandIns, _ image: MetadataImage
+        in entries: inout [Entry], by virtualBrokers: VirtualBrokers, _ image: MetadataImage
     ) {
         for index in entries.indices {
             let id: Uuid = entries[index].topicId
             guard image.topics[id]?.isRelayable == true else { continue }
             for (number, partition) in entries[index].partitions.enumerated() {
                 entries[index].partitions[number].leaderId =
-                    standIns.address(of: partition.leaderId, for: partition.partitionIndex, of: id)?
+                    virtualBrokers.address(of: partition.leaderId, for: partition.partitionIndex, of: id)?
                     .id ?? partition.leaderId
             }
         }
@@ -157,7 +157,7 @@ package enum Metadata: Api {
             return entry(topic, reach)
         }
         if let topic = table[name] { return entry(topic, reach) }
-        let isLegal = TopicName.complaint(about: name) == nil
+        let isLegal = TopicName.validationError(about: name) == nil
         return refusal(isLegal ? .unknownTopicOrPartition : .invalidTopicException, name: name)
     }
 
@@ -215,7 +215,7 @@ extension Metadata {
         partition.isrNodes = image.isr
         partition.offlineReplicas = reach.offlineReplicas(of: image)
         partition.leaderId = image.leader
-        if let error = reach.complaint(about: image.leader) {
+        if let error = reach.validationError(about: image.leader) {
             partition.leaderId = -1
             partition.errorCode = error.rawValue
         }

@@ -20,7 +20,7 @@ package enum ListTransactions: Api {
         _ request: ListTransactionsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         var response = ListTransactionsResponse()
-        // Tools ask every broker, and would count the transactions of a stand-in twice.
+        // Tools ask every broker, and would count the transactions of a virtual broker twice.
         guard context.connection.relay == nil else { return .reply(context.reply(response)) }
         let known = Set(Transaction.State.allCases.map(\.name))
         response.unknownStateFilters = request.stateFilters.filter { !known.contains($0) }

@@ -6,12 +6,12 @@ package struct WalFolder: Sendable {
     /// The beginning of all its keys.
     package let path: String
     /// The beginning of the keys of the objects that carry records between zones.
-    package let parcels: String
+    package let relayObjects: String
 
     /// `cluster` is the cluster's name in the object store.
     package init(of cluster: String) {
         path = "\(cluster)/wal/"
-        parcels = "\(cluster)/parcels/"
+        relayObjects = "\(cluster)/parcels/"
     }
 
     /// The object by which nodes recognize their cluster's store.
@@ -30,7 +30,7 @@ package struct WalFolder: Sendable {
 
     /// Whether an object is needed only for a moment, so that one which stays was left by a crash.
     package func isTemporary(_ key: String) -> Bool {
-        key.hasPrefix(probes) || key.hasPrefix(parcels)
+        key.hasPrefix(probes) || key.hasPrefix(relayObjects)
     }
 
     /// The object that tells the writer of a WAL that it was closed.

@@ -14,10 +14,10 @@ struct Finding {
     let check: String
     let sentence: String
     let advice: String?
-    /// What mends it, for a finding of `--production`.
+    /// What repairs it, for a finding of `--production`.
     var remedy: Remedy?
 
-    /// A command that mends a finding.
+    /// A command that repairs a finding.
     struct Remedy {
         let command: String
         /// Whether it restarts nodes, or takes effect only at their next start.

@@ -60,26 +60,26 @@ struct NodeSettingsReview {
 
     /// All conflicts between settings that are each valid.
     ///
-    /// A listener shows one conflict at a time, so each is mended on trial, and the settings are read again.
+    /// A listener shows one conflict at a time, so each is repaired on trial, and the settings are read again.
     private func conflicts(in accepted: [String: String]) -> [SettingError] {
-        var given: [String: String] = accepted.merging(standIns(beside: accepted)) { explicit, _ in
+        var given: [String: String] = accepted.merging(virtualBrokers(beside: accepted)) { explicit, _ in
             explicit
         }
         var all: [SettingError] = []
-        var mended: Set<String> = []
+        var repaired: Set<String> = []
         while true {
             let (conflicts, configuration) = BrokerConfiguration.review(BrokerLayers(given: given))
-            let count: Int = mended.count
-            // A conflict about a mended setting follows from the trial, and not from the node's settings.
-            for conflict in conflicts.filter({ mended.isDisjoint(with: $0.names) })
+            let count: Int = repaired.count
+            // A conflict about a repaired setting follows from the trial, and not from the node's settings.
+            for conflict in conflicts.filter({ repaired.isDisjoint(with: $0.names) })
             where !all.contains(conflict) {
                 all.append(conflict)
-                if let name = Self.mend(conflict, in: &given) { mended.insert(name) }
+                if let name = Self.repair(conflict, in: &given) { repaired.insert(name) }
             }
-            guard mended.count == count else { continue }
+            guard repaired.count == count else { continue }
             guard let review = configuration.map(SecurityReview.init) else { return all }
             for (name, value) in accepted.sorted(by: { $0.key < $1.key })
-            where !mended.contains(name) {
+            where !repaired.contains(name) {
                 do { _ = try review.check([name: value]) } catch { all.append(error) }
             }
             return all
@@ -87,7 +87,7 @@ struct NodeSettingsReview {
     }
 
     /// Adds the setting of TLS or SASL that a conflict lacks, or removes the one that it refuses; returns its name.
-    private static func mend(_ conflict: SettingError, in given: inout [String: String]) -> String?
+    private static func repair(_ conflict: SettingError, in given: inout [String: String]) -> String?
     {
         let plain: String = "strom.sasl.plain.without.tls"
         if conflict.names.contains(plain) {
@@ -156,7 +156,7 @@ struct NodeSettingsReview {
     /// Placeholders for secrets and login modules, so that the checks of a start can run without them.
     ///
     /// Kafka hides secrets, and login modules can be in a JAAS file that no setting names.
-    private func standIns(beside explicit: [String: String]) -> [String: String] {
+    private func virtualBrokers(beside explicit: [String: String]) -> [String: String] {
         var values: [String: String] = [:]
         for (name, value) in settings
         where value == nil && BrokerSettings.row(name)?.kind == .password

@@ -29,7 +29,7 @@ struct DecodingOptions: ParsableArguments {
         _ options: ClientOptions, _ client: KafkaClient, keyFormat: KeyFormat?,
         _ filtering: FilterOptions? = nil, needsRegistry: Bool = true
     ) throws -> RecordDecoder {
-        var asked = RecordLens.Options()
+        var asked = MaskingDecoder.Options()
         asked.filter = try filtering?.filter()
         asked.fields = try filtering?.fieldList()
         asked.keyFormat = keyFormat

@@ -10,17 +10,17 @@ import SchemaClient
 import SchemaFormats
 import Syscalls
 
-/// Filters and decodes records for a command, through a ``RecordLens`` for each topic, and reports what it cannot read.
+/// Filters and decodes records for a command, through a ``MaskingDecoder`` for each topic, and reports what it cannot read.
 final class RecordDecoder {
-    let options: RecordLens.Options
+    let options: MaskingDecoder.Options
     private let client: KafkaClient
     private let registry: RegistryClient?
     private let catalog: SchemaCatalog?
     /// The parts that are decoded by their schemas.
     private let parts: [RecordPart]
-    private var lenses: [String: RecordLens] = [:]
+    private var decoders: [String: MaskingDecoder] = [:]
     /// Saves hashing the topic's name for each record.
-    private var last: (topic: String, lens: RecordLens)?
+    private var last: (topic: String, decoder: MaskingDecoder)?
     /// The other parts whose fields are read, until one of them is seen to have a schema.
     private var watched: [RecordPart]
     /// How many records were left as they are although they name a schema.
@@ -31,7 +31,7 @@ final class RecordDecoder {
     private(set) var failure: RegistryError?
 
     init(
-        _ parts: [RecordPart], _ options: RecordLens.Options, _ client: KafkaClient,
+        _ parts: [RecordPart], _ options: MaskingDecoder.Options, _ client: KafkaClient,
         _ registry: RegistryClient?
     ) {
         self.parts = parts
@@ -53,9 +53,9 @@ final class RecordDecoder {
         }
     }
 
-    /// Must be called for each fetch; see ``RecordLens/beginFetch()``.
+    /// Must be called for each fetch; see ``MaskingDecoder/beginFetch()``.
     func beginFetch() {
-        for lens in lenses.values { lens.beginFetch() }
+        for decoder in decoders.values { decoder.beginFetch() }
     }
 
     /// Whether a record meets the filter; false also if the registry has failed.
@@ -63,9 +63,9 @@ final class RecordDecoder {
         throws -> Bool
     {
         guard options.filter != nil else { return true }
-        let lens = try lens(of: partition.topic)
+        let decoder = try decoder(of: partition.topic)
         do {
-            if try lens.passes(record, at: place, in: partition.index) { return true }
+            if try decoder.passes(record, at: place, in: partition.index) { return true }
         } catch let error as RegistryError {
             failure = error
             return false
@@ -74,7 +74,7 @@ final class RecordDecoder {
         where record.headerCount > 0 || record.bytes(of: part)?.has("\0", at: 0) == true {
             watch(PrintedRecord(record, at: place, of: partition.topic, partition.index))
         }
-        reportFlaws(lens, at: place, of: partition.topic, partition.index)
+        reportFlaws(decoder, at: place, of: partition.topic, partition.index)
         return false
     }
 
@@ -82,13 +82,13 @@ final class RecordDecoder {
     ///
     /// - Returns: false if the registry has failed. The record must not be printed then.
     func decode(_ record: inout PrintedRecord) throws -> Bool {
-        let lens = try lens(of: record.topic)
-        do { try lens.decode(&record) } catch let error as RegistryError {
+        let decoder = try decoder(of: record.topic)
+        do { try decoder.decode(&record) } catch let error as RegistryError {
             failure = error
             return false
         }
         watch(record)
-        reportFlaws(lens, at: record.place, of: record.topic, record.partition)
+        reportFlaws(decoder, at: record.place, of: record.topic, record.partition)
         return true
     }
 
@@ -104,9 +104,9 @@ final class RecordDecoder {
                 ? nil : "If keys or values only look as if they had a schema, use --decode-only.")
     }
 
-    private func lens(of topic: String) throws -> RecordLens {
-        if let last, last.topic == topic { return last.lens }
-        if let known = lenses[topic] {
+    private func decoder(of topic: String) throws -> MaskingDecoder {
+        if let last, last.topic == topic { return last.decoder }
+        if let known = decoders[topic] {
             last = (topic, known)
             return known
         }
@@ -125,9 +125,9 @@ final class RecordDecoder {
             own.schemas[part] = catalog.map { formats.schemas(of: part, $0) }
             own.schemas[part]?.ownsAll = parts == [part]
         }
-        let lens = RecordLens(own, ReservedMemory { _ in })
-        lenses[topic] = lens
-        return lens
+        let decoder = MaskingDecoder(own, ReservedMemory { _ in })
+        decoders[topic] = decoder
+        return decoder
     }
 
     /// Says once that a part has no fields because it is not decoded.
@@ -144,11 +144,11 @@ final class RecordDecoder {
     }
 
     private func reportFlaws(
-        _ lens: RecordLens, at place: RecordPosition, of topic: String, _ partition: Int32
+        _ decoder: MaskingDecoder, at place: RecordPosition, of topic: String, _ partition: Int32
     ) {
         var isFlawed = false
         for part in parts {
-            guard let reason = lens.flaw(of: part) else { continue }
+            guard let reason = decoder.flaw(of: part) else { continue }
             // Such a key is most likely a number. It spoils the answer only if one of its fields is asked for.
             if reason == FieldReader.doubt.description, !options.readsMembers(of: part) {
                 guard doubted.insert(topic).inserted else { continue }

@@ -55,7 +55,7 @@ struct TopicRedrive: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        var asked = RecordLens.Options()
+        var asked = MaskingDecoder.Options()
         asked.filter = try condition.map(FilterOptions.filter)
         let decoder = RecordDecoder(
             decode ? RecordPart.allCases : [], asked, client,

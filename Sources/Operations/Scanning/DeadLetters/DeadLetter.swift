@@ -20,7 +20,7 @@ struct DeadLetter {
 
     /// Where the record was given up; nil unless the headers name a place.
     var origin: (topic: String, partition: Int32, offset: Offset)? {
-        guard let topic = self["topic"], TopicName.complaint(about: topic) == nil,
+        guard let topic = self["topic"], TopicName.validationError(about: topic) == nil,
             let partition = self["partition"].flatMap({ Int32($0) }),
             let offset = self["offset"].flatMap({ Int64($0) })
         else { return nil }

@@ -175,27 +175,27 @@ struct LakeCommands: Sendable {
                 ?? topic.map({ TableStatus(new: $0, in: image) })
         else { return done(AskLakeResponse(.noTable(request.table))) }
         let waitMs = Int64(request.timeoutMs) / 2
-        var complaint: String?
+        var currentProblem: String?
         if let topic, entry.isFilled {
             if entry.committer < 0 {
-                complaint = "partition 0 has no leader"
+                currentProblem = "partition 0 has no leader"
             } else if entry.committer == lake.broker.nodeID || request.isForwarded {
-                complaint = committers.committer(of: topic, in: lake)?.complaint
+                currentProblem = committers.committer(of: topic, in: lake)?.currentProblem
             } else {
                 let response = try await forward(
                     request, to: entry.committer, withinMs: waitMs * 3 / 4)
                 guard let fault = response.fault else { return done(response) }
-                complaint = fault.reason
+                currentProblem = fault.reason
             }
         }
         var partial = entry
-        partial.lastError = complaint ?? "the lake's threads wait for the store, or are busy"
+        partial.lastError = currentProblem ?? "the lake's threads wait for the store, or are busy"
         let reply = lake.broker.reply(withinMs: waitMs, orElse: partial) { status in
             var response = AskLakeResponse()
             response.tables = [status]
             done(response)
         }
-        var full = try await entry.completed(of: table, topic, complaint: complaint, in: lake)
+        var full = try await entry.completed(of: table, topic, currentProblem: currentProblem, in: lake)
         full.mayBeShared = table.map { dropped.others.mayShare($0, in: lake) } ?? false
         reply(full)
     }

@@ -85,7 +85,7 @@ final class Committer: Sendable {
     }
 
     /// The reason of the last failure, or else a warning about the table.
-    var complaint: String? { lastFault?.reason ?? notes.withLock { $0.complaint } }
+    var currentProblem: String? { lastFault?.reason ?? notes.withLock { $0.currentProblem } }
 
     /// Begins a sync if one is due.
     func proceed(everyMs interval: Int64) {

@@ -63,7 +63,7 @@ struct TableNotes: Sendable {
     }
 
     /// The warning that the status shows for a table that is written without a failure.
-    var complaint: String? {
+    var currentProblem: String? {
         if let divergence { return divergence.reason }
         return isScattered
             ? Self.scattering : warning ?? columnWarning ?? mergeWarning

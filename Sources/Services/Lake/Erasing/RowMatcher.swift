@@ -26,7 +26,7 @@ struct RowMatcher {
     /// - Throws: if the condition is invalid, or the table cannot answer it.
     init(_ request: AskLakeRequest.Deletion, for draft: TableDraft, in lake: Lake) async throws {
         let now = Timestamp(rawValue: max(request.nowMs, 0))
-        var options = RecordLens.Options()
+        var options = MaskingDecoder.Options()
         do throws(FilterError) {
             options.filter = try Filter(request.condition) {
                 try? PointInTime($0, now: now).milliseconds

@@ -43,7 +43,7 @@ extension ExternalTable {
             try table.checkShape(of: led)
             if led.shape.isUpsert { try table.metadata.checkOnlyWriter() }
         } catch {
-            // Even without new records the next sync then loads the table, so the failure lasts until it is mended.
+            // Even without new records the next sync then loads the table, so the failure lasts until it is repaired.
             notes.withLock { $0.version = 0 }
             throw error
         }

@@ -7,7 +7,7 @@ import ServiceToolkit
 /// The files that a leader writes in a round, one for each partition value.
 ///
 /// An open file has buffers for each leaf column, so only the first values get one at once. The rows of the others wait in
-/// ``RowPiles``, and their files are written one after the other at the end. All rows share the job's memory: when it is used
+/// ``RowSpillBuckets``, and their files are written one after the other at the end. All rows share the job's memory: when it is used
 /// up, the open file with the most bytes of rows writes a row group.
 final class RoundFiles: RoundOutput {
     private let fields: [Field]
@@ -23,7 +23,7 @@ final class RoundFiles: RoundOutput {
     /// The files of the first values that are not uploaded.
     private var open: [FileWriter] = []
     private let maxOpenFiles: Int
-    private let piles: RowPiles
+    private let buckets: RowSpillBuckets
     private(set) var uploaded: [DataFile] = []
     /// The size of the open files' rows in memory, and how many row groups they have written.
     private var rowBytes = 0
@@ -35,7 +35,7 @@ final class RoundFiles: RoundOutput {
     private static let maxBytes = 256 << 20
     private static let maxChunks = 50_000
     private static let maxFiles = 10_000
-    /// An estimate of the memory for a value, its pile and its file's description, without statistics.
+    /// An estimate of the memory for a value, its spill bucket and its file's description, without statistics.
     private static let minValueBytes = 512
     /// Maintenance and readers that follow a table choose files by the bounds of these columns.
     private static let searchedColumns: [RecordColumn] = [
@@ -49,13 +49,13 @@ final class RoundFiles: RoundOutput {
         value = spec.parts.map { _ in nil }
         leafCount = ColumnType.struct(fields).leafCount
         maxOpenFiles = max(16, min(256, 8192 / leafCount))
-        piles = RowPiles(fields: fields, destination.spool, maxHeldBytes: destination.rowBytes / 2)
+        buckets = RowSpillBuckets(fields: fields, destination.spool, maxHeldBytes: destination.rowBytes / 2)
     }
 
     var isFull: Bool {
-        let groups: Int = rowGroupCount + piles.addedBytes / destination.rowBytes
-        return groups * leafCount >= Self.maxChunks || piles.isFull
-            || open.reduce(piles.spooledBytes) { $0 + $1.byteCount } >= Self.maxBytes
+        let groups: Int = rowGroupCount + buckets.addedBytes / destination.rowBytes
+        return groups * leafCount >= Self.maxChunks || buckets.isFull
+            || open.reduce(buckets.spooledBytes) { $0 + $1.byteCount } >= Self.maxBytes
     }
 
     func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
@@ -79,8 +79,8 @@ final class RoundFiles: RoundOutput {
                 isGood = writer.append(record, at: place, to: &file.rows)
                 rowBytes += file.rows.byteCount - before
             } else {
-                isGood = writer.append(record, at: place, to: &piles.row)
-                try piles.add(to: current - maxOpenFiles)
+                isGood = writer.append(record, at: place, to: &buckets.row)
+                try buckets.add(to: current - maxOpenFiles)
             }
             if rowBytes >= maxRowBytes { try makeRoom() }
             return isGood
@@ -90,7 +90,7 @@ final class RoundFiles: RoundOutput {
         }
     }
 
-    private var maxRowBytes: Int { destination.rowBytes - piles.heldBytes }
+    private var maxRowBytes: Int { destination.rowBytes - buckets.heldBytes }
 
     /// Returns the place of the new value; nil if the round has no room for it.
     private func addValue() -> Int? {
@@ -116,7 +116,7 @@ final class RoundFiles: RoundOutput {
 
     func noteMemory() {
         let statistics: Int = uploaded.count * (uploaded.first?.statisticsByteCount ?? 0)
-        destination.memory.byteCount = open.reduce(valueBytes + statistics + piles.memoryByteCount)
+        destination.memory.byteCount = open.reduce(valueBytes + statistics + buckets.memoryByteCount)
         {
             $0 + $1.rows.memoryByteCount
         }
@@ -127,7 +127,7 @@ final class RoundFiles: RoundOutput {
         guard place < values.count else { return false }
         if open.isEmpty { open.append(destination.newFile(fields)) }
         let file = open[0]
-        while place >= maxOpenFiles, try piles.move(from: place - maxOpenFiles, to: &file.rows) {
+        while place >= maxOpenFiles, try buckets.move(from: place - maxOpenFiles, to: &file.rows) {
             guard file.rows.byteCount >= maxRowBytes else { continue }
             noteMemory()
             try file.endRowGroup(keepingMemory: true)

@@ -47,7 +47,7 @@ package final class SchemaValidator: Sendable {
     private let alerts: RegistryAlerts
     private let memory: ServiceAccount
     /// Checks of ids have their own queue, so they never wait for payloads; large payloads are decoded one at a time.
-    private let lanes: (ids: TopicLanes, payloads: TopicLanes, large: TopicLanes)
+    private let lanes: (ids: TopicQueues, payloads: TopicQueues, large: TopicQueues)
     private let cache: Lock<Cache>
     /// The limit for the cache, and for one payload as JSON.
     private let maxBytes: Int
@@ -65,9 +65,9 @@ package final class SchemaValidator: Sendable {
         self.memory = memory
         maxBytes = context.memory.ceiling / 16
         lanes = (
-            TopicLanes(.serial, context.execution),
-            TopicLanes(.background(threads: 4), context.execution),
-            TopicLanes(.background(threads: 1), context.execution)
+            TopicQueues(.serial, context.execution),
+            TopicQueues(.background(threads: 4), context.execution),
+            TopicQueues(.background(threads: 1), context.execution)
         )
         cache = Lock(Cache(topics: BoundedCache(limit: maxBytes)))
     }

@@ -97,29 +97,29 @@ package struct TextPattern {
     let compiled: CompiledPattern
     /// The steps that each byte of text is charged in the filter's budget.
     private let cost: Int
-    let clue: Clue
+    let prefilter: LiteralPrefilter
 
     /// The memory that RE2 may take for one.
     package static var maxBytes: Int { 1 << 20 }
 
     init?(expression: [UInt8]) {
-        self.init(expression, as: expression, isLiteral: false, Clue(expression: expression))
+        self.init(expression, as: expression, isLiteral: false, LiteralPrefilter(expression: expression))
     }
 
-    private init?(_ text: [UInt8], as expression: [UInt8], isLiteral: Bool, _ clue: Clue) {
+    private init?(_ text: [UInt8], as expression: [UInt8], isLiteral: Bool, _ prefilter: LiteralPrefilter) {
         guard let compiled = CompiledPattern(String(decoding: expression, as: UTF8.self)) else {
             return nil
         }
         self.text = text
         self.compiled = compiled
-        self.clue = clue
+        self.prefilter = prefilter
         // The automaton of a short literal fits into RE2's cache, whatever the text is.
         cost = isLiteral && compiled.size < 256 ? 1 : compiled.size
     }
 
     init?(containing text: [UInt8], inAnyCase: Bool = false) {
         let flags = Array((inAnyCase ? "(?i)" : "").utf8)
-        self.init(text, as: flags + text.flatMap(Self.quoted), isLiteral: true, Clue(text))
+        self.init(text, as: flags + text.flatMap(Self.quoted), isLiteral: true, LiteralPrefilter(text))
     }
 
     package init?(like text: [UInt8]) {
@@ -135,12 +135,12 @@ package struct TextPattern {
         }
         self.init(
             text, as: expression + "$".utf8, isLiteral: !text.contains(UInt8(ascii: "_")),
-            Clue(text, without: "%_\\"))
+            LiteralPrefilter(text, without: "%_\\"))
     }
 
     /// Whether the text has a match.
     package func occurs(in text: RawSpan) -> Bool {
-        clue.occurs(in: text) && compiled.occurs(in: text)
+        prefilter.occurs(in: text) && compiled.occurs(in: text)
     }
 
     /// What matching the text may cost at worst.

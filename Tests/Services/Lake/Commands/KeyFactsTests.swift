@@ -18,7 +18,7 @@ struct KeyFactsTests {
         let disk = SimulatedDisk(seed: 1)
         let keys = KeyComparison<KeyFacts>(
             maxKeys: maxKeys, Spool(on: disk, name: "keys.tmp"))
-        // The piles of the first byte are still too large, and each key comes in several turns.
+        // The spill buckets of the first byte are still too large, and each key comes in several turns.
         for turn in 0..<2 {
             for (index, each) in cases.enumerated() {
                 let key = KeyHash(high: Int64(index - 4) << 40, low: 0)

@@ -41,14 +41,14 @@ extension ClusterWorld {
     }
 
     func wait(
-        _ complaint: @autoclosure () -> String, breaking statement: String = "RF1",
+        _ currentProblem: @autoclosure () -> String, breaking statement: String = "RF1",
         until condition: () throws -> Bool
     ) throws {
         for _ in 0..<600 {
             if try condition() { return }
             try pass(100)
         }
-        throw Breach(statement, "\(complaint()): \(states)")
+        throw Breach(statement, "\(currentProblem()): \(states)")
     }
 
     /// Whether all brokers take part, one of them decides, and all have the same image.

@@ -8,16 +8,16 @@ internal import Telemetry
 
 /// Brokers in three zones, and clients that are relayed to the leaders in the others.
 extension ClusterWorld {
-    /// Deletes or damages some parcels, and resets connections between brokers.
+    /// Deletes or damages some relay objects, and resets connections between brokers.
     func disturbRelays() {
         guard stage.relays != nil else { return }
         if random.happens(0.3) {
             stage.later(within: 0..<300_000) { [stage] in stage.resetRelays() }
         }
-        guard let store, let parcels = diskless?.checker.folder.parcels else { return }
+        guard let store, let relayObjects = diskless?.checker.folder.relayObjects else { return }
         let chance = random.pick([0, 0, 0, 0.1])
         note("parcels are lost or damaged: \(chance)")
-        store.spoilUploads(under: parcels, chance: chance)
+        store.spoilUploads(under: relayObjects, chance: chance)
     }
 
     /// ZR4 and ZR6, with new clients in a cluster without faults.
@@ -41,12 +41,12 @@ extension ClusterWorld {
         calm.begin()
         try pass(500)
         try settle(calm)
-        func isParcel(_ key: String) -> Bool { key.hasPrefix(wals.folder.parcels) }
+        func isRelayObject(_ key: String) -> Bool { key.hasPrefix(wals.folder.relayObjects) }
         _ = store.takeMovedBytes()
         try wait("parcels stay", breaking: "ZR6") {
-            !store.objects.keys.contains { isParcel($0) && !older.contains($0) }
+            !store.objects.keys.contains { isRelayObject($0) && !older.contains($0) }
         }
-        let moved = store.takeMovedBytes().keys.filter(isParcel)
+        let moved = store.takeMovedBytes().keys.filter(isRelayObject)
         try hold("ZR6", moved.isEmpty, "idle relays have uploaded \(moved)")
         calm.end()
         relays.isStoreSound = false

@@ -60,12 +60,12 @@ struct Linker {
             }
         }
         // A reference that nothing imports is then taken for the missing file under another name.
-        var standIns: [String] = []
+        var virtualBrokers: [String] = []
         if root.imports.contains(where: { exports[$0.path] == nil }) {
-            standIns = texts.keys.filter { exports[$0] == nil }.sorted()
-            for path in standIns { try load(path) }
+            virtualBrokers = texts.keys.filter { exports[$0] == nil }.sorted()
+            for path in virtualBrokers { try load(path) }
         }
-        let messages = try link(&root, standIns: standIns).messages
+        let messages = try link(&root, virtualBrokers: virtualBrokers).messages
         return (root, messages)
     }
 
@@ -138,7 +138,7 @@ struct Linker {
         }
     }
 
-    private mutating func link(_ file: inout ProtoFile, standIns: [String] = []) throws(SchemaError)
+    private mutating func link(_ file: inout ProtoFile, virtualBrokers: [String] = []) throws(SchemaError)
         -> Exports
     {
         var result = Exports(files: [fileCount], messages: [])
@@ -147,7 +147,7 @@ struct Linker {
         fileCount += 1
         file.dependencies =
             file.imports.filter { exports[$0.path] != nil }
-            + standIns.map { ProtoFile.Import(path: $0, kind: .plain) }
+            + virtualBrokers.map { ProtoFile.Import(path: $0, kind: .plain) }
         for item in file.dependencies {
             let files = exports[item.path]?.files ?? []
             try definitions.symbols.keep(bytes: files.count)

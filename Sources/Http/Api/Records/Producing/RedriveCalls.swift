@@ -46,7 +46,7 @@ enum RedriveCalls {
         let deadline = Instant.now().advanced(byMilliseconds: query.timeoutMs)
         do {
             try redrive.run {
-                try query.lens.passes($0, at: $1, in: $2)
+                try query.decoder.passes($0, at: $1, in: $2)
             } pauses: {
                 deadline <= .now() || call.isAbandoned || redrive.outcomes.count >= maxOutcomes
             }

@@ -31,14 +31,14 @@ final class KeyCalls {
         let paged = shown + ["prefix", "field", "value", "from", "to", "cursor", "limit"]
         return [
             Endpoint(
-                "GET", "/topics/{topic}/keys/{key}", query: keyed, lane: .lookups, isQuick: true
+                "GET", "/topics/{topic}/keys/{key}", query: keyed, pool: .lookups, isQuick: true
             ) {
                 try KeyCalls($0).one()
             },
-            Endpoint("POST", "/topics/{topic}/keys", query: keyed, lane: .lookups, changes: false) {
+            Endpoint("POST", "/topics/{topic}/keys", query: keyed, pool: .lookups, changes: false) {
                 try KeyCalls($0).many()
             },
-            Endpoint("GET", "/topics/{topic}/keys", query: paged, lane: .scans) {
+            Endpoint("GET", "/topics/{topic}/keys", query: paged, pool: .scans) {
                 try KeyCalls($0).page()
             },
         ]

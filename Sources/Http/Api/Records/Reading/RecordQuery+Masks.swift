@@ -10,7 +10,7 @@ extension RecordQuery {
     /// The refusal thus does not depend on the value that is sought.
     func checkOpen(_ field: IndexedField, in reader: KeyReader) throws {
         guard masks.contains(where: { $0.first == field.path.first }) else { return }
-        var isHidden: Bool = try lens.hides(field)
+        var isHidden: Bool = try decoder.hides(field)
         if !isHidden {
             _ = try reader.page(KeySearch(), at: [], limit: 1) {
                 isHidden = try hides(field, in: $0) == true
@@ -23,7 +23,7 @@ extension RecordQuery {
     func hides(_ field: IndexedField?, in found: FoundKey) throws -> Bool? {
         guard let field, !masks.isEmpty else { return false }
         var isHidden: Bool? = false
-        try found.show { record, _, _ in isHidden = try lens.hides(field, in: record) }
+        try found.show { record, _, _ in isHidden = try decoder.hides(field, in: record) }
         return isHidden
     }
 }

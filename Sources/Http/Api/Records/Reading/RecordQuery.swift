@@ -12,7 +12,7 @@ import SchemaFormats
 
 /// The validated parameters of a call that reads records.
 ///
-/// They determine the ``lens``, which decodes, masks and filters records, and the ``writer``, which turns them into
+/// They determine the ``decoder``, which decodes, masks and filters records, and the ``writer``, which turns them into
 /// JSON.
 struct RecordQuery {
     let topic: String
@@ -31,7 +31,7 @@ struct RecordQuery {
     let timeoutMs: Int64
     let masks: [[String]]
     let memory: ReservedMemory
-    let lens: RecordLens
+    let decoder: MaskingDecoder
     let writer: RecordWriter
 
     static let encodings: [String] = ["keyEncoding", "valueEncoding"]
@@ -70,7 +70,7 @@ struct RecordQuery {
         filter = try call.filter()
         let formats = call.formats(of: topic)
         var style = try call.style(cuts: cuts)
-        var options = RecordLens.Options()
+        var options = MaskingDecoder.Options()
         options.filter = filter
         options.fields = try call.fields()
         options.masks = masks
@@ -91,8 +91,8 @@ struct RecordQuery {
         let usual = hasKeySchema || style.keyEncoding == .text ? nil : formats.keyFormat
         options.keyFormat = named.first { $0 != .text } ?? usual
         if options.keyFormat == .text, style.keyEncoding == nil { style.keyEncoding = .text }
-        lens = RecordLens(options, memory)
-        writer = RecordWriter(lens, style)
+        decoder = MaskingDecoder(options, memory)
+        writer = RecordWriter(decoder, style)
     }
 
     /// Returns a source of records, with fresh metadata of the topic.

@@ -38,7 +38,7 @@ final class DisklessCluster {
         limits.floorIntervalMs = 500
         limits.outageMs = 1500
         limits.probeBytes = 100
-        limits.parcelMs = 1200
+        limits.relayObjectMs = 1200
         limits.maxHandoverObjects = seed % 3 == 0 ? 3 : 500
         if seed % 4 == 1 { limits.maxReplayBytes = 600 }
     }

@@ -37,7 +37,7 @@ extension ClusterStage {
     ) {
         later(pause) { [self] in
             var request = topic.metadataRequest
-            // Real clients find their coordinators by FindCoordinator, which names no stand-in.
+            // Real clients find their coordinators by FindCoordinator, which names no virtual broker.
             if let relays, !TopicName.isInternal(topic.name) {
                 let zone = draw { $0.pick(RelayChecker.zones) }
                 request = PartitionRoute.request(for: topic.id, from: zone) {

@@ -113,17 +113,17 @@ final class RelayChecker: @unchecked Sendable {
         }
     }
 
-    /// Checks the stand-ins that a client of a zone is told of.
+    /// Checks the virtual brokers that a client of a zone is told of.
     func check(_ brokers: [MetadataResponse.Brokers], toldTo zone: String) {
-        for standIn in brokers where standIn.nodeId >= 1_000_000 {
-            let (relay, target) = (standIn.nodeId / 1000 % 1000, standIn.nodeId % 1000)
+        for virtualBroker in brokers where virtualBroker.nodeId >= 1_000_000 {
+            let (relay, target) = (virtualBroker.nodeId / 1000 % 1000, virtualBroker.nodeId % 1000)
             guard
-                standIn.host != brokers.first(where: { $0.nodeId == relay })?.host
-                    || standIn.port != Int32(Self.firstPort) + target
+                virtualBroker.host != brokers.first(where: { $0.nodeId == relay })?.host
+                    || virtualBroker.port != Int32(Self.firstPort) + target
                     || Self.zone(of: relay) != zone
-                    || standIn.rack != Self.zone(of: target)
+                    || virtualBroker.rack != Self.zone(of: target)
             else { continue }
-            checkers.report("ZR5", "a client in \(zone) is told of \(standIn)")
+            checkers.report("ZR5", "a client in \(zone) is told of \(virtualBroker)")
         }
     }
 }

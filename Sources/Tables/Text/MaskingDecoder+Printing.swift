@@ -6,7 +6,7 @@ import KafkaClient
 import KafkaProtocol
 import SchemaFormats
 
-extension RecordLens {
+extension MaskingDecoder {
     /// Gives a record of the command line its listed fields, or else its decoded parts.
     package func decode(_ record: inout PrintedRecord) throws {
         guard
@@ -15,8 +15,8 @@ extension RecordLens {
         else {
             return
         }
-        for lens in [key, value] {
-            record.decoded[lens.part] = try decoded(lens, of: record)
+        for decoder in [key, value] {
+            record.decoded[decoder.part] = try decoded(decoder, of: record)
         }
         guard let list = options.fields else { return }
         headers.removeAll()
@@ -38,23 +38,23 @@ extension RecordLens {
         record.fields = (try? JSON.read(Array(text.utf8), numbers: .exact))?.text ?? text
     }
 
-    private func decoded(_ lens: PartLens, of record: PrintedRecord) throws -> DecodedPart? {
-        let bytes = record.stored(lens.part) ?? []
-        let header = record.header(for: lens.part)
+    private func decoded(_ decoder: MaskingPartDecoder, of record: PrintedRecord) throws -> DecodedPart? {
+        let bytes = record.stored(decoder.part) ?? []
+        let header = record.header(for: decoder.part)
         let named = header ?? []
         let key = record.key ?? []
-        lens.note(key: unsafe key.span.bytes)
-        try lens.read(
-            record.stored(lens.part) == nil ? nil : unsafe bytes.span.bytes,
+        decoder.note(key: unsafe key.span.bytes)
+        try decoder.read(
+            record.stored(decoder.part) == nil ? nil : unsafe bytes.span.bytes,
             needsText: options.fields == nil
         ) {
             try $0.read($1, header: header == nil ? nil : unsafe named.span.bytes)
         }
         guard
-            let source = lens.format.map(DecodedPart.Source.format)
-                ?? lens.frame.map(DecodedPart.Source.schema) ?? (lens.isPrinted ? .group : nil)
+            let source = decoder.format.map(DecodedPart.Source.format)
+                ?? decoder.frame.map(DecodedPart.Source.schema) ?? (decoder.isPrinted ? .group : nil)
         else { return nil }
         return DecodedPart(
-            json: lens.withText(of: unsafe bytes.span.bytes) { $0.string }, source: source)
+            json: decoder.withText(of: unsafe bytes.span.bytes) { $0.string }, source: source)
     }
 }

@@ -3,9 +3,9 @@ import Encoding
 import Bytes
 import SchemaCore
 
-/// The row that is being filled, and the scratch buffers of the fillers.
+/// The row that is being filled, and the scratch buffers of the column decoders.
 ///
-/// A *filler* decodes a payload of one format into the row's cells. The buffers are reused from row to
+/// A *column decoder* decodes a payload of one format into the row's cells. The buffers are reused from row to
 /// row, so that they allocate only to grow.
 package struct Cells: ~Copyable {
     package var rows: RowGroup

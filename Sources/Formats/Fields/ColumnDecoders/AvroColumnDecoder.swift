@@ -7,7 +7,7 @@ import SchemaCore
 ///
 /// Avro has no tags: the values follow each other in the order of the writer's schema. So one pass suffices, but it
 /// must also decode the values that nobody wants, to find where the next one begins.
-struct AvroFiller: ~Escapable {
+struct AvroColumnDecoder: ~Escapable {
     private var reader: PayloadReader
     private let steps: Span<Step>
     private let texts: RawSpan
@@ -36,7 +36,7 @@ struct AvroFiller: ~Escapable {
     @inline(never) func fill(default index: Int, _ repetition: Int, _ cells: inout Cells)
         throws(DataError)
     {
-        var filler = AvroFiller(texts, steps: steps, texts: texts, printers: printers)
+        var filler = AvroColumnDecoder(texts, steps: steps, texts: texts, printers: printers)
         filler.reader.position = steps[index].payload.lowerBound
         try cells.spend(steps[index].payload.count)
         try filler.call(index, repetition, &cells)

@@ -9,12 +9,12 @@ import Scheduling
 import Syscalls
 import Telemetry
 
-/// Collects bytes for brokers in other zones, and uploads them together as one object: a parcel.
+/// Collects bytes for brokers in other zones, and uploads them together as one object: a relay object.
 ///
-/// A parcel leaves by the interval and the size of the write-ahead log. It has one extent for each receiver, which so
+/// A relay object leaves by the interval and the size of the write-ahead log. It has one extent for each receiver, which so
 /// downloads all that is meant for it with one request. Any thread may add to it.
-package final class ParcelWriter: Sendable {
-    /// What a parcel can carry.
+package final class RelayObjectWriter: Sendable {
+    /// What a relay object can carry.
     package enum Content: Sendable {
         /// A client's Produce.
         case frame([UInt8])
@@ -45,14 +45,14 @@ package final class ParcelWriter: Sendable {
     private struct State {
         var items: [Item] = []
         var byteCount: Int = 0
-        /// The size at which the parcel leaves at once.
+        /// The size at which the relay object leaves at once.
         var fullBytes: Int = .max
         /// Whether a producer can send nothing more before it leaves.
         var isAwaited: Bool = false
         var lastDeparture: Instant?
         var hasTimer: Bool = false
         var nextNumber: Int = 0
-        /// The parcels that are not deleted yet, oldest first.
+        /// The relay objects that are not deleted yet, oldest first.
         var stored: [(key: String, time: Instant)] = []
         var isDeleting: Bool = false
     }
@@ -73,7 +73,7 @@ package final class ParcelWriter: Sendable {
         settings = broker.configuration.diskless
     }
 
-    /// Adds a content to the next parcel, and returns how many milliseconds the caller should wait for it.
+    /// Adds a content to the next relay object, and returns how many milliseconds the caller should wait for it.
     ///
     /// `done` is called on any thread, and gets nil if the content is not in the store.
     package func add(
@@ -92,11 +92,11 @@ package final class ParcelWriter: Sendable {
         return settings.commitIntervalMs + RelayStore.timeoutMs(for: size + settings.maxBufferBytes)
     }
 
-    /// Uploads the parcel if it is due; the first one after a pause leaves at once.
+    /// Uploads the relay object if it is due; the first one after a pause leaves at once.
     private func proceed(byTimer: Bool = false) {
         let now: Instant = store.clock()
         var waitMs: Int64?
-        let parcel: (key: String, items: [Item])? = state.withLock { state in
+        let relayObject: (key: String, items: [Item])? = state.withLock { state in
             if byTimer { state.hasTimer = false }
             guard !state.items.isEmpty else { return nil }
             let intervalMs: Int64 = settings.commitIntervalMs / (state.isAwaited ? 2 : 1)
@@ -107,7 +107,7 @@ package final class ParcelWriter: Sendable {
                 return nil
             }
             assert(state.byteCount == state.items.reduce(0) { $0 + $1.content.byteCount })
-            let key: String = "\(store.parcels)\(state.nextNumber)"
+            let key: String = "\(store.relayObjects)\(state.nextNumber)"
             state.nextNumber += 1
             state.stored.append((key, now))
             state.lastDeparture = now
@@ -119,7 +119,7 @@ package final class ParcelWriter: Sendable {
         if let waitMs {
             broker?.later(withinMs: waitMs) { [weak self] in self?.proceed(byTimer: true) }
         }
-        guard let (key, items) = parcel else { return }
+        guard let (key, items) = relayObject else { return }
         store.uploads.add { [self] in
             let places: [ContentLocation?] = store.isFailing ? [] : upload(items, as: key)
             for (index, item) in items.enumerated() {
@@ -170,10 +170,10 @@ package final class ParcelWriter: Sendable {
         }
     }
 
-    /// Whether all parcels are deleted.
+    /// Whether all relay objects are deleted.
     var isEmpty: Bool { state.withLock { $0.stored.isEmpty } }
 
-    /// Deletes the parcels that have left so long ago; the next call tries again after a failure.
+    /// Deletes the relay objects that have left so long ago; the next call tries again after a failure.
     func delete(olderThanMs ageMs: Int64, at now: Instant) {
         let keys: [String] = state.withLock { state in
             let old = state.stored.prefix { now.milliseconds(since: $0.time) >= ageMs }

@@ -1,13 +1,13 @@
 import Encoding
 import Protobuf
 
-/// What a filler does for one value, and which cells it fills.
+/// What a column decoder does for one value, and which cells it fills.
 ///
 /// Steps refer to each other by their positions in a `StepList`.
 ///
 /// The levels are Parquet's. A *definition* level counts how many of the optional or repeated fields on the way to a
 /// leaf are present. A *repetition* level names the list that an entry continues, and is 0 for the first entry of a
-/// row. Both follow from the place of a field, so they are computed once, and a filler only passes them on.
+/// row. Both follow from the place of a field, so they are computed once, and a column decoder only passes them on.
 struct Step {
     enum Action: UInt8 {
         /// Columns that the schema does not have.

@@ -5,7 +5,7 @@ import Syscalls
 /// Runs work on a queue, one piece of a topic at a time; topics take turns.
 ///
 /// So a topic whose pieces take long keeps one thread at most.
-final class TopicLanes: Sendable {
+final class TopicQueues: Sendable {
     typealias Work = @Sendable () -> Void
 
     private let queue: WorkQueue

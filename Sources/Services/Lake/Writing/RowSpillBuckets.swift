@@ -2,11 +2,11 @@ import Parquet
 import ServiceToolkit
 import Spooling
 
-/// Rows that wait for their files, in numbered piles.
+/// Rows that wait for their files, in numbered spill buckets.
 ///
-/// A pile keeps the order of its rows. The newest are in memory, and the others are compressed pages in a spool.
-final class RowPiles {
-    private final class Pile {
+/// A spill bucket keeps the order of its rows. The newest are in memory, and the others are compressed pages in a spool.
+final class RowSpillBuckets {
+    private final class SpillBucket {
         var pages = SpooledFile()
         var rows = PackedRows()
     }
@@ -18,7 +18,7 @@ final class RowPiles {
     private(set) var addedBytes = 0
     private(set) var spooledBytes = 0
     private var pageCount = 0
-    private var piles: [Pile] = []
+    private var buckets: [SpillBucket] = []
     private let spool: Spool
     private let maxHeldBytes: Int
 
@@ -42,40 +42,40 @@ final class RowPiles {
         addedBytes >= Self.maxAddedBytes || Self.placeBytes * pageCount >= maxHeldBytes
     }
 
-    /// Moves ``row`` to a pile; the next unused number begins one.
+    /// Moves ``row`` to a spill bucket; the next unused number begins one.
     func add(to number: Int) throws(LakeError) {
-        if number == piles.count { piles.append(Pile()) }
-        let pile = piles[number]
+        if number == buckets.count { buckets.append(SpillBucket()) }
+        let bucket = buckets[number]
         heldBytes += row.byteCount
         addedBytes += row.byteCount
-        pile.rows.take(from: &row)
-        if pile.rows.byteCount >= Self.pageBytes { try spill(pile) }
+        bucket.rows.take(from: &row)
+        if bucket.rows.byteCount >= Self.pageBytes { try spill(bucket) }
         guard heldBytes >= maxHeldBytes else { return }
-        for pile in piles where pile.rows.byteCount > 0 { try spill(pile) }
+        for bucket in buckets where bucket.rows.byteCount > 0 { try spill(bucket) }
     }
 
-    private func spill(_ pile: Pile) throws(LakeError) {
-        heldBytes -= pile.rows.byteCount
-        pile.rows.takePage { pile.pages.append($0) }
-        spooledBytes += pile.pages.tail.count
+    private func spill(_ bucket: SpillBucket) throws(LakeError) {
+        heldBytes -= bucket.rows.byteCount
+        bucket.rows.takePage { bucket.pages.append($0) }
+        spooledBytes += bucket.pages.tail.count
         pageCount += 1
-        try spool.keep(tailOf: &pile.pages)
+        try spool.keep(tailOf: &bucket.pages)
     }
 
-    /// Moves a page of a pile's oldest rows, and returns whether there may be more.
+    /// Moves a page of a spill bucket's oldest rows, and returns whether there may be more.
     func move(from number: Int, to rows: inout RowGroup) throws(LakeError) -> Bool {
-        let pile = piles[number]
+        let bucket = buckets[number]
         do {
-            if let page = try pile.pages.takeFirstPiece() {
+            if let page = try bucket.pages.takeFirstPiece() {
                 try PackedRows(page: page).unpack(into: &rows)
                 return true
             }
         } catch {
             throw .permanent("a file cannot be read in the data directory: \(error)")
         }
-        pile.rows.unpack(into: &rows)
-        heldBytes -= pile.rows.byteCount
-        piles[number] = Pile()
+        bucket.rows.unpack(into: &rows)
+        heldBytes -= bucket.rows.byteCount
+        buckets[number] = SpillBucket()
         return false
     }
 }

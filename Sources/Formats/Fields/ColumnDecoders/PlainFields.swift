@@ -3,7 +3,7 @@ import Parquet
 
 /// Decodes the commonest fields of an Avro record in one loop without calls or errors, whose state stays in registers.
 ///
-/// It stops before any other field, and before a value that is damaged or unusual. ``AvroFiller`` decodes that one, so
+/// It stops before any other field, and before a value that is damaged or unusual. ``AvroColumnDecoder`` decodes that one, so
 /// only that type decides what is wrong.
 struct PlainFields: ~Escapable {
     private let bytes: RawSpan

@@ -4,7 +4,7 @@
 /// three ranges: its own fields, the defaults of fields that later schemas have added, and the remaining columns,
 /// which get nulls.
 ///
-/// Siblings lie side by side, so a range names them, and a filler can search them by number or by name. Steps hold
+/// Siblings lie side by side, so a range names them, and a column decoder can search them by number or by name. Steps hold
 /// positions instead of references, so following them retains nothing.
 struct StepList {
     /// Where in a row a step is, and which schema describes it.

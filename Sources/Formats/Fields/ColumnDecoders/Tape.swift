@@ -3,7 +3,7 @@ import SchemaCore
 
 /// The values of one payload that paths ask for, each followed by the values inside it.
 ///
-/// A filter or an index must see the value that a table's column would hold. So paths use the same fillers as tables,
+/// A filter or an index must see the value that a table's column would hold. So paths use the same column decoders as tables,
 /// with a plan whose wanted steps are *noted*: their values come here instead of into a row.
 ///
 /// The nodes are a tree in preorder. The first child of a node follows it, and `next` leads to its sibling, so a

@@ -4,7 +4,7 @@ import Configuration
 import Relaying
 
 /// The brokers that one client is told of in the place of the leaders of diskless partitions.
-struct StandIns {
+struct VirtualBrokers {
     /// A way to a leader.
     private struct Way {
         /// The leader itself if the client has no relay to it.
@@ -23,7 +23,7 @@ struct StandIns {
     init?(for addresses: @autoclosure () -> [NodeAddress], in context: RequestContext) {
         let (connection, image) = (context.connection, context.image)
         guard let route = connection.route, route.zone != nil || route.lanes > 1,
-            image.allowsStandIns, !image.brokers.keys.contains(where: { StandIn(id: $0) != nil })
+            image.allowsVirtualBrokers, !image.brokers.keys.contains(where: { VirtualBroker(id: $0) != nil })
         else { return nil }
         lanes = connection.knowsLanes ? route.lanes : 1
         brokerCount = max(image.brokers.count, 1)
@@ -57,7 +57,7 @@ struct StandIns {
         return Way(relay: relay.id, address: NodeAddress(target, host: host, port: Int32(port)))
     }
 
-    /// The addresses of all stand-ins, by ascending id.
+    /// The addresses of all virtual brokers, by ascending id.
     ///
     /// librdkafka drops a broker that an answer lacks, and sends the requests again that were under way to it. So it is
     /// also told of the relay that a new one has displaced, and of one that is leaving.
@@ -68,7 +68,7 @@ struct StandIns {
         .sorted { $0.id < $1.id }
     }
 
-    /// Returns the stand-in for the leader of a diskless partition; nil if the client goes to the leader itself.
+    /// Returns the virtual broker for the leader of a diskless partition; nil if the client goes to the leader itself.
     func address(of leader: Int32, for partition: Int32, of topic: Uuid) -> NodeAddress? {
         // The partitions of a topic go to the brokers in turn, so this gives those of one leader to its lanes in turn.
         let turn: Int = Int(partition) / brokerCount + Int(topic.low % 1024)
@@ -77,10 +77,10 @@ struct StandIns {
 
     private func address(of way: Way, lane: Int) -> NodeAddress? {
         guard way.relay != way.address.id || lane > 0,
-            let standIn = StandIn(relay: way.relay, target: way.address.id, lane: Int32(lane))
+            let virtualBroker = VirtualBroker(relay: way.relay, target: way.address.id, lane: Int32(lane))
         else { return nil }
         var address: NodeAddress = way.address
-        address.id = standIn.id
+        address.id = virtualBroker.id
         return address
     }
 }

@@ -5,37 +5,37 @@ import Syscalls
 /// Limits how many requests of one kind may wait for their answers, and chooses the thread that works for them.
 ///
 /// It is a semaphore that never blocks: a request gets a ``Slot`` or is refused.
-final class RouteLane: Sendable {
+final class RouteLimiter: Sendable {
     private let slots: Lock<SharedBudget>
     /// Nil if the work begins on the thread of the socket.
     private let queue: WorkQueue?
-    /// The enclosing lane, in which each request needs a slot too.
-    private let outer: RouteLane?
+    /// The enclosing limiter, in which each request needs a slot too.
+    private let outer: RouteLimiter?
 
     /// The slot of one request, which is freed when this object is released.
     final class Slot: Sendable {
         private let user: String
-        private let lane: RouteLane
+        private let limiter: RouteLimiter
         private let outer: Slot?
 
-        fileprivate init(of user: String, in lane: RouteLane, within outer: Slot?) {
+        fileprivate init(of user: String, in limiter: RouteLimiter, within outer: Slot?) {
             self.user = user
-            self.lane = lane
+            self.limiter = limiter
             self.outer = outer
         }
 
-        deinit { lane.slots.withLock { $0.giveBack(of: user) } }
+        deinit { limiter.slots.withLock { $0.giveBack(of: user) } }
     }
 
-    /// Creates a lane of the listener's own work, which does not tell users apart.
-    init(slots: Int, _ queue: WorkQueue, within outer: RouteLane? = nil) {
+    /// Creates a limiter of the listener's own work, which does not tell users apart.
+    init(slots: Int, _ queue: WorkQueue, within outer: RouteLimiter? = nil) {
         self.outer = outer
         self.slots = Lock(SharedBudget(limit: slots, share: 1))
         self.queue = queue
     }
 
-    /// Creates a lane of a service, in which one user gets only a share of the slots.
-    init(sharing slots: Int, within outer: RouteLane? = nil) {
+    /// Creates a limiter of a service, in which one user gets only a share of the slots.
+    init(sharing slots: Int, within outer: RouteLimiter? = nil) {
         self.outer = outer
         self.slots = Lock(SharedBudget(limit: slots))
         queue = nil

@@ -6,7 +6,7 @@ import SchemaCore
 ///
 /// On the wire, fields come in any order and any number of times, but a column takes its cells in
 /// order. So a message is scanned first, and the values of each field are linked into a `Chain`. The
-/// filler then follows the chains.
+/// column decoder then follows the chains.
 struct FieldStack: ~Copyable {
     /// One appearance of a field.
     struct Value {

@@ -13,7 +13,7 @@ import SchemaFormats
 /// Fields are read from the stored bytes. The part is printed as JSON only if it is shown, searched or masked. A field
 /// that a mask may hide is read from the masked text instead. If a mask applies and decoding fails, the whole part is
 /// hidden, because the masked fields cannot be located.
-final class PartLens {
+final class MaskingPartDecoder {
     let part: RecordPart
     let schemas: PartSchemas?
     private(set) var mask: Mask?
@@ -28,7 +28,7 @@ final class PartLens {
     /// Whether `reader` has the fields of the present record, and whether `textReader` has.
     private var hasFields: (stored: Bool, text: Bool) = (false, false)
 
-    private let options: RecordLens.Options
+    private let options: MaskingDecoder.Options
     private let paths: [FieldPath]
     /// For each path, its number in the readers; nil for one of another part.
     private var slots: [Int?] = []
@@ -57,7 +57,7 @@ final class PartLens {
         }
     }
 
-    init(_ part: RecordPart, _ options: RecordLens.Options, _ memory: ReservedMemory) {
+    init(_ part: RecordPart, _ options: MaskingDecoder.Options, _ memory: ReservedMemory) {
         let root: FieldRoot = part == .key ? .key : .value
         self.part = part
         self.options = options
@@ -267,7 +267,7 @@ final class PartLens {
     }
 }
 
-extension PartLens: PartFields {
+extension MaskingPartDecoder: PartFields {
     func any(_ path: Int, in stored: RawSpan, for use: FieldUse, _ body: Predicate) -> Bool {
         guard let slot = slots[path] else { return false }
         if paths[path].steps.isEmpty, !isPrinted,

@@ -3,15 +3,15 @@ import Testing
 
 @testable import Filtering
 
-struct ClueTests {
+struct LiteralPrefilterTests {
     @Test(arguments: ["x", "abc", "12345678", "customer-12", "a-text-longer-than-a-block"])
     func `a clue is found at every place, and only whole`(literal: String) {
-        let clue = Clue(Array(literal.uppercased().utf8))
+        let prefilter = LiteralPrefilter(Array(literal.uppercased().utf8))
         for (middle, isFound) in [(literal, true), (String(literal.dropLast()), false)] {
             for before in 0..<36 {
                 for after in [0, 1, 17] {
                     let text = Array(padded(middle, before, after).utf8)
-                    let occurs = unsafe clue.occurs(in: text.span.bytes)
+                    let occurs = unsafe prefilter.occurs(in: text.span.bytes)
                     #expect(occurs == isFound)
                 }
             }

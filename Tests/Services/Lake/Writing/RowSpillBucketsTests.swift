@@ -5,7 +5,7 @@ import Testing
 
 @testable import LakeService
 
-@Suite struct RowPilesTests {
+@Suite struct RowSpillBucketsTests {
     private let fields = [
         Field(id: 1, name: "number", type: .long, isRequired: true),
         Field(id: 2, name: "texts", type: .list(Field(id: 3, name: "element", type: .binary))),
@@ -30,20 +30,20 @@ import Testing
     @Test(arguments: [1, 1000, 1_000_000])
     func `each pile gives its rows back in order, whatever the memory`(limit: Int) throws {
         let spool = Spool(on: SimulatedDisk(seed: 1), name: "spool.tmp")
-        let piles = RowPiles(fields: fields, spool, maxHeldBytes: limit)
+        let buckets = RowSpillBuckets(fields: fields, spool, maxHeldBytes: limit)
         for number in 0..<300 {
-            append(number, to: &piles.row)
-            try piles.add(to: number % 7)
-            #expect(piles.heldBytes < limit)
+            append(number, to: &buckets.row)
+            try buckets.add(to: number % 7)
+            #expect(buckets.heldBytes < limit)
         }
-        for pile in 0..<7 {
-            let found = try file { rows in while try piles.move(from: pile, to: &rows) {} }
+        for bucket in 0..<7 {
+            let found = try file { rows in while try buckets.move(from: bucket, to: &rows) {} }
             let expected = file { rows in
-                for number in stride(from: pile, to: 300, by: 7) { append(number, to: &rows) }
+                for number in stride(from: bucket, to: 300, by: 7) { append(number, to: &rows) }
             }
             #expect(found == expected)
         }
-        #expect(piles.heldBytes == 0)
+        #expect(buckets.heldBytes == 0)
     }
 
     private func file(_ fill: (inout RowGroup) throws -> Void) rethrows -> [UInt8] {

@@ -4,7 +4,7 @@ import Encoding
 ///
 /// The literal's first and last bytes are searched for at 16 positions at once. Only eight bytes at each end are then compared,
 /// so the time is linear. The bit that distinguishes upper from lower case is ignored in all bytes.
-struct Clue {
+struct LiteralPrefilter {
     private typealias Block = SIMD16<UInt8>
 
     private let count: Int
@@ -15,7 +15,7 @@ struct Clue {
     private let first: UInt8
     private let last: UInt8
 
-    /// Takes the longest run of ASCII without the special characters; an empty clue is in every text.
+    /// Takes the longest run of ASCII without the special characters; an empty prefilter is in every text.
     init(_ literal: [UInt8], without special: String = "") {
         let runs = literal.split { $0 >= 0x80 || special.utf8.contains($0) }
         let run = Array(runs.max { $0.count < $1.count } ?? [])

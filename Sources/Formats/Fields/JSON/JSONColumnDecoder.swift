@@ -7,7 +7,7 @@ import SchemaCore
 ///
 /// It checks the types of the JSON Schema, and no other keyword. Members that the schema does not
 /// declare are kept as JSON text in `__extra`.
-struct JSONFiller: ~Escapable {
+struct JSONColumnDecoder: ~Escapable {
     private var scanner: JSONScanner
     private let steps: Span<Step>
     private let texts: RawSpan

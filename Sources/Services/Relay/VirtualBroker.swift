@@ -5,7 +5,7 @@ import Configuration
 ///
 /// Its id names both brokers, so it means the same for every broker and at all times (ZR5). In a lane of a broker that
 /// needs no relay, both are the same.
-package struct StandIn: Sendable, Equatable {
+package struct VirtualBroker: Sendable, Equatable {
     package let relay: Int32
     package let target: Int32
     package let lane: Int32
@@ -22,7 +22,7 @@ package struct StandIn: Sendable, Equatable {
         self.lane = lane
     }
 
-    /// Returns nil if the id is not that of a stand-in.
+    /// Returns nil if the id is not that of a virtual broker.
     package init?(id: Int32) {
         let base: Int32 = RelayPorts.nodeIDs.upperBound
         self.init(
@@ -40,8 +40,8 @@ extension TopicImage {
 }
 
 extension MetadataImage {
-    /// Whether every broker understands stand-ins, and there may be partitions for them.
-    package var allowsStandIns: Bool { usesWals && clusterVersion >= 3 }
+    /// Whether every broker understands virtual brokers, and there may be partitions for them.
+    package var allowsVirtualBrokers: Bool { usesWals && clusterVersion >= 3 }
 
     /// Whether the operator has given relay ports to a broker.
     package var hasRelays: Bool { brokers.values.contains { !$0.relayPorts.ranges.isEmpty } }

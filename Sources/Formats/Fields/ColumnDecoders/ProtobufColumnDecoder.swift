@@ -9,7 +9,7 @@ import SchemaCore
 ///
 /// Each message takes two passes. The first groups its values by field in a `FieldStack`, and the
 /// second appends them to their columns.
-struct ProtobufFiller: ~Escapable {
+struct ProtobufColumnDecoder: ~Escapable {
     private typealias Chain = FieldStack.Chain
     private typealias Value = FieldStack.Value
 

@@ -3,7 +3,7 @@ import Filtering
 import RecordText
 import Testing
 
-struct PartLensTests {
+struct MaskingPartDecoderTests {
     private static func record(_ member: [UInt8]) -> [UInt8] {
         Array(#"{"a":1,"b":"#.utf8) + member + [0x7d]
     }

@@ -42,7 +42,7 @@ extension RowPage {
     }
 
     /// Makes an update an insert if its old row is skipped, and a delete if its new row is.
-    func mendUpdates(without skipped: Set<Int>) {
+    func repairUpdates(without skipped: Set<Int>) {
         guard !skipped.isEmpty else { return }
         func sign(_ change: Change) -> Bound { .bytes(Array(change.rawValue.utf8)) }
         var signs: [Int: Bound] = [:]

@@ -10,9 +10,9 @@ package import SchemaFormats
 
 /// Turns the stored records of a topic into what a reader may see: decoded by their schemas, and then masked.
 ///
-/// The filter, the list of fields and the printed record all go through the same lens, in the HTTP API and on the
+/// The filter, the list of fields and the printed record all go through the same decoder, in the HTTP API and on the
 /// command line. A filter therefore cannot match on a field that the response hides.
-package final class RecordLens {
+package final class MaskingDecoder {
     /// What a reader asks for, and what it may not see.
     package struct Options {
         package var filter: Filter?
@@ -58,8 +58,8 @@ package final class RecordLens {
     }
 
     let options: Options
-    let key: PartLens
-    let value: PartLens
+    let key: MaskingPartDecoder
+    let value: MaskingPartDecoder
     let headers: HeaderList = HeaderList()
     let memory: ReservedMemory
     /// Whether a header of the present record is masked.
@@ -71,8 +71,8 @@ package final class RecordLens {
     package init(_ options: Options, _ memory: ReservedMemory) {
         self.options = options
         self.memory = memory
-        key = PartLens(.key, options, memory)
-        value = PartLens(.value, options, memory)
+        key = MaskingPartDecoder(.key, options, memory)
+        value = MaskingPartDecoder(.value, options, memory)
         headerMask = MaskPaths(options.masks, of: .headers).map(Mask.init)
         parts = RecordView.Parts(key: key, value: value, headers: headers)
         filtered = Wanted(options.filter?.paths ?? [], text: options.filter?.searches ?? false)
@@ -106,12 +106,12 @@ package final class RecordLens {
     package func read(_ part: RecordPart, _ stored: RawSpan, header: [UInt8]?) throws
         -> any PartFields
     {
-        let lens = part == .key ? key : value
-        try lens.read(stored, needsText: false) { reader, bytes in
+        let decoder = part == .key ? key : value
+        try decoder.read(stored, needsText: false) { reader, bytes in
             guard let header else { return try reader.read(bytes, header: nil) }
             return try reader.read(bytes, header: unsafe header.span.bytes)
         }
-        return lens
+        return decoder
     }
 
     /// Why a part of the present record is not decoded; nil also if it was not read.

@@ -14,7 +14,7 @@ package struct ColumnDefault {
 
 /// A schema or a mode, compiled for the columns of one table or for some paths.
 ///
-/// Names, types and Parquet levels are resolved once, into a flat list of `Step` values. A filler for
+/// Names, types and Parquet levels are resolved once, into a flat list of `Step` values. A column decoder for
 /// the payload's format then follows the steps and appends directly to the column buffers. No tree of
 /// values is built for a record.
 package final class Plan {
@@ -82,7 +82,7 @@ package final class Plan {
         let (steps, texts, printers) = (steps, texts, printers)
         let bytes = unsafe texts.span.bytes
         cells.begin(payloadOf: texts.count)
-        try AvroFiller(bytes, steps: steps.span, texts: bytes, printers: printers.span)
+        try AvroColumnDecoder(bytes, steps: steps.span, texts: bytes, printers: printers.span)
             .fill(default: value.step, repetition, &cells)
     }
 
@@ -104,7 +104,7 @@ package final class Plan {
     }
 }
 
-/// What a filler needs of a plan; it cannot be copied, so that running it retains no array.
+/// What a column decoder needs of a plan; it cannot be copied, so that running it retains no array.
 private struct Program: ~Copyable {
     let format: Source.Format
     let steps: [Step]
@@ -124,13 +124,13 @@ private struct Program: ~Copyable {
         switch format {
         case .plain: try Self.fill(steps[root], with: payload, &cells)
         case .avro:
-            var filler = AvroFiller(payload, steps: steps, texts: texts, printers: printers)
+            var filler = AvroColumnDecoder(payload, steps: steps, texts: texts, printers: printers)
             try filler.fill(root, &cells)
         case .protobuf:
-            try ProtobufFiller(payload, steps: steps, texts: texts, printers: printers).fill(
+            try ProtobufColumnDecoder(payload, steps: steps, texts: texts, printers: printers).fill(
                 root, &cells)
         case .json:
-            var filler = JSONFiller(JSONScanner(payload), steps: steps, texts: texts)
+            var filler = JSONColumnDecoder(JSONScanner(payload), steps: steps, texts: texts)
             try filler.fill(root, &cells)
         }
     }
