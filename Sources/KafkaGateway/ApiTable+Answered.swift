@@ -2,10 +2,10 @@ import KafkaProtocol
 import Security
 
 extension ApiTable {
-    /// The gateway's own APIs in the order of their keys, and the rights that they require.
+    /// The gateway's own APIs in the order of their keys, and the permissions that they require.
     ///
     /// `ServiceApis` adds those of the services. Dispatch, ApiVersions, authorization and docs/reference/protocol.md all come
-    /// from the combined table. If a row has several rights on one type of resource, the API requires the first of each
+    /// from the combined table. If a row has several permissions on one type of resource, the API requires the first of each
     /// resource; its ``Api/authorize(_:_:)`` says what the others are for.
     package static let answered = ApiTable([
         Row(Produce.self, needs: [.write(.topic), .write(.transactionalID)]),
@@ -157,7 +157,7 @@ extension ApiTable {
             + rows.map { row in
                 "| \(row.key.rawValue) | \(row.key) | \(words(row.versions)) | "
                     + "\(row.isAnnounced(to: .clients) ? words(row.announced) : "–") | "
-                    + "\(row.rights.map { "\($0)" }.joined(separator: ", ")) |\n"
+                    + "\(row.permissions.map { "\($0)" }.joined(separator: ", ")) |\n"
             }.joined()
     }
 

@@ -18,7 +18,7 @@ package struct ApiTable: Sendable {
     /// By the index of the key.
     private let byKey: [Row?]
     /// What each API requires, by the index of its key.
-    private let rights: [[Right]]
+    private let permissions: [[RequiredPermission]]
 
     /// Creates a table from rows that are sorted by key.
     package init(_ rows: [Row]) {
@@ -31,7 +31,7 @@ package struct ApiTable: Sendable {
             byKey.append(row)
         }
         self.byKey = byKey
-        rights = byKey.map { $0?.rights ?? [] }
+        permissions = byKey.map { $0?.permissions ?? [] }
     }
 
     /// Returns the table with more rows; a row replaces one that has the same key.
@@ -47,9 +47,9 @@ package struct ApiTable: Sendable {
     }
 
     /// What an API requires of its clients, where there is an authorizer.
-    func rights(of key: ApiKey) -> [Right] { rights[key.index] }
+    func permissions(of key: ApiKey) -> [RequiredPermission] { permissions[key.index] }
 
-    /// One API: its versions, its rights, and the function that serves it.
+    /// One API: its versions, its permissions, and the function that serves it.
     package struct Row: Sendable {
         package let key: ApiKey
         package let versions: ClosedRange<Int16>
@@ -58,7 +58,7 @@ package struct ApiTable: Sendable {
         /// What the API requires.
         ///
         /// A request may need only some of it; see ``Api/authorize(_:_:)``.
-        package let rights: [Right]
+        package let permissions: [RequiredPermission]
         /// Whether other nodes may need it before the broker takes part in the cluster.
         let isForNodes: Bool
         /// Whether Kafka serves it to clients of brokers.
@@ -69,8 +69,8 @@ package struct ApiTable: Sendable {
         let begin: @Sendable (inout MutableRawSpan, Int, RequestContext) -> Outcome
 
         /// Creates the row of an API; it is generic, so that the compiler can specialize the API's path.
-        package init<Served: Api>(_ api: Served.Type, needs rights: [Right]) {
-            self.rights = rights
+        package init<Served: Api>(_ api: Served.Type, needs permissions: [RequiredPermission]) {
+            self.permissions = permissions
             key = api.key
             versions = api.versions
             announced = api.announced
@@ -134,7 +134,7 @@ extension ApiTable {
             return header.apiKey == .apiVersions ? .reply(refusal(in: context)) : .close
         }
         guard loop.isServing || row.isForNodes, row.isServed(on: connection, in: loop),
-            loop.hasMetadata || row.rights.isEmpty
+            loop.hasMetadata || row.permissions.isEmpty
                 || loop.canAuthorizeEarly(connection, for: row.key)
         else { return .close }
         // A relayed frame counts against its client's quotas, and not against those of the relay.

@@ -57,7 +57,7 @@ package struct Broker {
         let relayListeners: [BoundListener] = try startup.bindRelayPorts(beside: listeners)
         watch.wait(for: "the disks to read and recover the logs")
         var peers = try startup.peerSecurity(log)
-        peers.logins = try startup.peerLogins(log)
+        peers.logins = try startup.peerCredentials(log)
         let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
         node = try Self.started(directories, startup, listeners, peers, descriptors, watch)
         let broker = node.broker
@@ -80,7 +80,7 @@ package struct Broker {
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
         self.pages = pages
         diagnostics.offer { pages.metricsPieces() }
-        let logins = KafkaLogins(broker, listeners, tokens, startup.logs.log("network"))
+        let logins = KafkaAuthenticator(broker, listeners, tokens, startup.logs.log("network"))
         let between =
             listeners.first { $0.name == broker.configuration.brokerListenerName } ?? listeners[0]
         let access = ApiTransport(peers) { principal, address throws(Errno) in

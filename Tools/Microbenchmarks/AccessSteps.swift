@@ -3,7 +3,7 @@ import Security
 import Syscalls
 
 extension Microbenchmarks {
-    /// Requests of a user whose rights are checked, beside many ACLs that are for others.
+    /// Requests of a user whose permissions are checked, beside many ACLs that are for others.
     static func accessSteps(in directory: String) throws -> [Step] {
         let world = try World(in: directory, authorization: AuthorizationConfiguration())
         try world.create("async", partitions: 10, durability: "async")

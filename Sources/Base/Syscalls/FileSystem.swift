@@ -192,7 +192,7 @@ package enum FileSystem {
         try syncDirectory(parent(of: path))
     }
 
-    /// Leaves rights on a file or a directory to its owner only.
+    /// Leaves permissions on a file or a directory to its owner only.
     package static func makePrivate(_ path: String) throws(Errno) {
         var status = stat()
         _ = try call { unsafe stat(path, &status) }

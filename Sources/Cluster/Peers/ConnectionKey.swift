@@ -55,7 +55,7 @@ package struct ConnectionKey: Hashable, Sendable {
         /// Probes like ``heartbeats`` or ``incarnation``, at an inter-broker listener whose security is not the
         /// quorum's.
         ///
-        /// The probe needs no login, for which a controller-only node may have no credentials.
+        /// The probe needs no authentication, for which a controller-only node may have no credentials.
         case brokerProbe(usesTLS: Bool)
         /// Asks whether a broker runs while clients wait for the answer; the connection stays open.
         case liveness

@@ -154,7 +154,7 @@ final class PeerConnection {
 
     // MARK: Login
 
-    private func begin(_ login: ClientLogin, at host: String, _ versions: PeerVersions) {
+    private func begin(_ login: SaslCredentials, at host: String, _ versions: PeerVersions) {
         guard !login.password.isEmpty || login.mechanism != .oauthBearer else {
             return failLogin("the identity provider has given no token")
         }

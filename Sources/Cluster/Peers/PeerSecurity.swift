@@ -8,7 +8,7 @@ package struct PeerSecurity: Sendable {
     /// The certificates for the listener between brokers; nil without TLS.
     package var brokers: ListenerTLS?
     /// How to log in to the nodes.
-    package var logins = PeerLogins()
+    package var logins = PeerCredentials()
     /// Is told why no encrypted connection to a node came about.
     package var failed: @Sendable (PeerAddress, String) -> Void = { _, _ in }
 
@@ -27,7 +27,7 @@ struct ConnectionSecurity {
     private(set) var isBrief = false
     let failed: @Sendable (PeerAddress, String) -> Void
     /// How to log in; nil if the node requires no login.
-    let login: ClientLogin?
+    let login: SaslCredentials?
     /// Is told of a node that this one cannot log in to, and why.
     let loginFailed: @Sendable (String, String) -> Void
 

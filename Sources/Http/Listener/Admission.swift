@@ -20,8 +20,8 @@ package struct HttpPeer: Sendable {
 
 /// Whether a request may go on to its route; this is decided before any byte of its body is kept.
 package enum Admission: Sendable {
-    case granted(Principal, RouteRights)
-    /// The client trades its login for a token, which the route returns; the request has no rights.
+    case granted(Principal, RoutePermissions)
+    /// The client trades its login for a token, which the route returns; the request has no permissions.
     case traded(token: String, seconds: Int64)
     case refused(status: Int, reason: String)
     /// The login is in the body, which is received before the decision, so the route must accept only small bodies.

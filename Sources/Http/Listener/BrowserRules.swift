@@ -22,14 +22,14 @@ package struct BrowserRules: Sendable {
 
     /// Refuses a request that may come from another site's web page; returns nil for any other request.
     ///
-    /// A page that uses DNS rebinding has no login, so with `requiresLogin` any host name is accepted. A route that
+    /// A page that uses DNS rebinding has no login, so with `requiresAuthentication` any host name is accepted. A route that
     /// `takesForm` accepts any content type: it changes nothing, and another site cannot read its response.
-    package func refusal(of request: RouteRequest, requiresLogin: Bool, takesForm: Bool = false)
+    package func refusal(of request: RouteRequest, requiresAuthentication: Bool, takesForm: Bool = false)
         -> Admission?
     {
         let host = request.header("host")?.lowercased()
         let origin = request.header("origin")
-        if !requiresLogin, let host, !isOwn(host) {
+        if !requiresAuthentication, let host, !isOwn(host) {
             return .refused(
                 status: 403,
                 reason: "the broker does not know the name in the header Host; "

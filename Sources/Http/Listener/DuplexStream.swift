@@ -11,7 +11,7 @@ protocol DuplexSocket {
 
 /// Answers the JSON objects of a chunked body while it is still coming, as version 3 of Confluent's REST Proxy does.
 ///
-/// The objects that have arrived become the body of an ``HttpExchange`` of their own, so the login, the rights and all
+/// The objects that have arrived become the body of an ``HttpExchange`` of their own, so the login, the permissions and all
 /// limits apply to each, and a quiet stream holds no thread. Their answers are the chunks of one answer. It ends early
 /// with one that is not 200, or that has the header `Connection`.
 ///

@@ -15,7 +15,7 @@ package final class HttpCapacity: Sendable {
     let memory: HttpMemory
     let probes: RouteLimiter
     let pages: RouteLimiter
-    let logins: LoginQueue
+    let logins: AuthenticationQueue
     let services: RouteLimiter
     /// The catalog's half of the services' slots; an object store that hangs must not block the registry.
     let catalog: RouteLimiter
@@ -49,7 +49,7 @@ package final class HttpCapacity: Sendable {
         pages = RouteLimiter(
             slots: connections / 4, WorkQueue(name: "strom-metrics", .serial, execution: execution)
         )
-        logins = LoginQueue(
+        logins = AuthenticationQueue(
             slots: connections / 8, delayMs: failedLoginDelayMs, execution: execution)
         services = RouteLimiter(sharing: connections / 2)
         catalog = RouteLimiter(sharing: connections / 4, within: services)

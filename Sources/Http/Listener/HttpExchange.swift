@@ -191,13 +191,13 @@ package final class HttpExchange: Sendable {
 
     private func follow(_ admission: Admission) {
         switch admission {
-        case .granted(let principal, let rights):
+        case .granted(let principal, let permissions):
             let announced = state.withLock { $0.request.header("content-length") }
             guard fits(announced.flatMap { Int($0) } ?? 0) else { return }
             state.withLock { state in
                 guard case .admitting = state.phase else { return }
                 state.request.principal = principal
-                state.request.rights = rights
+                state.request.permissions = permissions
                 state.phase = .receiving
             }
         case .traded(let token, let seconds):

@@ -4,7 +4,7 @@ package import KafkaProtocol
 package import Security
 import Syscalls
 
-/// The rights of the client of one request.
+/// The permissions of the client of one request.
 ///
 /// It exists only if there is an authorizer. ``ApiTable`` then passes each decoded request to `beginAuthorized`, which
 /// calls the API's ``Api/authorize(_:_:)``; most are in this folder. Fetches check their topics
@@ -16,7 +16,7 @@ package struct Access {
     private let api: ApiKey
     let version: Int16
     /// What the API requires, from its row of the ``ApiTable``.
-    private let rights: [Right]
+    private let permissions: [RequiredPermission]
 
     /// Returns nil if there is no authorizer: every client may do everything.
     init?(_ context: RequestContext) {
@@ -26,53 +26,53 @@ package struct Access {
         client = context.connection
         api = context.header.apiKey
         version = context.version
-        rights = loop.table.rights(of: api)
+        permissions = loop.table.permissions(of: api)
     }
 
     /// Whether the client may do something with a resource, or with the cluster.
     ///
-    /// `right` is one of the API's row. `isAudited` says whether a refusal or a change is logged: not if another
+    /// `permission` is one of the API's row. `isAudited` says whether a refusal or a change is logged: not if another
     /// right may be enough, or if the client did not name the resource.
     package func allows(
-        _ right: Right, _ name: String = ResourceType.clusterName, isAudited: Bool = true
+        _ permission: RequiredPermission, _ name: String = ResourceType.clusterName, isAudited: Bool = true
     ) -> Bool {
-        assert(rights.contains(right), "the row of \(api) lacks \(right)")
-        return has(right, name, isAudited: isAudited)
+        assert(permissions.contains(permission), "the row of \(api) lacks \(permission)")
+        return has(permission, name, isAudited: isAudited)
     }
 
     /// The same for a right that the value of a setting or one of Strom's tags requires, and not the API.
-    func has(_ right: Right, _ name: String, isAudited: Bool = true) -> Bool {
-        let isAllowed = authorizer.allows(right, name, to: &client.requester, by: loop.image.acls)
+    func has(_ permission: RequiredPermission, _ name: String, isAudited: Bool = true) -> Bool {
+        let isAllowed = authorizer.allows(permission, name, to: &client.requester, by: loop.image.acls)
         guard isAudited else { return isAllowed }
         if !isAllowed {
             authorizer.audit.refused(
-                right, name, client.requester, request: "\(api)", now: loop.now)
+                permission, name, client.requester, request: "\(api)", now: loop.now)
         } else {
-            noteUse(of: right, name)
+            noteUse(of: permission, name)
         }
         return isAllowed
     }
 
     /// Writes an administrative operation to the audit log without checking the right, as when another right allows it.
-    func noteUse(of right: Right, _ name: String) {
-        guard right.isAdministrative else { return }
-        authorizer.audit.allowed(right, name, client.requester, request: "\(api)", now: loop.now)
+    func noteUse(of permission: RequiredPermission, _ name: String) {
+        guard permission.isAdministrative else { return }
+        authorizer.audit.allowed(permission, name, client.requester, request: "\(api)", now: loop.now)
     }
 
     /// Whether the client may do something with any resource of a type.
-    func allowsAny(_ right: Right) -> Bool {
-        assert(rights.contains(right), "the row of \(api) lacks \(right)")
-        return authorizer.allowsAny(right, to: &client.requester, by: loop.image.acls)
+    func allowsAny(_ permission: RequiredPermission) -> Bool {
+        assert(permissions.contains(permission), "the row of \(api) lacks \(permission)")
+        return authorizer.allowsAny(permission, to: &client.requester, by: loop.image.acls)
     }
 
     /// The error code if the client lacks the first right that the API requires for the type; nil if it has it.
     package func refusal(_ type: ResourceType, _ name: String = ResourceType.clusterName)
         -> ErrorCode?
     {
-        guard let right = rights.first(where: { $0.type == type }) else {
+        guard let permission = permissions.first(where: { $0.type == type }) else {
             preconditionFailure("the row of \(api) names no permission on \(type)")
         }
-        return allows(right, name) ? nil : type.refusal
+        return allows(permission, name) ? nil : type.refusal
     }
 
     /// The error code if the client may not use a topic, or names it by an unknown id; nil if it may use it.

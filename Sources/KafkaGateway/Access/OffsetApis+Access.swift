@@ -82,7 +82,7 @@ extension OffsetFetch {
     package static func authorize(
         _ request: inout OffsetFetchRequest, _ access: Access
     ) -> Refusal<OffsetFetchResponse>? {
-        // A broker that forwards the request has checked the rights of its client.
+        // A broker that forwards the request has checked the permissions of its client.
         if access.client.isFromPeer,
             access.has(.clusterAction, ResourceType.clusterName, isAudited: false)
         {

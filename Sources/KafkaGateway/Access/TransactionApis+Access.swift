@@ -29,7 +29,7 @@ extension InitProducerId {
 extension InitProducerIdResponse: CodedResponse {}
 
 extension AddPartitionsToTxn {
-    /// Versions from 4 on are sent by brokers, and need a right on the cluster; see ``TransactionalProducer``.
+    /// Versions from 4 on are sent by brokers, and need a permission on the cluster; see ``TransactionalProducer``.
     package static func authorize(
         _ request: inout AddPartitionsToTxnRequest, _ access: Access
     ) -> Refusal<AddPartitionsToTxnResponse>? {

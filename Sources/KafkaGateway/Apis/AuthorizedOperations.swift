@@ -11,7 +11,7 @@ extension RequestContext {
     ) -> Int32 {
         guard let rule = accessRule else { return type.allOperations }
         guard type != .cluster || rule.allows(.describe(.cluster), name) else { return 0 }
-        return bits(type.operations.filter { rule.allows(Right($0, type), name) })
+        return bits(type.operations.filter { rule.allows(RequiredPermission($0, type), name) })
     }
 }
 

@@ -9,7 +9,7 @@ import ServiceMessages
 extension AskLakeResponse: CodedResponse {}
 
 extension AskLake {
-    /// The rights on a table are those on its `resourceNames`: DESCRIBE for its status, READ to flush, to verify and to
+    /// The permissions on a table are those on its `resourceNames`: DESCRIBE for its status, READ to flush, to verify and to
     /// list keys, ALTER to settle a loss, and DELETE to drop it.
     ///
     /// Deleting rows needs DELETE and READ, because its counts tell what the rows hold.
@@ -40,7 +40,7 @@ extension AskLake {
             var reading = AskLakeRequest(.verify, table: request.table, timeoutMs: 0)
             if let refusal = authorize(&reading, access) { return refusal }
         }
-        let right: Right =
+        let permission: RequiredPermission =
             switch question {
             case .status: .describe(.topic)
             case .settle: .alter(.topic)
@@ -50,7 +50,7 @@ extension AskLake {
         let namesTopic: Bool = [.flush, .settle, .retiredKeys].contains(question)
         let table = namesTopic ? nil : tables.named(request.table)
         let names = table?.resourceNames(in: image) ?? [request.table]
-        let isAllowed = names.allSatisfy { access.allows(right, $0) }
+        let isAllowed = names.allSatisfy { access.allows(permission, $0) }
         return Refusal(isAllowed ? nil : .topicAuthorizationFailed)
     }
 }

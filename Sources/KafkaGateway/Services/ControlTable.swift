@@ -56,9 +56,9 @@ enum ControlTable: Api {
         guard request.action != TableAction.report.rawValue else {
             return Refusal(access.allows(.clusterAction) ? nil : .clusterAuthorizationFailed)
         }
-        let right: Right =
+        let permission: RequiredPermission =
             request.action == TableAction.describe.rawValue ? .describe(.topic) : .alter(.topic)
-        return Refusal(access.allows(right, request.topic) ? nil : .topicAuthorizationFailed)
+        return Refusal(access.allows(permission, request.topic) ? nil : .topicAuthorizationFailed)
     }
 }
 

@@ -1,7 +1,7 @@
 internal import KafkaProtocol
 internal import Syscalls
 
-/// The right to begin a transaction in a log, once the coordinator has said that it is open there.
+/// The permission to begin a transaction in a log, once the coordinator has said that it is open there.
 ///
 /// A log never hands out the same twice. It lives in memory only.
 package struct VerificationGuard: Equatable, Sendable {

@@ -19,22 +19,22 @@ extension ClientProperties {
     }
 
     /// How the client logs in, and where it gets its tokens if the mechanism needs them.
-    func identity() throws(Failure) -> (login: ClientLogin?, tokens: ClientTokens?) {
+    func identity() throws(Failure) -> (login: SaslCredentials?, tokens: ClientTokens?) {
         let login = try login()
         guard login?.mechanism == .oauthBearer else { return (login, nil) }
         let source = try tokenSource(loginModule())
-        return (ClientLogin(token: "", extensions: source.extensions), ClientTokens(source))
+        return (SaslCredentials(token: "", extensions: source.extensions), ClientTokens(source))
     }
 
     /// How to log in, in the properties of Kafka or librdkafka; nil if the listener requires no authentication.
-    func login() throws(Failure) -> ClientLogin? {
+    func login() throws(Failure) -> SaslCredentials? {
         guard self["security.protocol"]?.uppercased().hasPrefix("SASL_") ?? false else {
             return nil
         }
         let entry = try loginModule()
         let mechanism = try mechanism(of: entry)
-        if mechanism == .oauthBearer { return ClientLogin(token: "") }
-        if mechanism == .gssapi { return ClientLogin(try kerberos(entry)) }
+        if mechanism == .oauthBearer { return SaslCredentials(token: "") }
+        if mechanism == .gssapi { return SaslCredentials(try kerberos(entry)) }
         let user = self["sasl.username"] ?? entry?.options["username"]
         let password = self["sasl.password"] ?? entry?.options["password"]
         guard let user, let password else {
@@ -42,32 +42,32 @@ extension ClientProperties {
                 "the properties have no user and password",
                 advice: "Set sasl.username and sasl.password, or sasl.jaas.config.")
         }
-        return ClientLogin(mechanism, user: user, password: password)
+        return SaslCredentials(mechanism, user: user, password: password)
     }
 
     /// Without a login module or a keytab, the tickets are those of `kinit`.
-    private func kerberos(_ entry: JaasEntry?) throws(Failure) -> KerberosLogin {
+    private func kerberos(_ entry: JaasEntry?) throws(Failure) -> KerberosCredentials {
         let service = self["sasl.kerberos.service.name"]
         guard let entry else {
             let keytab = self["sasl.kerberos.keytab"]
-            return KerberosLogin(
+            return KerberosCredentials(
                 principal: self["sasl.kerberos.principal"] ?? "",
                 keys: keytab.map { .keytab($0) } ?? .ticketCache(""), service: service ?? "kafka")
         }
         do throws(KerberosError) {
-            return try KerberosLogin(options: entry.options, service: service)
+            return try KerberosCredentials(options: entry.options, service: service)
         } catch {
             throw Failure("sasl.jaas.config \(error.reason)")
         }
     }
 
     /// The user and the password for an admin listener, whatever the protocol of the brokers is.
-    package func basicLogin() throws(Failure) -> BasicLogin? {
+    package func basicCredentials() throws(Failure) -> BasicCredentials? {
         let options = try loginModule()?.options ?? [:]
         guard let user = self["sasl.username"] ?? options["username"],
             let password = self["sasl.password"] ?? options["password"]
         else { return nil }
-        return BasicLogin(user: user, password: password)
+        return BasicCredentials(user: user, password: password)
     }
 
     /// The entry of `sasl.jaas.config`, if there is one.

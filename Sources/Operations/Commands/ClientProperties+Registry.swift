@@ -12,12 +12,12 @@ extension ClientProperties {
 
     /// A connection to a schema registry, configured by the properties of Confluent's serializers.
     ///
-    /// With `inheritsLogin`, the brokers' login is sent if the properties have none for the registry.
+    /// With `inheritsCredentials`, the brokers' login is sent if the properties have none for the registry.
     func registry(
-        at addresses: [RegistryAddress], inheritsLogin: Bool = false, timeoutMs: Int
+        at addresses: [RegistryAddress], inheritsCredentials: Bool = false, timeoutMs: Int
     ) throws -> RegistryConnection {
         let trust = try read { addresses.contains(where: \.usesTLS) ? try $0.trust() : .system }
-        let login = try read { try $0.registryLogin() ?? (inheritsLogin ? $0.brokersLogin() : nil) }
+        let login = try read { try $0.registryCredentials() ?? (inheritsCredentials ? $0.brokersCredentials() : nil) }
         // Registries in private networks often have logins without TLS, so this is no error.
         for address in addresses
         where (login != nil || address.hasLogin) && ResourceAddress(address.url)?.isPrivate == false
@@ -47,10 +47,10 @@ extension ClientProperties {
     }
 
     /// The password or the tokens with which the client logs in at the brokers.
-    private func brokersLogin() throws(Failure) -> RegistryConnection.Login? {
+    private func brokersCredentials() throws(Failure) -> RegistryConnection.Login? {
         let (login, tokens) = try identity()
         if let tokens { return Self.login(with: tokens) }
-        guard login != nil, let header = try basicLogin()?.header else { return nil }
+        guard login != nil, let header = try basicCredentials()?.header else { return nil }
         return { header }
     }
 
@@ -78,7 +78,7 @@ extension ClientProperties {
         }
     }
 
-    private func registryLogin() throws(Failure) -> RegistryConnection.Login? {
+    private func registryCredentials() throws(Failure) -> RegistryConnection.Login? {
         if let header = try registryPassword()?.header { return { header } }
         let name = "bearer.auth.credentials.source"
         let isIssued = registryValue("bearer.auth.issuer.endpoint.url") != nil
@@ -93,14 +93,14 @@ extension ClientProperties {
         }
     }
 
-    private func registryPassword() throws(Failure) -> BasicLogin? {
+    private func registryPassword() throws(Failure) -> BasicCredentials? {
         let name = "basic.auth.credentials.source"
         switch registryValue(name)?.uppercased() ?? "USER_INFO" {
         case "URL": return nil
-        case "SASL_INHERIT": return try basicLogin()
+        case "SASL_INHERIT": return try basicCredentials()
         case "USER_INFO":
             guard let text = registryValue("basic.auth.user.info") else { return nil }
-            guard let login = BasicLogin(text) else {
+            guard let login = BasicCredentials(text) else {
                 throw Failure("basic.auth.user.info is not USER:PASSWORD")
             }
             return login

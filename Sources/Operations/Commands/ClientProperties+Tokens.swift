@@ -27,7 +27,7 @@ extension ClientProperties {
             let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             source.extensions[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
         }
-        for (name, value) in source.extensions where !BearerLogin.isExtension(name, value) {
+        for (name, value) in source.extensions where !BearerMessage.isExtension(name, value) {
             throw Failure("the extension \(name)=\(value) of OAUTHBEARER is not valid")
         }
         return source

@@ -6,17 +6,17 @@ import Syscalls
 
 extension BrokerConnection {
     /// The login with a token that is valid now, if its mechanism needs one.
-    func withToken(_ login: ClientLogin) throws(ClientError) -> ClientLogin {
+    func withToken(_ login: SaslCredentials) throws(ClientError) -> SaslCredentials {
         guard let token = client.token else { return login }
         do throws(TokenError) {
-            return ClientLogin(token: try token(), extensions: login.extensions)
+            return SaslCredentials(token: try token(), extensions: login.extensions)
         } catch {
             throw .loginFailed(address: address.description, reason: error.reason)
         }
     }
 
     /// Logs in; until then a SASL listener answers nothing else.
-    func logIn(_ login: ClientLogin) throws(ClientError) {
+    func logIn(_ login: SaslCredentials) throws(ClientError) {
         try choose(login.mechanism)
         var client = try begin(login)
         var next: [UInt8]? = client.first
@@ -42,7 +42,7 @@ extension BrokerConnection {
         }
     }
 
-    private func begin(_ login: ClientLogin) throws(ClientError) -> SaslClient {
+    private func begin(_ login: SaslCredentials) throws(ClientError) -> SaslClient {
         guard let kerberos = login.kerberos else {
             return SaslClient(login, random: RandomBytes.bytes(24))
         }
@@ -57,7 +57,7 @@ extension BrokerConnection {
         }
     }
 
-    /// The error for a client without a login at a listener that requires one; nil if that is not the case.
+    /// The error for a client without credentials at a listener that requires them; nil if that is not the case.
     ///
     /// On a new connection such a listener names its mechanisms when the client chooses none.
     func missingLogin() -> ClientError? {

@@ -275,7 +275,7 @@ package final class BrokerConnection {
         return Answer(response: response, frame: frame)
     }
 
-    /// A listener that requires a login only closes the connection at other requests, so it is asked why.
+    /// A listener that requires authentication only closes the connection at other requests, so it is asked why.
     private func receiveAnswer(_ api: ApiKey) throws(ClientError) -> ByteBuffer {
         let needsLogin = api != .apiVersions && api != .saslHandshake
         do throws(ClientError) {

@@ -5,7 +5,7 @@ package protocol BrokerDialer {
     /// Whether an address from the cluster's answers is that of the client's own broker.
     func isOwn(_ address: BootstrapAddress) -> Bool
 
-    /// A blocking connection to that broker, which needs no login.
+    /// A blocking connection to that broker, which needs no credentials.
     func connectToOwn() throws(Errno) -> Socket
 
     /// How to connect and log in to another node.

@@ -8,7 +8,7 @@ package struct ClientIdentity: Sendable {
     package let software: String
     package let version: String
     /// How it logs in; nil if the listeners require no login.
-    package let login: ClientLogin?
+    package let login: SaslCredentials?
     /// Gets the token of each login by OAUTHBEARER; the calling thread waits for it.
     package let token: Token?
 
@@ -16,7 +16,7 @@ package struct ClientIdentity: Sendable {
     package typealias Token = @Sendable () throws(TokenError) -> String
 
     package init(
-        id: String, software: String, version: String, login: ClientLogin? = nil,
+        id: String, software: String, version: String, login: SaslCredentials? = nil,
         token: Token? = nil
     ) {
         self.id = id

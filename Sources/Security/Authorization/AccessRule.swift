@@ -12,17 +12,17 @@ package struct AccessRule: Sendable {
     let isOpenWithoutAcl: Bool
 
     /// Whether the client may do something with a resource.
-    package func allows(_ right: Right, _ name: String) -> Bool {
-        switch acls.ruling(on: right.operation, right.type, name, for: subject) {
+    package func allows(_ permission: RequiredPermission, _ name: String) -> Bool {
+        switch acls.ruling(on: permission.operation, permission.type, name, for: subject) {
         case .allowed: true
         case .denied: false
         // No topic's name begins with `@`, which stands for the table of a deleted one.
-        case .open: isOpenWithoutAcl && (right.type != .topic || name.first != "@")
+        case .open: isOpenWithoutAcl && (permission.type != .topic || name.first != "@")
         }
     }
 
     /// Whether the client may do something with any resource of the type.
-    package func allowsAny(_ right: Right) -> Bool {
-        isOpenWithoutAcl || acls.allowsAny(right.operation, right.type, for: subject)
+    package func allowsAny(_ permission: RequiredPermission) -> Bool {
+        isOpenWithoutAcl || acls.allowsAny(permission.operation, permission.type, for: subject)
     }
 }

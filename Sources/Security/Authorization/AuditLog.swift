@@ -49,34 +49,34 @@ package final class AuditLog {
 
     /// Logs a refusal; `request` names the API or the route.
     package func refused(
-        _ right: Right, _ name: String, _ client: Requester, request: String, now: Instant
+        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String, now: Instant
     ) {
-        let fields = fields(right, name, client, request: request)
+        let fields = fields(permission, name, client, request: request)
         let subject = fields.dropLast().map { $0.value }.joined(separator: " ")
         if let end = mutedUntil[subject], now < end { return }
         guard refusals.take(for: "refusals", now: now, log) else { return }
         if mutedUntil.count >= Self.maxMuted { mutedUntil.removeAll(keepingCapacity: true) }
         mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
         log.warning(
-            right == .clusterAction
+            permission == .clusterAction
                 ? "access denied to a broker; if it is one of this cluster, add its principal to super.users on "
                     + "all nodes" : "access denied", fields)
     }
 
     /// Logs that a client may make a change; other lines say whether it was made.
     package func allowed(
-        _ right: Right, _ name: String, _ client: Requester, request: String, now: Instant
+        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String, now: Instant
     ) {
         guard changes.take(for: "changes", now: now, log) else { return }
-        log.info("change requested", fields(right, name, client, request: request))
+        log.info("change requested", fields(permission, name, client, request: request))
     }
 
     private func fields(
-        _ right: Right, _ name: String, _ client: Requester, request: String
+        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String
     ) -> KeyValuePairs<String, String> {
         [
             "principal": cut("\(client.principal)"), "address": "\(client.address)",
-            "operation": "\(right.operation)", "resource": cut("\(right.type) \(name)"),
+            "operation": "\(permission.operation)", "resource": cut("\(permission.type) \(name)"),
             "request": request,
         ]
     }
@@ -89,7 +89,7 @@ package final class AuditLog {
     }
 }
 
-extension Right {
+extension RequiredPermission {
     /// Whether its use is logged, and not only refusals.
     package var isAdministrative: Bool {
         [.create, .delete, .alter, .alterConfigs, .createTokens].contains(operation)

@@ -21,7 +21,7 @@ package final class Authorizer {
 
     private struct CacheKey: Hashable {
         let subject: Int64
-        let right: Right
+        let permission: RequiredPermission
         /// Nil for any resource of the type.
         let name: String?
     }
@@ -47,14 +47,14 @@ package final class Authorizer {
 
     /// Whether a client may do something with a resource.
     package func allows(
-        _ right: Right, _ name: String, to client: inout Requester, by acls: AclTable
+        _ permission: RequiredPermission, _ name: String, to client: inout Requester, by acls: AclTable
     ) -> Bool {
-        decide(right, name, &client, acls) { $0.allows(right, name) }
+        decide(permission, name, &client, acls) { $0.allows(permission, name) }
     }
 
     /// Whether a client may do something with any resource of the type.
-    package func allowsAny(_ right: Right, to client: inout Requester, by acls: AclTable) -> Bool {
-        decide(right, nil, &client, acls) { $0.allowsAny(right) }
+    package func allowsAny(_ permission: RequiredPermission, to client: inout Requester, by acls: AclTable) -> Bool {
+        decide(permission, nil, &client, acls) { $0.allowsAny(permission) }
     }
 
     /// What a client may do; nil for a super user.
@@ -70,7 +70,7 @@ package final class Authorizer {
     }
 
     private func decide(
-        _ right: Right, _ name: String?, _ client: inout Requester, _ acls: AclTable,
+        _ permission: RequiredPermission, _ name: String?, _ client: inout Requester, _ acls: AclTable,
         _ ask: (AccessRule) -> Bool
     ) -> Bool {
         let identity = identity(of: &client, by: acls)
@@ -79,11 +79,11 @@ package final class Authorizer {
             edition = acls.edition
             decisions.removeAll(keepingCapacity: true)
         }
-        let question = CacheKey(subject: identity.number, right: right, name: name)
+        let question = CacheKey(subject: identity.number, permission: permission, name: name)
         if let decision = decisions[question] { return decision }
         let decision = ask(rule(for: identity.subject, by: acls))
         // User resources are not cached: names that are equal as `String`s can differ in their bytes and their ACLs.
-        guard right.type != .user, (name?.utf8.count ?? 0) <= Self.maxNameBytes else {
+        guard permission.type != .user, (name?.utf8.count ?? 0) <= Self.maxNameBytes else {
             return decision
         }
         if decisions.count >= Self.maxKept { decisions.removeAll(keepingCapacity: true) }

@@ -1,6 +1,6 @@
 /// A name that equals only the same bytes, as names of users do in Kafka.
 ///
-/// `String` takes the Kelvin sign for the letter K, so one user would get the rights of another.
+/// `String` takes the Kelvin sign for the letter K, so one user would get the permissions of another.
 @propertyWrapper package struct ExactName: Hashable, Sendable, ExpressibleByStringLiteral {
     package let wrappedValue: String
 

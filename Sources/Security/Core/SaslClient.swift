@@ -1,12 +1,12 @@
 /// How a client logs in to brokers.
-package struct ClientLogin: Equatable, Sendable {
+package struct SaslCredentials: Equatable, Sendable {
     package let mechanism: SaslMechanism
     package let user: String
     package let password: String
     /// What a client tells the broker beside its token (KIP-342).
     package var extensions: [String: String] = [:]
     /// Where the tickets of GSSAPI come from; nil for other mechanisms.
-    package private(set) var kerberos: KerberosLogin?
+    package private(set) var kerberos: KerberosCredentials?
 
     package init(_ mechanism: SaslMechanism, user: String, password: String) {
         self.mechanism = mechanism
@@ -21,7 +21,7 @@ package struct ClientLogin: Equatable, Sendable {
     }
 
     /// A login with a Kerberos ticket.
-    package init(_ kerberos: KerberosLogin) {
+    package init(_ kerberos: KerberosCredentials) {
         self.init(.gssapi, user: kerberos.principal, password: "")
         self.kerberos = kerberos
     }
@@ -57,9 +57,9 @@ package struct SaslClient: Sendable {
     /// Begins a login with a password or a token.
     ///
     /// `random` are bytes that were never used before.
-    package init(_ login: ClientLogin, random: [UInt8]) {
+    package init(_ login: SaslCredentials, random: [UInt8]) {
         if login.mechanism == .oauthBearer {
-            first = BearerLogin(token: login.password, extensions: login.extensions).message
+            first = BearerMessage(token: login.password, extensions: login.extensions).message
             step = .token
         } else if let function = login.mechanism.scram?.function {
             let client = ScramClient(

@@ -46,7 +46,7 @@ package enum KerberosLibrary {
     }
 
     /// Returns a client's first token; it may wait for a KDC.
-    func initiate(_ login: KerberosLogin, at host: String) throws(KerberosError) -> [UInt8] {
+    func initiate(_ login: KerberosCredentials, at host: String) throws(KerberosError) -> [UInt8] {
         let principal = login.principal
         let target = "\(login.service)@\(host)"
         switch login.keys {

@@ -71,7 +71,7 @@ package struct OpenIDClient: Sendable {
             "code_verifier": attempt["verifier"], "client_id": usesBasic ? "" : id,
             "client_secret": usesBasic ? "" : secret,
         ])
-        let login = BasicLogin(user: id.formEncoded, password: secret.formEncoded)
+        let login = BasicCredentials(user: id.formEncoded, password: secret.formEncoded)
         let answer = try provider.tokens(for: form, authorization: usesBasic ? login.header : nil)
         let identity = answer["id_token"]?.string ?? ""
         verifier.waitForKey(of: identity)

@@ -91,7 +91,7 @@ struct AdminListener {
     /// Begins to answer; nil without addresses.
     init?(
         on addresses: [Address], _ pages: AdminPages, _ access: ApiTransport,
-        _ logins: KafkaLogins, _ startup: Startup
+        _ logins: KafkaAuthenticator, _ startup: Startup
     ) throws(Failure) {
         guard !addresses.isEmpty else { return nil }
         let settings = startup.configuration.admin
@@ -114,8 +114,8 @@ struct AdminListener {
         let routes = (pages.routes + (api?.routes ?? [])).filter {
             settings.services.contains($0.service)
         }
-        let login = AdminLogin(startup)
-        let rights = HttpRights(logins.broker.configuration.authorization, logins.log) {
+        let login = AdminAuthenticator(startup)
+        let permissions = HttpAuthorizer(logins.broker.configuration.authorization, logins.log) {
             logins.broker.image.acls
         }
         // All addresses with TLS have the same certificate.
@@ -126,7 +126,7 @@ struct AdminListener {
             var table = RouteTable(routes, capacity, login: login.principal)
             var asksForCertificate = false
             if settings.hasServices {
-                let authenticator = HttpAuthenticator(at: address.endpoint, logins, rights)
+                let authenticator = HttpAuthenticator(at: address.endpoint, logins, permissions)
                 authenticator.warn(as: address.listener.address, startup.logs.log("broker"))
                 let own = signOn.map { [$0.route(authenticator, at: address.listener.address)] }
                 table = RouteTable(
@@ -149,7 +149,7 @@ struct AdminListener {
     }
 
     /// Warns if the listener cannot keep to the list of cipher suites.
-    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaLogins) -> TLSPriorities
+    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaAuthenticator) -> TLSPriorities
     {
         let priorities: TLSPriorities = TLSPriorities(tls)
         guard !priorities.unlistedSuites.isEmpty else { return priorities }

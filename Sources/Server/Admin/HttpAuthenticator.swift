@@ -11,7 +11,7 @@ import Telemetry
 
 /// Authenticates the requests to the services at one address of the admin listener.
 ///
-/// It runs on the socket's thread, which must not block. So it answers from a ``LoginCache``, and passes slow checks to
+/// It runs on the socket's thread, which must not block. So it answers from an ``AuthenticationCache``, and passes slow checks to
 /// the thread for logins. A change of the settings replaces the rules and empties the cache.
 final class HttpAuthenticator: Sendable {
     /// The rules for one state of the settings, and the logins that succeeded under them.
@@ -19,32 +19,32 @@ final class HttpAuthenticator: Sendable {
         /// The offset of the newest metadata image that is known to have these settings.
         var offset: Offset?
         let layers: BrokerLayers
-        let rules: LoginRules
-        let cache = LoginCache()
+        let rules: AuthenticationRules
+        let cache = AuthenticationCache()
     }
 
     /// Whether TLS asks clients for a certificate; that is decided at the start.
     let asksForCertificate: Bool
     private let address: ListenerEndpoint
-    private let logins: KafkaLogins
-    private let rights: HttpRights
+    private let logins: KafkaAuthenticator
+    private let permissions: HttpAuthorizer
     private let browsers: BrowserRules
     private let warnings: ClientWarnings
     private let current: Lock<Policy?> = Lock(nil)
 
     private var broker: LocalBroker { logins.broker }
     /// The rules of the moment.
-    var rules: LoginRules { policy(in: broker.image).rules }
+    var rules: AuthenticationRules { policy(in: broker.image).rules }
 
-    init(at address: ListenerEndpoint, _ logins: KafkaLogins, _ rights: HttpRights) {
+    init(at address: ListenerEndpoint, _ logins: KafkaAuthenticator, _ permissions: HttpAuthorizer) {
         let broker = logins.broker
         let settings = broker.core.settings.configuration(in: broker.image)
-        asksForCertificate = LoginRules(
+        asksForCertificate = AuthenticationRules(
             settings, at: address, hasCertificates: address.security.usesTLS
         ).methods.contains { $0.needsCertificate }
         self.address = address
         self.logins = logins
-        self.rights = rights
+        self.permissions = permissions
         browsers = BrowserRules(broker.configuration)
         warnings = ClientWarnings(logins.log)
     }
@@ -54,7 +54,7 @@ final class HttpAuthenticator: Sendable {
         warn(of: rules, at: "\(bound)", log)
     }
 
-    private func warn(of rules: LoginRules, at bound: String, _ log: Log) {
+    private func warn(of rules: AuthenticationRules, at bound: String, _ log: Log) {
         for obstacle in rules.obstacles {
             log.warning(
                 rules.isShut
@@ -82,7 +82,7 @@ final class HttpAuthenticator: Sendable {
         let rules = policy.rules
         let isTrade = route.login == .tradedForToken
         if let refusal = browsers.refusal(
-            of: request, requiresLogin: rules.isRequired, takesForm: isTrade)
+            of: request, requiresAuthentication: rules.isRequired, takesForm: isTrade)
             ?? browsers.refusal(ofChange: request, in: route.service)
         {
             return refusal
@@ -93,11 +93,11 @@ final class HttpAuthenticator: Sendable {
         }
         if isTrade { return .afterBody { [self] in trade($0, from: client, by: rules, route) } }
         let name = "\(route.service.rawValue) \(request.method.prefix(16))"
-        let grant: @Sendable (LoginCache.Login) -> Admission = { [self] login in
+        let grant: @Sendable (AuthenticationCache.Login) -> Admission = { [self] login in
             guard !logins.hasEnded(login) else { return Self.unknown }
             let principal = login.principal
             let user = UserPasswords(of: principal, by: rules, in: image)
-            var granted = rights.rights(of: principal, at: client.address, request: name) {
+            var granted = permissions.permissions(of: principal, at: client.address, request: name) {
                 [self] in
                 let image = broker.image
                 return user.hold(by: self.policy(in: image).rules, in: image)
@@ -108,7 +108,7 @@ final class HttpAuthenticator: Sendable {
         }
         let header = rules.isRequired ? authorization(of: request, route) : ""
         guard !header.isEmpty || !client.certificates.isEmpty && !rules.methods.isEmpty else {
-            return rules.isRequired ? Self.unknown : grant(LoginCache.Login(principal: .anonymous))
+            return rules.isRequired ? Self.unknown : grant(AuthenticationCache.Login(principal: .anonymous))
         }
         let key = policy.cache.key(header, client.certificates, at: client.address)
         let isRenewal = policy.cache.beginRenewal(of: key, now: .now())
@@ -133,7 +133,7 @@ final class HttpAuthenticator: Sendable {
     ///
     /// A token cannot be exchanged for a new one, so a stolen token expires. The console gets the same token back, for its cookie.
     private func trade(
-        _ request: RouteRequest, from client: HttpPeer, by rules: LoginRules, _ route: HttpRoute
+        _ request: RouteRequest, from client: HttpPeer, by rules: AuthenticationRules, _ route: HttpRoute
     )
         -> Admission
     {
@@ -152,41 +152,41 @@ final class HttpAuthenticator: Sendable {
                 }
                 return .traded(
                     token: String(header.split(separator: " ").last ?? ""),
-                    seconds: min(login.remainingMs / 1000, LoginToken.seconds))
+                    seconds: min(login.remainingMs / 1000, SessionToken.seconds))
             }
         }
-        var given = BasicLogin(header: header)
+        var given = BasicCredentials(header: header)
         if let user = request.formField("client_id"),
             let secret = request.formField("client_secret")
         {
-            given = BasicLogin(user: user, password: secret)
+            given = BasicCredentials(user: user, password: secret)
         }
         guard let given else { return Self.unknown }
         return .pending { [self] in
             guard let login = check(given.header, client, by: rules) else { return Self.unknown }
-            let token = LoginToken(of: given.user, in: broker.image.clusterID, at: .now())
+            let token = SessionToken(of: given.user, in: broker.image.clusterID, at: .now())
             let key =
                 login.scram.map { token.key($0.credential) } ?? token.key(password: given.password)
-            return .traded(token: token.text(signedWith: key), seconds: LoginToken.seconds)
+            return .traded(token: token.text(signedWith: key), seconds: SessionToken.seconds)
         }
     }
 
     private static let unknown = Admission.refused(
         status: 401, reason: "the credentials are missing or wrong")
 
-    private func known(_ key: [UInt8], to policy: Policy) -> LoginCache.Login? {
+    private func known(_ key: [UInt8], to policy: Policy) -> AuthenticationCache.Login? {
         policy.cache.login(key, now: .now()) { broker.image.credential(of: $0, $1) }
     }
 
     private func check(
         _ header: String, _ client: HttpPeer, as key: [UInt8], for policy: Policy
-    ) -> LoginCache.Login? {
+    ) -> AuthenticationCache.Login? {
         guard let login = check(header, client, by: policy.rules) else { return nil }
         policy.cache.keep(login, as: key, now: .now())
         return login
     }
 
-    private func check(_ header: String, _ client: HttpPeer, by rules: LoginRules) -> LoginCache
+    private func check(_ header: String, _ client: HttpPeer, by rules: AuthenticationRules) -> AuthenticationCache
         .Login?
     {
         do {
@@ -209,7 +209,7 @@ final class HttpAuthenticator: Sendable {
             next = known
         } else {
             let settings = broker.core.settings.configuration(in: image)
-            let rules = LoginRules(settings, at: address, hasCertificates: asksForCertificate)
+            let rules = AuthenticationRules(settings, at: address, hasCertificates: asksForCertificate)
             next = Policy(layers: layers, rules: rules)
             if let old = known?.rules,
                 old.obstacles != rules.obstacles || old.isRequired != rules.isRequired

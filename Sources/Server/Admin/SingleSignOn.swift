@@ -19,7 +19,7 @@ final class SingleSignOn: Sendable {
 
     private let client: OpenIDClient?
     private let listenerName: String
-    private let logins: KafkaLogins
+    private let logins: KafkaAuthenticator
     private let browsers: BrowserRules
     private let warnings: ClientWarnings
     private let queue = WorkQueue(name: "strom-sso", .background(threads: 4), execution: .threads)
@@ -33,7 +33,7 @@ final class SingleSignOn: Sendable {
     /// How long the provider's endpoints are kept.
     private static let discoveryMs: Int64 = 300_000
 
-    init(_ logins: KafkaLogins) {
+    init(_ logins: KafkaAuthenticator) {
         let values = SettingValues(logins.broker.configuration.layers)
         self.logins = logins
         client = OpenIDClient(values)
@@ -59,7 +59,7 @@ final class SingleSignOn: Sendable {
 
     func stop() { queue.stop(waitingMs: 1000) }
 
-    private func listener(by rules: LoginRules) -> Listener? {
+    private func listener(by rules: AuthenticationRules) -> Listener? {
         for method in rules.methods where listenerName.isEmpty || method.listener == listenerName {
             if let bearer = method.sasl?.bearer, bearer.keys != nil {
                 return (method.listener, bearer)
@@ -70,7 +70,7 @@ final class SingleSignOn: Sendable {
 
     private func answer(_ request: RouteRequest, for listener: Listener?, _ reply: HttpReply) {
         if case .refused(let status, let reason) = browsers.refusal(
-            of: request, requiresLogin: true)
+            of: request, requiresAuthentication: true)
         {
             return reply.send(Self.refusal(status, reason))
         }

@@ -11,7 +11,7 @@ struct UserPasswords: Sendable {
     private let plain: [String]
     private let scram: [ScramCredential]
 
-    init(of principal: Principal, by rules: LoginRules, in image: MetadataImage) {
+    init(of principal: Principal, by rules: AuthenticationRules, in image: MetadataImage) {
         let listeners = rules.methods.compactMap(\.sasl)
         self.principal = principal
         wasRequired = rules.isRequired
@@ -22,7 +22,7 @@ struct UserPasswords: Sendable {
     }
 
     /// Whether the user still has all of these passwords, and authentication has not become required since the login.
-    func hold(by rules: LoginRules, in image: MetadataImage) -> Bool {
+    func hold(by rules: AuthenticationRules, in image: MetadataImage) -> Bool {
         let present = UserPasswords(of: principal, by: rules, in: image)
         return plain.allSatisfy(present.plain.contains) && scram.allSatisfy(present.scram.contains)
             && (wasRequired || !rules.isRequired)

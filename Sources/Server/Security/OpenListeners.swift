@@ -32,7 +32,7 @@ enum OpenListeners {
         alerts(aboutControllers: configuration) + CatalogService.alerts(configuration)
     }
 
-    /// Whether other machines read the metrics without a login, although Kafka's clients need one.
+    /// Whether other machines read the metrics without authentication, although Kafka's clients need it.
     static func hasOpenMetrics(_ configuration: BrokerConfiguration) -> Bool {
         let listeners = configuration.listeners + configuration.controllerListeners
         return configuration.admin.users.isEmpty
@@ -76,7 +76,7 @@ enum OpenListeners {
     private static func identifies(
         _ listener: ListenerEndpoint, _ configuration: BrokerConfiguration
     ) -> Bool {
-        listener.security.requiresLogin
+        listener.security.requiresAuthentication
             || (try? configuration.tls(of: listener))?.clientAuthentication == .required
     }
 

@@ -14,7 +14,7 @@ struct SecurityChanges: Sendable {
     /// What the broker was started with.
     private let started: BrokerConfiguration
     private let certificates: NodeTLS
-    private let logins: ChangedLogins
+    private let logins: ChangedCredentials
     private let alerts: NodeAlerts
     private let log: Log
 

@@ -67,11 +67,11 @@ extension Startup {
     }
 
     /// How this broker logs in to others.
-    func peerLogins(_ log: Log) throws(Failure) -> PeerLogins {
+    func peerCredentials(_ log: Log) throws(Failure) -> PeerCredentials {
         let warnings = ClientWarnings(log)
         let brokers = configuration.logins[configuration.brokerListenerName]
         let controllers = configuration.logins[configuration.quorumListenerName]
-        var logins = PeerLogins(brokers: brokers?.own, controllers: controllers?.own) {
+        var logins = PeerCredentials(brokers: brokers?.own, controllers: controllers?.own) {
             address, reason in
             warnings.warn(
                 about: address, now: .now(), "cannot log in to another node",

@@ -44,7 +44,7 @@ package struct Startup {
     package init(_ sources: SettingSources, on host: any NodeHost = PosixHost()) throws(Failure) {
         self.host = host
         var given = try sources.given()
-        try Self.adoptLogins(&given)
+        try Self.adoptCredentials(&given)
         if let path = GivenSettings.javaProperty(
             "java.security.krb5.conf", in: sources.environment["KAFKA_OPTS"] ?? "")
         {
@@ -189,7 +189,7 @@ package struct Startup {
     }
 
     /// Takes the logins of the JAAS file that the settings name.
-    private static func adoptLogins(_ given: inout GivenSettings) throws(Failure) {
+    private static func adoptCredentials(_ given: inout GivenSettings) throws(Failure) {
         guard let file = given.jaasFile else { return }
         let text: String
         do {

@@ -135,7 +135,7 @@ struct RestCatalog: Sendable {
     ) -> [LakeTable] {
         broker.image.lakeTables.all.flatMap { $0.views }.filter { table in
             table.state != .dropped && fits(table) && !isMasked(table)
-                && request.rights.shows(table, in: broker.image)
+                && request.permissions.shows(table, in: broker.image)
         }
     }
 
@@ -146,7 +146,7 @@ struct RestCatalog: Sendable {
 
     /// Finds a table by name, ignoring case if that is unambiguous, because Trino converts names to lower case.
     ///
-    /// A client without the right to read a name does not learn whether the table exists.
+    /// A client without the permission to read a name does not learn whether the table exists.
     private func table(named name: String, for request: RouteRequest) throws(CatalogError)
         -> LakeTable?
     {
@@ -159,7 +159,7 @@ struct RestCatalog: Sendable {
         let image = broker.image
         let resources = table?.resourceNames(in: image) ?? [image.topic(withHistory: name) ?? name]
         for (index, resource) in resources.enumerated()
-        where !request.rights.allows(.read, onTopic: resource) {
+        where !request.permissions.allows(.read, onTopic: resource) {
             let topic =
                 index == 0
                 ? "its topic" : "the topic \(resource), because a later topic has taken its name"
@@ -277,7 +277,7 @@ struct RestCatalog: Sendable {
     }
 }
 
-extension RouteRights {
+extension RoutePermissions {
     /// Whether the table may be read; nothing is logged.
     func shows(_ table: LakeTable, in image: MetadataImage) -> Bool {
         table.resourceNames(in: image).allSatisfy { shows(.read, onTopic: $0) }

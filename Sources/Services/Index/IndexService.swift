@@ -54,7 +54,7 @@ package final class IndexService: Service {
         }
     }
 
-    /// Answers a request whose rights were checked, unless it must wait for the index or the tier.
+    /// Answers a request whose permissions were checked, unless it must wait for the index or the tier.
     ///
     /// Without `mayBlock` it does no more than a few reads of the store.
     package func answerAtOnce(

@@ -101,7 +101,7 @@ package final class LakeService: Service {
         answer(request, on: broker) { done($0.fault) }
     }
 
-    /// Answers a request whose rights were checked; `done` is called at most once, on any thread.
+    /// Answers a request whose permissions were checked; `done` is called at most once, on any thread.
     package func answer(
         _ request: AskLakeRequest, on broker: BrokerCore,
         _ done: @escaping @Sendable (AskLakeResponse) -> Void

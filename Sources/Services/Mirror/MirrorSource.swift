@@ -14,15 +14,15 @@ package typealias MirrorSource = DescribeProducersRequest.Mirror.Source
 
 extension MirrorSource {
     /// How the broker logs in; nil if it does not.
-    package var login: ClientLogin? {
+    package var login: SaslCredentials? {
         get {
             guard let mechanism = SaslMechanism(rawValue: mechanism) else { return nil }
-            var login = ClientLogin(mechanism, user: user, password: password)
+            var login = SaslCredentials(mechanism, user: user, password: password)
             login.extensions = Dictionary(extensions.map { ($0.name, $0.value) }) { $1 }
             guard mechanism == .gssapi else { return login }
             let keytab = Base64.bytes(password) ?? []
-            return ClientLogin(
-                KerberosLogin(
+            return SaslCredentials(
+                KerberosCredentials(
                     principal: user, keys: .sent(keytab), service: login.extensions["service"] ?? ""
                 ))
         }

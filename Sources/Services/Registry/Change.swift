@@ -7,10 +7,10 @@ import Syscalls
 
 /// A request that may change the registry, on its way to the leader of `_schemas`.
 ///
-/// The broker that has the client's connection judges its rights, so they are audited once and need no login elsewhere.
+/// The broker that has the client's connection judges its permissions, so they are audited once and need no login elsewhere.
 struct Change: Sendable {
     /// An operation on a topic, or with nil on the cluster.
-    struct Right: Hashable, Sendable {
+    struct RequiredPermission: Hashable, Sendable {
         let operation: AclOperation
         let topic: String?
     }
@@ -18,8 +18,8 @@ struct Change: Sendable {
     /// What becomes of a change at the leader.
     enum Outcome: Sendable {
         case answered(RegistryResponse)
-        /// Nothing was done: the decision depends on these rights.
-        case needs([Right])
+        /// Nothing was done: the decision depends on these permissions.
+        case needs([RequiredPermission])
         /// Nothing was done.
         case notLeader
         /// Its records were appended, and nobody knows whether they will be committed.
@@ -27,27 +27,27 @@ struct Change: Sendable {
     }
 
     let request: RegistryRequest
-    /// The rights that are judged so far, and whether the client has them.
-    var rights: [Right: Bool]
+    /// The permissions that are judged so far, and whether the client has them.
+    var permissions: [RequiredPermission: Bool]
     let time: Range<Instant>
 
     /// How long a change may take.
     static let timeoutMs: Int64 = 15_000
 
-    /// Decides the change without applying it; the decision counts only if no further rights are needed.
-    func decision(of registry: inout Registry) -> (Registry.Decision, needed: [Right]) {
-        var needed: [Right] = []
+    /// Decides the change without applying it; the decision counts only if no further permissions are needed.
+    func decision(of registry: inout Registry) -> (Registry.Decision, needed: [RequiredPermission]) {
+        var needed: [RequiredPermission] = []
         let decision = registry.decide(request) { asked in
-            if let isGranted = rights[Right(asked)] { return isGranted }
-            needed.append(Right(asked))
+            if let isGranted = permissions[RequiredPermission(asked)] { return isGranted }
+            needed.append(RequiredPermission(asked))
             return true
         }
         return (decision, needed)
     }
 }
 
-extension Change.Right {
-    init(_ right: RegistryRight) { self.init(operation: right.operation, topic: right.topic) }
+extension Change.RequiredPermission {
+    init(_ permission: RegistryPermission) { self.init(operation: permission.operation, topic: permission.topic) }
 
     fileprivate init?(operation: Int8, topic: String?) {
         guard let known = AclOperation(rawValue: operation) else { return nil }
@@ -55,8 +55,8 @@ extension Change.Right {
     }
 
     /// Asks the ACLs, and writes the audit log.
-    func isGranted(by rights: RouteRights) -> Bool {
-        topic.map { rights.allows(operation, onTopic: $0) } ?? rights.allowsOnCluster(operation)
+    func isGranted(by permissions: RoutePermissions) -> Bool {
+        topic.map { permissions.allows(operation, onTopic: $0) } ?? permissions.allowsOnCluster(operation)
     }
 }
 
@@ -67,12 +67,12 @@ extension Change {
         request = RegistryRequest(
             method: asked.method, segments: asked.segments,
             query: asked.query.map { (name: $0.name, value: $0.value) }, body: asked.body)
-        rights = [:]
+        permissions = [:]
         for entry in asked.rights {
-            guard let right = Right(operation: entry.operation, topic: entry.topic) else {
+            guard let permission = RequiredPermission(operation: entry.operation, topic: entry.topic) else {
                 continue
             }
-            rights[right] = entry.isGranted
+            permissions[permission] = entry.isGranted
         }
         time =
             now..<now.advanced(byMilliseconds: min(max(Int64(asked.timeoutMs), 0), Self.timeoutMs))
@@ -90,10 +90,10 @@ extension Change {
             entry.value = value
             return entry
         }
-        asked.rights = rights.map { right, isGranted in
+        asked.rights = permissions.map { permission, isGranted in
             var entry = AskRegistryRequest.Rights()
-            entry.operation = right.operation.rawValue
-            entry.topic = right.topic
+            entry.operation = permission.operation.rawValue
+            entry.topic = permission.topic
             entry.isGranted = isGranted
             return entry
         }
@@ -105,7 +105,7 @@ extension Change.Outcome {
     /// Reads a response without an error code.
     init(_ response: AskRegistryResponse) {
         let needed = response.rights.compactMap {
-            Change.Right(operation: $0.operation, topic: $0.topic)
+            Change.RequiredPermission(operation: $0.operation, topic: $0.topic)
         }
         self =
             needed.isEmpty
@@ -119,11 +119,11 @@ extension Change.Outcome {
         case .answered(let answer):
             response.status = Int16(clamping: answer.status)
             response.body = answer.body
-        case .needs(let rights):
-            response.rights = rights.map { right in
+        case .needs(let permissions):
+            response.rights = permissions.map { permission in
                 var entry = AskRegistryResponse.Rights()
-                entry.operation = right.operation.rawValue
-                entry.topic = right.topic
+                entry.operation = permission.operation.rawValue
+                entry.topic = permission.topic
                 return entry
             }
         case .notLeader: return AskRegistryResponse(refusing: .notLeaderOrFollower)

@@ -24,19 +24,19 @@ struct ChangeRouter: Sendable {
 
     /// Has a change decided, and repeats that after transient errors until the change's time is up.
     ///
-    /// `rights` are those of the client, which only this broker can judge.
-    func route(_ change: Change, _ rights: RouteRights) async throws -> RegistryResponse {
+    /// `permissions` are those of the client, which only this broker can judge.
+    func route(_ change: Change, _ permissions: RoutePermissions) async throws -> RegistryResponse {
         var judged = change
         return try await runner.retrying(
-            during: change.time, { try await attempt(&judged, rights) }, orElse: { $0 })
+            during: change.time, { try await attempt(&judged, permissions) }, orElse: { $0 })
     }
 
-    private func attempt(_ change: inout Change, _ rights: RouteRights) async throws
+    private func attempt(_ change: inout Change, _ permissions: RoutePermissions) async throws
         -> RegistryResponse
     {
         while true {
             guard let leader = SchemasLog(on: runner.broker)?.partition.leader else {
-                if let answer = try await beginWithoutTopic(&change, rights) { return answer }
+                if let answer = try await beginWithoutTopic(&change, permissions) { return answer }
                 continue
             }
             switch try await outcome(of: change, at: leader) {
@@ -47,7 +47,7 @@ struct ChangeRouter: Sendable {
                     catchUp.refresh()
                 }
                 return answer
-            case .needs(let needed): throw judge(needed, for: &change, rights)
+            case .needs(let needed): throw judge(needed, for: &change, permissions)
             case .notLeader: throw RegistryFailure.noLeader
             case .unknown:
                 // A second DELETE would be refused, or delete the next version.
@@ -71,12 +71,12 @@ struct ChangeRouter: Sendable {
         }
     }
 
-    /// Adds the verdicts on some rights to a change, and returns the transient error that causes the next attempt.
-    private func judge(_ needed: [Change.Right], for change: inout Change, _ rights: RouteRights)
+    /// Adds the verdicts on some permissions to a change, and returns the transient error that causes the next attempt.
+    private func judge(_ needed: [Change.RequiredPermission], for change: inout Change, _ permissions: RoutePermissions)
         -> RegistryFailure
     {
-        for right in needed where change.rights[right] == nil {
-            change.rights[right] = right.isGranted(by: rights)
+        for permission in needed where change.permissions[permission] == nil {
+            change.permissions[permission] = permission.isGranted(by: permissions)
         }
         return .transient(.timedOut("The permissions for the change were not settled in time"))
     }
@@ -86,13 +86,13 @@ struct ChangeRouter: Sendable {
     private var hasTopic: Bool { runner.broker.image.topics[SchemasTopic.name] != nil }
 
     /// Answers a change for which the empty registry has nothing to write, or returns nil once the topic exists.
-    private func beginWithoutTopic(_ change: inout Change, _ rights: RouteRights) async throws
+    private func beginWithoutTopic(_ change: inout Change, _ permissions: RoutePermissions) async throws
         -> RegistryResponse?
     {
         if let failure = try await runner.result(of: { catchUp.then($0) }) { throw failure }
         guard !hasTopic, !copy.figures.hasTopic else { return nil }
         let (decision, needed) = copy.use { change.decision(of: &$0.registry) }
-        guard needed.isEmpty else { throw judge(needed, for: &change, rights) }
+        guard needed.isEmpty else { throw judge(needed, for: &change, permissions) }
         guard !decision.batches.isEmpty else { return decision.answer }
         let refusal = try await runner.result { runner.broker.createSchemasTopic($0) }
         if try await runner.wait(during: runner.next(Self.creationMs), until: { hasTopic }) {

@@ -77,7 +77,7 @@ package final class RegistryService: Service {
             let request = RegistryRequest(
                 method: asked.method, segments: asked.segments, query: asked.query, body: asked.body
             )
-            registry(on: broker).answer(request, asked.rights) {
+            registry(on: broker).answer(request, asked.permissions) {
                 var answer = HttpAnswer($0, type: type)
                 answer.headers += request.ignoredParameters.map {
                     ("Warning", "299 - \"Strom ignores \($0)\"")
@@ -108,12 +108,12 @@ package final class RegistryService: Service {
         return copy.recordSchemas
     }
 
-    /// Answers another service as it would a client with these rights; `done` is called at most once, on any thread.
+    /// Answers another service as it would a client with these permissions; `done` is called at most once, on any thread.
     package func answer(
-        _ request: RegistryRequest, _ rights: RouteRights, on broker: BrokerCore,
+        _ request: RegistryRequest, _ permissions: RoutePermissions, on broker: BrokerCore,
         _ done: @escaping @Sendable (RegistryResponse) -> Void
     ) {
-        registry(on: broker).answer(request, rights, done)
+        registry(on: broker).answer(request, permissions, done)
     }
 
     /// Answers the registry of another broker; `done` is called at most once, on any thread.

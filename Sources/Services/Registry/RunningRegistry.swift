@@ -69,35 +69,35 @@ final class RunningRegistry: Sendable {
 
     /// Answers a client, on any thread.
     func answer(
-        _ request: RegistryRequest, _ rights: RouteRights,
+        _ request: RegistryRequest, _ permissions: RoutePermissions,
         _ done: @escaping @Sendable (RegistryResponse) -> Void
     ) {
         let request: RegistryRequest = request.sharingSubjects(in: runner.broker.image)
-        var granted: [Change.Right: Bool] = [:]
-        for right in request.rights {
-            guard Change.Right(right).isGranted(by: rights) else { return done(.forbidden(right)) }
-            granted[Change.Right(right)] = true
+        var granted: [Change.RequiredPermission: Bool] = [:]
+        for permission in request.permissions {
+            guard Change.RequiredPermission(permission).isGranted(by: permissions) else { return done(.forbidden(permission)) }
+            granted[Change.RequiredPermission(permission)] = true
         }
         if request.mayChange, runner.broker.configuration.admin.masksRelyOnSchemas,
             request.mayRewriteHistory
         {
             return done(Self.liftsMask)
         }
-        if let answer = reader.answerAtOnce(request, rights) { return done(answer) }
+        if let answer = reader.answerAtOnce(request, permissions) { return done(answer) }
         let bytes = request.body.count
         let now = runner.now
         guard admit(bytes) else {
             alerts.note(Self.busy, at: now)
             return done(Self.busy)
         }
-        let change = Change(request: request, rights: granted, time: runner.next(Change.timeoutMs))
+        let change = Change(request: request, permissions: granted, time: runner.next(Change.timeoutMs))
         runner.startHere { [self] in
             let answer: RegistryResponse
             if request.mayChange {
                 try await runner.yield()
-                answer = try await router.route(change, rights)
+                answer = try await router.route(change, permissions)
             } else {
-                answer = try await reader.answer(request, rights)
+                answer = try await reader.answer(request, permissions)
             }
             release(bytes)
             alerts.note(answer, at: now)

@@ -243,7 +243,7 @@ final class OpenTable {
         }
     }
 
-    /// Fetches committed records of a partition under the caller's rights and quotas.
+    /// Fetches committed records of a partition under the caller's permissions and quotas.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, waitingMs: Int32 = 0,
         reusing spare: SpareFrame? = nil

@@ -21,7 +21,7 @@ package typealias TableTopic = (
     modes: ColumnModes, lakeTable: LakeTable?, metadataOffset: Offset
 )
 
-/// Everything that a ``TableReader`` reads of one topic, under the rights and quotas of its caller.
+/// Everything that a ``TableReader`` reads of one topic, under the permissions and quotas of its caller.
 ///
 /// In a broker it is a Kafka client and the broker's services. Tests keep it all in memory.
 package protocol TableSource: AnyObject {

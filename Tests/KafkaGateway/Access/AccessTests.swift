@@ -8,7 +8,7 @@ import Testing
 @testable import KafkaGateway
 @testable import GatewayFixtures
 
-/// Every API, without the rights of its row, with others and with all of them.
+/// Every API, without the permissions of its row, with others and with all of them.
 @Suite struct AccessTests {
     private static let refusals: Set<Int16> = [29, 30, 31, 53, 65]
     /// Their answers leave out what the client may not see.
@@ -18,7 +18,7 @@ import Testing
 
     // With the two tests below: SE8, CVE-2023-50976, CVE-2026-41115.
     @Test func `every API that requires a right has a sample`() {
-        let rows = ApiTable.withServices.rows.filter { !$0.rights.isEmpty }.map(\.key)
+        let rows = ApiTable.withServices.rows.filter { !$0.permissions.isEmpty }.map(\.key)
         #expect(Set(rows).subtracting(Self.filtered) == Set(AccessSample.all.map(\.key)))
     }
 
@@ -34,13 +34,13 @@ import Testing
         }
         #expect(try isRefused(), "without any right")
 
-        for right in ApiTable.withServices.rights(of: sample.key) {
+        for permission in ApiTable.withServices.permissions(of: sample.key) {
             for name in ["t", "g", "x", "User:u"] {
                 // On the right things something else, and on others the right.
-                try world.allow("alice", Right(.describeTokens, right.type), on: name)
-                try world.allow("bob", right, on: name)
+                try world.allow("alice", RequiredPermission(.describeTokens, permission.type), on: name)
+                try world.allow("bob", permission, on: name)
             }
-            if right.type != .cluster { try world.allow("alice", right, on: "other") }
+            if permission.type != .cluster { try world.allow("alice", permission, on: "other") }
         }
         #expect(try isRefused(), "with other rights")
     }
@@ -49,8 +49,8 @@ import Testing
     func `an API is answered with the rights of its row`(sample: AccessSample) throws {
         let world = try ApiWorld.withAuthorizer()
         try world.create("t")
-        for right in ApiTable.withServices.rights(of: sample.key) {
-            for name in ["t", "g", "x", "User:u"] { try world.allow("alice", right, on: name) }
+        for permission in ApiTable.withServices.permissions(of: sample.key) {
+            for name in ["t", "g", "x", "User:u"] { try world.allow("alice", permission, on: name) }
         }
         let codes = try sample.codes(world, world.login("alice"))
         #expect(codes.isDisjoint(with: Self.refusals), "\(codes)")

@@ -17,19 +17,19 @@ extension ApiWorld {
     }
 
     /// Lets a user do something with a resource.
-    func allow(_ name: String, _ rights: Right..., on resource: String) throws {
-        try set(rights, of: name, on: resource, .allow)
+    func allow(_ name: String, _ permissions: RequiredPermission..., on resource: String) throws {
+        try set(permissions, of: name, on: resource, .allow)
     }
 
     /// Forbids it.
-    func deny(_ name: String, _ rights: Right..., on resource: String) throws {
-        try set(rights, of: name, on: resource, .deny)
+    func deny(_ name: String, _ permissions: RequiredPermission..., on resource: String) throws {
+        try set(permissions, of: name, on: resource, .deny)
     }
 
     private func set(
-        _ rights: [Right], of name: String, on resource: String, _ permission: Acl.Permission
+        _ permissions: [RequiredPermission], of name: String, on resource: String, _ permission: Acl.Permission
     ) throws {
-        let acls = rights.map { right in
+        let acls = permissions.map { right in
             Acl(
                 ResourcePattern(
                     right.type, right.type == .cluster ? ResourceType.clusterName : resource),

@@ -9,7 +9,7 @@ import Testing
 @testable import GatewayFixtures
 
 @Suite struct AskLakeAccessTests {
-    private static let rights: [Right] = [
+    private static let permissions: [RequiredPermission] = [
         .describe(.topic), .read(.topic), .delete(.topic), .clusterAction, .alter(.topic),
     ]
 
@@ -26,8 +26,8 @@ import Testing
         throws
     {
         let world = try ApiWorld.withAuthorizer()
-        let allowed = try Self.rights.indices.filter { index in
-            try world.allow("user\(index)", Self.rights[index], on: "t")
+        let allowed = try Self.permissions.indices.filter { index in
+            try world.allow("user\(index)", Self.permissions[index], on: "t")
             let response = try world.ask(AskLake.self, on: world.login("user\(index)")) {
                 $0.question = question.rawValue
                 $0.table = "t"

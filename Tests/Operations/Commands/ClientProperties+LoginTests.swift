@@ -7,14 +7,14 @@ import Testing
 @testable import Commands
 
 struct ClientPropertiesLoginTests {
-    private func login(_ properties: [String: String]) throws -> ClientLogin? {
+    private func login(_ properties: [String: String]) throws -> SaslCredentials? {
         let all = properties.merging(["security.protocol": "SASL_PLAINTEXT"]) { own, _ in own }
         return try ClientProperties(
             file: nil, given: all.map { KeyValue(key: $0.key, value: $0.value) }
         ).login()
     }
 
-    private static let expected = ClientLogin(.scramSHA512, user: "a", password: "b")
+    private static let expected = SaslCredentials(.scramSHA512, user: "a", password: "b")
 
     @Test(arguments: [
         ["sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "a", "sasl.password": "b"],

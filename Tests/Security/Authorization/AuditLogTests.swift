@@ -12,7 +12,7 @@ struct AuditLogTests {
         let bob = Requester(Principal(name: "bob"), at: .any4)
         for (seconds, request) in [(1, "Fetch"), (60, "Metadata"), (61, "GET /topics")] {
             let now = Instant(nanoseconds: Int64(seconds) * 1_000_000_000)
-            audit.refused(Right(.read, .topic), "orders", bob, request: request, now: now)
+            audit.refused(RequiredPermission(.read, .topic), "orders", bob, request: request, now: now)
         }
         let requests = lines.withLock { $0 }.map { $0.fields.first { $0.0 == "request" }?.1 }
         #expect(requests == ["Fetch", "GET /topics"])
@@ -23,7 +23,7 @@ struct AuditLogTests {
         let logs = Logs(level: "info") { line in lines.withLock { $0.append(line) } }
         let name = "a" + String(repeating: "\u{301}", count: 10_000)
         AuditLog(logs.log("test")).refused(
-            Right(.read, .group), name, Requester(Principal(name: "bob"), at: .any4),
+            RequiredPermission(.read, .group), name, Requester(Principal(name: "bob"), at: .any4),
             request: "JoinGroup", now: Instant(nanoseconds: 1_000_000_000))
         let fields = lines.withLock { $0 }.flatMap { $0.fields }
         let resource = try #require(fields.first { $0.0 == "resource" })

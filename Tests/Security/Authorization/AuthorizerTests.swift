@@ -11,7 +11,7 @@ import Testing
 struct AuthorizerTests {
     private let authorizer: Authorizer
     private var acls = AclTable()
-    private let read = Right(.read, .topic)
+    private let read = RequiredPermission(.read, .topic)
     private static let id = Uuid(high: 1, low: 1)
 
     init() {

@@ -153,7 +153,7 @@ final class LakeBroker {
         let text =
             #"{\"type\":\"record\",\"name\":\"R\",\"fields\":[\#(list.joined(separator: ","))]}"#
         var request = RouteRequest()
-        request.rights = .all
+        request.permissions = .all
         request.method = "POST"
         request.segments = ["subjects", subject, "versions"]
         request.body = Array(#"{"schema":"\#(text)"}"#.utf8)

@@ -11,7 +11,7 @@ import Testing
         var source = MirrorSource()
         #expect(source.login == nil)
         #expect(source.encryption == nil)
-        let login = ClientLogin(token: "secret", extensions: ["cluster": "a"])
+        let login = SaslCredentials(token: "secret", extensions: ["cluster": "a"])
         source.login = login
         #expect(source.login == login)
     }

@@ -3,7 +3,7 @@ import Security
 
 /// Files with logins in JAAS format, as Java's option `java.security.auth.login.config` names them.
 extension GivenSettings {
-    /// The file with the logins of the listeners; nil if there is none, or no listener requires a login.
+    /// The file with the logins of the listeners; nil if there is none, or no listener requires authentication.
     package var jaasFile: String? {
         let texts = ["listeners", "listener.security.protocol.map"].compactMap { values[$0] }
         guard texts.contains(where: { $0.uppercased().contains("SASL_") }) else { return nil }
@@ -57,12 +57,12 @@ extension GivenSettings {
         let used =
             (ListenerAddress.list(values["listeners"] ?? "") ?? []).map(\.name)
             + listItems(values["controller.listener.names"] ?? "").map { $0.uppercased() }
-        for listener in used where protocols[listener]?.requiresLogin ?? false {
+        for listener in used where protocols[listener]?.requiresAuthentication ?? false {
             sections[listener] = sections[listener] ?? file.sections[general]
         }
         // A section for a listener that this node lacks becomes a setting too, and is validated like any other.
         for (listener, entries) in sections {
-            let isUsed = used.contains(listener) && protocols[listener]?.requiresLogin == true
+            let isUsed = used.contains(listener) && protocols[listener]?.requiresAuthentication == true
             // Kerberos entries of an unused listener are skipped, because ignoring a keytab lifts no restriction.
             for entry in entries where isUsed || entry.module != SaslMechanism.gssapi.loginModule {
                 for mechanism in SaslMechanism.allCases where mechanism.loginModule == entry.module

@@ -18,7 +18,7 @@ package struct AdminConfiguration: Sendable, Equatable {
     /// What it serves; empty if it listens nowhere.
     package var services: [AdminService] = []
     /// Who may read the metrics; empty for everybody.
-    package var users: [BasicLogin] = []
+    package var users: [BasicCredentials] = []
     /// More names by which unauthenticated clients may call the services, in small letters.
     package var hosts: [String] = []
     /// Whether other machines may send passwords without TLS.
@@ -102,7 +102,7 @@ package struct AdminConfiguration: Sendable, Equatable {
         // An empty value, such as that of a missing secret, must not open the listener.
         guard let text = values.layers.given[key] else { return }
         let items = listItems(text)
-        users = items.compactMap { BasicLogin($0) }
+        users = items.compactMap { BasicCredentials($0) }
         guard !items.isEmpty, users.count == items.count else {
             throw .conflict([key], "\(key) is not a list like NAME:PASSWORD,NAME:PASSWORD")
         }

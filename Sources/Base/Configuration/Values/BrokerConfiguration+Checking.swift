@@ -11,13 +11,13 @@ extension BrokerConfiguration {
         }
         checkListeners(&errors)
         errors.note { () throws(SettingError) in try checkAdvertised() }
-        for listener in listeners + controllerListeners where listener.security.requiresLogin {
+        for listener in listeners + controllerListeners where listener.security.requiresAuthentication {
             errors.note { () throws(SettingError) in
                 logins[listener.name] = try SaslConfiguration(listener, values)
             }
         }
         if !roles.isController, let name = controllerListenerNames.first,
-            let security = protocols[name], security.requiresLogin
+            let security = protocols[name], security.requiresAuthentication
         {
             errors.note { () throws(SettingError) in
                 logins[name] = try SaslConfiguration(ofControllers: name, security, values)

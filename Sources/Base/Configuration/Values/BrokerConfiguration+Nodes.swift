@@ -20,7 +20,7 @@ extension BrokerConfiguration {
         guard let theirs = controllerListenerNames.first.flatMap({ protocols[$0] }),
             let own = protocols[listener]
         else { return true }
-        return own.usesTLS == theirs.usesTLS && (theirs.requiresLogin || !own.requiresLogin)
+        return own.usesTLS == theirs.usesTLS && (theirs.requiresAuthentication || !own.requiresAuthentication)
     }
 
     /// Whether this node expects other nodes at a listener.
@@ -41,9 +41,9 @@ extension BrokerConfiguration {
     /// Returns this node's configured login if it matches, so that SCRAM accepts a user that the metadata lacks.
     ///
     /// Nodes must log in to each other before they have any metadata. Only listeners between nodes accept this login.
-    package func nodeLogin(
+    package func nodeCredentials(
         of user: String, _ mechanism: SaslMechanism, on listener: String
-    ) -> ClientLogin? {
+    ) -> SaslCredentials? {
         guard let own = logins[listener]?.own, own.mechanism == mechanism,
             ExactName(own.user) == ExactName(user), isBetweenNodes(listener)
         else { return nil }
@@ -51,8 +51,8 @@ extension BrokerConfiguration {
     }
 
     /// The setting that would still let a user in after the deletion of its SCRAM credential; nil if there is none.
-    package func settingWithLogin(of user: String, _ mechanism: SaslMechanism) -> String? {
-        logins.keys.sorted().first { nodeLogin(of: user, mechanism, on: $0) != nil }
+    package func settingWithCredentials(of user: String, _ mechanism: SaslMechanism) -> String? {
+        logins.keys.sorted().first { nodeCredentials(of: user, mechanism, on: $0) != nil }
             .map { SaslConfiguration.loginKey(mechanism, of: $0) }
     }
 

@@ -14,7 +14,7 @@ package struct CatalogConfiguration: Sendable, Equatable {
     /// At least one level.
     package let namespace: [String]
     /// At most one of the credential, the token and the signing is set.
-    package let credential: BasicLogin?
+    package let credential: BasicCredentials?
     package let scope: String?
     package let token: String?
     package let signing: Signing?
@@ -60,7 +60,7 @@ package struct CatalogConfiguration: Sendable, Equatable {
         headers = try OtlpConfiguration.pairs(text(name + ".headers") ?? "", of: name + ".headers")
         authorities = text(name + ".ca.location")
         let key = name + ".credential"
-        credential = text(key).flatMap { BasicLogin($0) }
+        credential = text(key).flatMap { BasicCredentials($0) }
         guard text(key) == nil || credential != nil && token == nil else {
             throw .conflict([key], "\(key) must be ID:SECRET, and excludes \(name).token")
         }

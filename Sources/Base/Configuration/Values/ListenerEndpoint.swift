@@ -23,7 +23,7 @@ package enum SecurityProtocol: String, Sendable, CaseIterable {
     case saslSSL = "SASL_SSL"
 
     /// Whether clients must log in by SASL.
-    package var requiresLogin: Bool { self == .saslPlaintext || self == .saslSSL }
+    package var requiresAuthentication: Bool { self == .saslPlaintext || self == .saslSSL }
 
     /// Its number in the registrations of brokers.
     package var number: Int16 {

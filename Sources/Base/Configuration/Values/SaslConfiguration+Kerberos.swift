@@ -5,7 +5,7 @@ extension SaslConfiguration {
     static func kerberosService(of listener: ListenerEndpoint, _ values: SettingValues)
         throws(SettingError) -> KerberosService
     {
-        guard let login = try kerberosLogin(of: listener, values),
+        guard let login = try kerberosCredentials(of: listener, values),
             case .keytab(let path) = login.keys
         else {
             let key = loginKey(.gssapi, of: listener.name)
@@ -26,13 +26,13 @@ extension SaslConfiguration {
     }
 
     /// What the listener's login module for GSSAPI says; nil if it has none.
-    static func kerberosLogin(of listener: ListenerEndpoint, _ values: SettingValues)
-        throws(SettingError) -> KerberosLogin?
+    static func kerberosCredentials(of listener: ListenerEndpoint, _ values: SettingValues)
+        throws(SettingError) -> KerberosCredentials?
     {
         guard let entry = try login(by: .gssapi, of: listener, values) else { return nil }
         let settings = MechanismSettings(.gssapi, of: listener.name, values)
         do throws(KerberosError) {
-            return try KerberosLogin(
+            return try KerberosCredentials(
                 options: entry.options, service: settings["sasl.kerberos.service.name"])
         } catch {
             let key = loginKey(.gssapi, of: listener.name)

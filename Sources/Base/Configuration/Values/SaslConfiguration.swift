@@ -17,7 +17,7 @@ package struct SaslConfiguration: Sendable, Equatable {
     /// How brokers log in to each other at this listener; nil if that is not set.
     ///
     /// For OAUTHBEARER it has no token: that is from ``tokens``.
-    package var own: ClientLogin?
+    package var own: SaslCredentials?
     /// Where brokers get their tokens for OAUTHBEARER.
     @Indirect package var tokens: TokenSource?
 
@@ -44,7 +44,7 @@ extension SaslConfiguration {
         if mechanisms.contains(.gssapi) {
             kerberos = try Self.kerberosService(of: listener, values)
         }
-        try readOwnLogin(of: listener, values)
+        try readOwnCredentials(of: listener, values)
         for mechanism in mechanisms {
             let limit = Self.sessionMs(mechanism, of: listener, values)
             if limit > 0 { sessionMs[mechanism] = limit }
@@ -56,7 +56,7 @@ extension SaslConfiguration {
         ofControllers listener: String, _ security: SecurityProtocol, _ values: SettingValues
     ) throws(SettingError) {
         mechanisms = SaslMechanism.allCases
-        try readOwnLogin(
+        try readOwnCredentials(
             of: ListenerEndpoint(name: listener, security: security, host: "", port: 0), values)
         let named = values.text("sasl.mechanism.controller.protocol", of: listener)
             .flatMap { SaslMechanism(rawValue: $0.uppercased()) }
@@ -140,7 +140,7 @@ extension SaslConfiguration {
     /// Reads the user and the password, the keytab or the source of tokens for the mechanism between brokers.
     ///
     /// Without a mechanism, the first one counts that has them.
-    private mutating func readOwnLogin(
+    private mutating func readOwnCredentials(
         of listener: ListenerEndpoint, _ values: SettingValues
     ) throws(SettingError) {
         let controllers = listItems(values.text("controller.listener.names") ?? "")
@@ -171,11 +171,11 @@ extension SaslConfiguration {
             if mechanism == .oauthBearer {
                 let settings = MechanismSettings(mechanism, of: listener.name, values)
                 tokens = try TokenSource(settings, options: options)
-                own = tokens.map { ClientLogin(token: "", extensions: $0.extensions) }
+                own = tokens.map { SaslCredentials(token: "", extensions: $0.extensions) }
             } else if mechanism == .gssapi {
-                own = try Self.kerberosLogin(of: listener, values).map { ClientLogin($0) }
+                own = try Self.kerberosCredentials(of: listener, values).map { SaslCredentials($0) }
             } else if let user = options["username"], let password = options["password"] {
-                own = ClientLogin(mechanism, user: user, password: password)
+                own = SaslCredentials(mechanism, user: user, password: password)
             }
             guard own == nil else { return }
         }

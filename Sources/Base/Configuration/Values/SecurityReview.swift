@@ -30,7 +30,7 @@ package struct SecurityReview {
         func isMet(by security: SecurityProtocol) -> Bool {
             switch self {
             case .tls: security.usesTLS
-            case .login: security.requiresLogin
+            case .login: security.requiresAuthentication
             case .principal: security != .plaintext
             }
         }
@@ -110,7 +110,7 @@ package struct SecurityReview {
         }
     }
 
-    /// Whether a setting is about TLS, logins or rights, or is meant for one listener.
+    /// Whether a setting is about TLS, logins or permissions, or is meant for one listener.
     package static func concerns(_ name: String) -> Bool {
         name.lowercased().hasPrefix("listener") || Need(name) != nil
     }
@@ -392,7 +392,7 @@ package struct SecurityReview {
     /// A node does not know the mechanisms of a listener that only others have.
     private func offers(_ mechanism: SaslMechanism, at listener: String) -> Bool {
         configuration.logins[listener]?.mechanisms.contains(mechanism)
-            ?? listeners[listener]?.requiresLogin ?? false
+            ?? listeners[listener]?.requiresAuthentication ?? false
     }
 
     private static func isRead(_ key: String, for mechanism: SaslMechanism) -> Bool {

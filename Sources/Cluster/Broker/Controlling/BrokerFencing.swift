@@ -60,7 +60,7 @@ package final class BrokerFencing: Sendable {
         let sessions = core.controller.sessions.withLock { $0 }
         for broker in image.brokers.values
         where !broker.isFenced && broker.id != core.nodeID && !sessions.isConnected(broker.id) {
-            // Kafka answers no probe without a login, and logs each one.
+            // Kafka answers no probe without authentication, and logs each one.
             if broker.features.areOfKafka, let endpoint = core.nodeEndpoint(of: broker),
                 core.probePurpose(at: endpoint) != nil
             {

@@ -38,7 +38,7 @@ package struct Joining {
         isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
         waits = WaitLog(of: broker.core, firstMs: 2_000)
         nextCheck = broker.core.clock().advanced(byMilliseconds: Self.checkMs)
-        MissingLogin.report(broker.core)
+        MissingCredentials.report(broker.core)
         broker.quorum.tick(mayWait: true)
     }
 

@@ -19,7 +19,7 @@ package struct HttpRoute: Sendable {
         case usual
         /// With a name and a password, which may stand in a form; the request then has a ``RouteRequest/token``.
         case tradedForToken
-        /// Everybody reaches the row, without any rights; it checks a signature of its own.
+        /// Everybody reaches the row, without any permissions; it checks a signature of its own.
         case checkedByRoute
     }
 
@@ -29,7 +29,7 @@ package struct HttpRoute: Sendable {
     package let method: String?
     /// A segment in braces stands for any that is not empty: `/subjects/{subject}/versions`.
     package let path: String
-    /// Whether it answers without a login, as the probes of containers need it.
+    /// Whether it answers without authentication, as the probes of containers need it.
     package let isOpen: Bool
     package let login: Login
     /// The most bytes that a body may have; with nil a body is read and dropped.
@@ -101,7 +101,7 @@ package struct RouteRequest: Sendable {
     /// Checks the login again, which may take some milliseconds; nil while it holds.
     package var recheck: @Sendable () -> (status: Int, reason: String)? = { nil }
     /// What the principal may do: nothing, until the listener has admitted the request.
-    package var rights = RouteRights.none
+    package var permissions = RoutePermissions.none
     /// What the login was traded for; nil on other rows, and where clients send no passwords.
     package var token: (text: String, seconds: Int64)?
 

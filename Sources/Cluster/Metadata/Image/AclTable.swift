@@ -158,7 +158,7 @@ extension AclTable {
     }
 
     /// Lets the ACLs of a merged table decide about its input, or with nil no longer.
-    mutating func share(rightsOf table: String?, with input: String) {
+    mutating func share(permissionsOf table: String?, with input: String) {
         guard tables[input] != table else { return }
         tables[input] = table
         edition = Edition()

@@ -51,7 +51,7 @@ package struct LakeTable: Sendable, Equatable {
     package let id: Uuid
     /// The topic may have been deleted since.
     package let topicID: Uuid
-    /// A right on the table needs that right on this topic.
+    /// A permission on the table needs that right on this topic.
     package let topicName: String
     /// Whether a later topic of that name has come and gone.
     package var hadNamesake: Bool = false

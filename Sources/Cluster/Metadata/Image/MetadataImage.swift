@@ -89,7 +89,7 @@ package struct MetadataImage: Sendable {
         } else {
             derivedTopics.remove(resource.name)
         }
-        acls.share(rightsOf: definition.mergeInput?.table, with: resource.name)
+        acls.share(permissionsOf: definition.mergeInput?.table, with: resource.name)
     }
 
     /// Returns what kind of topic has a name; a name without a topic has no features.

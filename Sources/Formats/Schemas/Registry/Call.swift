@@ -2,7 +2,7 @@ import Configuration
 import Encoding
 import Security
 
-/// A request that has found its route, with the rights of its principal.
+/// A request that has found its route, with the permissions of its principal.
 struct Call {
     let route: Route
     /// The subject of the request, after resolving an alias.
@@ -10,11 +10,11 @@ struct Call {
     /// Whether the request copies a registry, so that no alias is resolved, no setting inherited and no text respelled.
     let isVerbatim: Bool
     private let request: RegistryRequest
-    private let rights: Registry.Rights
+    private let permissions: Registry.Permissions
 
     /// Throws if there is no such route, or the principal may not take it.
     init(
-        _ request: RegistryRequest, _ settings: Settings, rights: @escaping Registry.Rights
+        _ request: RegistryRequest, _ settings: Settings, permissions: @escaping Registry.Permissions
     ) throws(RegistryResponse) {
         route = try request.route.get()
         isVerbatim = request.query.contains {
@@ -24,19 +24,19 @@ struct Call {
             route.isAboutSettings || isVerbatim
             ? route.subject : settings.resolvingAlias(route.subject)
         self.request = request
-        self.rights = rights
+        self.permissions = permissions
         guard let operation = route.operation else { return }
         try require(operation, on: route.subject)
         if subject != route.subject { try require(operation, on: subject) }
     }
 
-    /// Refuses a principal that lacks a right.
+    /// Refuses a principal that lacks a permission.
     func require(_ operation: AclOperation, on subject: Subject) throws(RegistryResponse) {
-        let right = subject.right(to: operation)
-        guard rights(right) else { throw .forbidden(right) }
+        let permission = subject.permission(to: operation)
+        guard permissions(permission) else { throw .forbidden(permission) }
     }
 
-    func mayRead(_ subject: Subject) -> Bool { rights(subject.right(to: .describe)) }
+    func mayRead(_ subject: Subject) -> Bool { permissions(subject.permission(to: .describe)) }
 
     /// The first value of a parameter.
     subscript(name: String) -> String? { request.query.first { $0.name == name }?.value }

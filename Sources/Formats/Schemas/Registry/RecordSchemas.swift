@@ -2,7 +2,7 @@ import Encoding
 package import SchemaClient
 package import SchemaFormats
 
-/// A broker's own registry, as indexes and tables look schemas up in it, with all rights.
+/// A broker's own registry, as indexes and tables look schemas up in it, with all permissions.
 ///
 /// It borrows the registry for each question. A copy would keep the registry's old tables alive after each change.
 package struct RecordSchemas: SchemaDirectory, Sendable {

@@ -13,8 +13,8 @@ package import SchemaFormats
 /// Reads are `mutating` only because they fill caches. One may take as long as parsing and comparing
 /// schemas does.
 package struct Registry: Sendable {
-    /// Says whether the principal has a right.
-    package typealias Rights = (RegistryRight) -> Bool
+    /// Says whether the principal has a permission.
+    package typealias Permissions = (RegistryPermission) -> Bool
 
     /// The outcome of a request that may change the registry.
     package struct Decision: Sendable {
@@ -61,21 +61,21 @@ package struct Registry: Sendable {
     }
 
     /// Answers a request that changes nothing; lists have only what the principal may see.
-    package mutating func answer(_ request: RegistryRequest, allowing rights: Rights)
+    package mutating func answer(_ request: RegistryRequest, allowing permissions: Permissions)
         -> RegistryResponse
     {
         precondition(!request.mayChange)
-        return decide(request, allowing: rights).answer
+        return decide(request, allowing: permissions).answer
     }
 
     /// Decides any request without applying its records.
     ///
     /// All records of the topic must have been applied, also those of the decision before.
-    package mutating func decide(_ request: RegistryRequest, allowing rights: Rights) -> Decision {
-        withoutActuallyEscaping(rights) { rights in
+    package mutating func decide(_ request: RegistryRequest, allowing permissions: Permissions) -> Decision {
+        withoutActuallyEscaping(permissions) { permissions in
             do throws(RegistryResponse) {
                 var change = Change(to: state)
-                let answer = try perform(Call(request, state.settings, rights: rights), &change)
+                let answer = try perform(Call(request, state.settings, permissions: permissions), &change)
                 return Decision(answer: answer, batches: change.batches)
             } catch {
                 return Decision(answer: error, batches: [])

@@ -36,7 +36,7 @@ package struct RegistryRequest: Sendable {
     ///
     /// Permanent deletions, imports and aliases can.
     package var mayRewriteHistory: Bool {
-        guard mayChange, let call = try? Call(self, Settings(), rights: { _ in true }) else {
+        guard mayChange, let call = try? Call(self, Settings(), permissions: { _ in true }) else {
             return false
         }
         func text(_ name: String) -> String {
@@ -51,10 +51,10 @@ package struct RegistryRequest: Sendable {
         }
     }
 
-    /// The rights that it needs, as far as the path tells; the registry asks for further ones itself.
-    package var rights: [RegistryRight] {
+    /// The permissions that it needs, as far as the path tells; the registry asks for further ones itself.
+    package var permissions: [RegistryPermission] {
         guard let route = try? route.get(), let operation = route.operation else { return [] }
-        return [route.subject.right(to: operation)]
+        return [route.subject.permission(to: operation)]
     }
 }
 

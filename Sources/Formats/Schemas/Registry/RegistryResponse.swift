@@ -34,10 +34,10 @@ package struct RegistryResponse: Error, Equatable, Sendable {
     /// 406: the client accepts no ``MediaType``.
     package static let notAcceptable = Self(error: 406, "HTTP 406 Not Acceptable")
 
-    /// 40301: the principal lacks a right.
-    package static func forbidden(_ right: RegistryRight) -> Self {
-        let resource = right.topic.map { "topic \($0)" } ?? "the cluster"
-        return Self(error: 40301, "User is denied operation \(right.operation) on \(resource)")
+    /// 40301: the principal lacks a permission.
+    package static func forbidden(_ permission: RegistryPermission) -> Self {
+        let resource = permission.topic.map { "topic \($0)" } ?? "the cluster"
+        return Self(error: 40301, "User is denied operation \(permission.operation) on \(resource)")
     }
 
     /// 50001: `_schemas` cannot be read or written.

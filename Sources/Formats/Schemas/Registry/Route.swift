@@ -28,7 +28,7 @@ struct Route: Sendable {
     }
 
     let action: Action
-    /// The ACL operation that is required on the subject; nil if any check of rights is left to the handler.
+    /// The ACL operation that is required on the subject; nil if any check of permissions is left to the handler.
     let operation: AclOperation?
     /// The context that `/contexts/C/` puts before the path.
     let context: Subject?
@@ -100,7 +100,7 @@ struct Route: Sendable {
             ? try Self.context(named: path[1]) : Subject(name, in: context ?? .defaultContext)
     }
 
-    /// Whether it needs more than the right to read.
+    /// Whether it needs more than the permission to read.
     var mayChange: Bool { operation != nil && operation != .describe }
 
     /// Whether the route reads or changes settings, in which case an alias is not resolved.

@@ -27,7 +27,7 @@ struct Scope {
         let config = try (state.settings.configs[subject] ?? .empty).updated(by: call.body())
         guard subject.isValid else { throw .invalidSubject(subject) }
         try state.settings.checkWritable(subject)
-        // An alias redirects other principals' changes, made with their rights, to its target.
+        // An alias redirects other principals' changes, made with their permissions, to its target.
         if let alias = config["alias"]?.string, !alias.isEmpty,
             alias != state.settings.configs[subject]?["alias"]?.string
         {

@@ -45,13 +45,13 @@ struct Subject: Hashable, Comparable, Sendable, CustomStringConvertible {
             && !description.unicodeScalars.contains { $0.value < 0x20 || 0x7f...0x9f ~= $0.value }
     }
 
-    /// The right to an operation on the topic that the subject belongs to; a context belongs to the cluster.
-    func right(to operation: AclOperation) -> RegistryRight {
-        guard !isContext else { return RegistryRight(operation: operation, topic: nil) }
+    /// The permission to an operation on the topic that the subject belongs to; a context belongs to the cluster.
+    func permission(to operation: AclOperation) -> RegistryPermission {
+        guard !isContext else { return RegistryPermission(operation: operation, topic: nil) }
         let bytes = Array(description.utf8)
         let suffix = ["-key", "-value"].first { bytes.suffix($0.utf8.count).elementsEqual($0.utf8) }
         let topic = bytes.dropLast(suffix?.utf8.count ?? 0)
-        return RegistryRight(operation: operation, topic: String(decoding: topic, as: UTF8.self))
+        return RegistryPermission(operation: operation, topic: String(decoding: topic, as: UTF8.self))
     }
 
     static func < (one: Self, other: Self) -> Bool {

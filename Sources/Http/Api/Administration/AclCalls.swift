@@ -13,7 +13,7 @@ enum AclCalls {
             Endpoint("GET", "/acls", query: ["resource_type", "name", "principal"]) {
                 .json(try list($0))
             },
-            Endpoint("GET", "/acls/rights", query: ["principal"]) { .json(try rights($0)) },
+            Endpoint("GET", "/acls/rights", query: ["principal"]) { .json(try permissions($0)) },
             Endpoint("POST", "/acls") { .json(try add($0), status: 201) },
             Endpoint("POST", "/acls/delete") { .json(try delete($0)) },
         ]
@@ -31,7 +31,7 @@ enum AclCalls {
         return .array(acls.sorted(by: Acl.isListedBefore).map(\.json))
     }
 
-    private static func rights(_ call: ApiCall) throws -> JSON {
+    private static func permissions(_ call: ApiCall) throws -> JSON {
         guard
             let principal = try call.name("principal").flatMap({
                 Principal(Acl.principal(named: $0))
@@ -43,7 +43,7 @@ enum AclCalls {
         // Only a login tells the groups of a user.
         let user: Principal =
             principal == call.request.principal ? call.request.principal : principal
-        return try UserRights(of: user, by: call.broker.image.acls, settings).json(among: acls) {
+        return try UserPermissions(of: user, by: call.broker.image.acls, settings).json(among: acls) {
             try call.proceed()
             try call.hold(rows: $0)
         }

@@ -45,16 +45,16 @@ extension ApiCall {
     }
 
     /// Whether the caller may see the sizes of logs; checking first keeps refused requests out of the audit log.
-    var showsSizes: Bool { request.rights.showsOnCluster(.describe) }
+    var showsSizes: Bool { request.permissions.showsOnCluster(.describe) }
 
     /// Whether the caller may describe every topic.
     var showsAllTopics: Bool {
-        broker.image.topics.all.allSatisfy { request.rights.shows(.describe, onTopic: $0.name) }
+        broker.image.topics.all.allSatisfy { request.permissions.shows(.describe, onTopic: $0.name) }
     }
 
     /// Whether the caller may see the settings of a topic.
     func showsSettings(_ topic: String) -> Bool {
-        request.rights.shows(.describeConfigs, onTopic: topic)
+        request.permissions.shows(.describeConfigs, onTopic: topic)
     }
 
     /// Reserves memory for a list of topics, partitions or groups, at an estimated 1 KiB for each row.

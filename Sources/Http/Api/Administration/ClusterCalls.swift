@@ -29,7 +29,7 @@ enum ClusterCalls {
             overview.deadAddress(of: call.broker.nodeID) + overview.suggestions(options: options)
         // Throttles are not polled if a node is unreachable, because the overview has already waited for it once.
         if overview.moving.isEmpty, overview.leader != nil,
-            call.request.rights.showsOnCluster(.describeConfigs),
+            call.request.permissions.showsOnCluster(.describeConfigs),
             !overview.nodes.contains(where: { $0.state == .unreachable }),
             let throttles = ThrottleReport(by: try BrokerPoll(call.client, topics: [])),
             let leftover = throttles.leftover(advice: MoveCalls.throttleAdvice)

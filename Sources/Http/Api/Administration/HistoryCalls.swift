@@ -14,7 +14,7 @@ enum HistoryCalls {
     }
 
     private static func history(_ call: ApiCall) throws -> JSON {
-        guard call.request.rights.allowsOnCluster(.describe) else {
+        guard call.request.permissions.allowsOnCluster(.describe) else {
             throw ClientError.refused(
                 .clusterAuthorizationFailed, subject: "the cluster", message: nil)
         }

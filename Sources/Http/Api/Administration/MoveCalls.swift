@@ -59,7 +59,7 @@ enum MoveCalls {
         guard let rate else {
             return result(try call.client.reassign(targets), "started", warning: nil)
         }
-        // An empty reassignment checks the caller's rights, so that a refused request leaves no throttle.
+        // An empty reassignment checks the caller's permissions, so that a refused request leaves no throttle.
         _ = try call.client.reassign([:])
         var brokers: Set<Int32> = []
         var earlier: EarlierRates = EarlierRates()

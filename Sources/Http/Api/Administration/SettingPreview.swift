@@ -89,7 +89,7 @@ struct SettingPreview {
     private func fileSettings(of id: Int32, by poll: BrokerPoll) -> [String: String] {
         var given = call.broker.configuration.layers.given
         guard id != call.broker.nodeID, poll.brokers.contains(id),
-            call.request.rights.showsOnCluster(.describeConfigs)
+            call.request.permissions.showsOnCluster(.describeConfigs)
         else { return given }
         poll.visit([id]) { id in
             let synonyms = try call.client.configs(of: .broker(id)).flatMap(\.synonyms)

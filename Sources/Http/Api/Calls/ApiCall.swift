@@ -116,7 +116,7 @@ final class ApiCall {
 
     /// Throws unless the caller may read a topic.
     func requireRead(of topic: String) throws {
-        guard !request.rights.allows(.read, onTopic: topic) else { return }
+        guard !request.permissions.allows(.read, onTopic: topic) else { return }
         throw ClientError.refused(
             .topicAuthorizationFailed, subject: "topic \(topic)", message: nil)
     }

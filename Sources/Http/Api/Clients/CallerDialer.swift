@@ -14,7 +14,7 @@ struct Caller: Equatable {
     let principal: Principal
     let address: IPAddress
 
-    /// Whether both have the same rights, which two logins of a user can differ in.
+    /// Whether both have the same permissions, which two logins of a user can differ in.
     static func == (one: Caller, other: Caller) -> Bool {
         one.principal == other.principal && one.principal.groups == other.principal.groups
             && one.address == other.address
@@ -47,7 +47,7 @@ struct CallerDialer: BrokerDialer {
         return client
     }
 
-    private func identity(_ login: ClientLogin?) -> ClientIdentity {
+    private func identity(_ login: SaslCredentials?) -> ClientIdentity {
         ClientIdentity(id: Self.clientID, software: "strom", version: version, login: login)
     }
 

@@ -16,7 +16,7 @@ final class MaskedSchemas {
     private let catalog: SchemaCatalog
 
     init(of topic: String, _ call: ApiCall) {
-        let registry = OwnRegistry(call, rights: .all)
+        let registry = OwnRegistry(call, permissions: .all)
         self.topic = topic
         client = RegistryClient(registry)
         catalog = registry.catalog

@@ -6,7 +6,7 @@ import SchemaRegistry
 import SchemaService
 import Syscalls
 
-/// Lets an HTTP call use this broker's schema registry in process, with the caller's rights.
+/// Lets an HTTP call use this broker's schema registry in process, with the caller's permissions.
 ///
 /// Each request blocks until the registry answers, so the call must run on a worker thread.
 final class OwnRegistry: RegistryTransport {
@@ -14,7 +14,7 @@ final class OwnRegistry: RegistryTransport {
     /// Is told each id that was asked for, and that no schema has.
     var onUnknownID: () -> Void = {}
     private let call: ApiCall
-    private let rights: RouteRights
+    private let permissions: RoutePermissions
     /// The registry's last failure, which is repeated for ``pauseMs`` so that not every record waits for a timeout.
     private var outage: (error: RegistryError, until: Instant)?
     /// The memory that is reserved for the answer to each request, so that a repeated one takes no more.
@@ -24,10 +24,10 @@ final class OwnRegistry: RegistryTransport {
     /// The memory to reserve for a parsed schema, as a multiple of the size of its text.
     private static let growth: Int = 16
 
-    /// Takes other `rights` only for what the caller is not shown.
-    init(_ call: ApiCall, rights: RouteRights? = nil) {
+    /// Takes other `permissions` only for what the caller is not shown.
+    init(_ call: ApiCall, permissions: RoutePermissions? = nil) {
         self.call = call
-        self.rights = rights ?? call.request.rights
+        self.permissions = permissions ?? call.request.permissions
     }
 
     var catalog: SchemaCatalog {
@@ -67,7 +67,7 @@ final class OwnRegistry: RegistryTransport {
     }
 
     private func ask(_ request: RegistryRequest) -> RegistryResponse {
-        call.answerOfRegistry { $0.answer(request, rights, on: call.broker, $1) }
+        call.answerOfRegistry { $0.answer(request, permissions, on: call.broker, $1) }
             ?? .refusal(status: 503, "no answer came in time")
     }
 

@@ -184,7 +184,7 @@ private final class CallerTableSource: TableSource {
         return all
     }
 
-    /// The caller, whose rights an examination of all keys may need.
+    /// The caller, whose permissions an examination of all keys may need.
     private var reader: DivergenceMonitor.Reader { (call.request.principal, call.request.address) }
 
     func note(_ notes: KeyStatistics) { keyed.watch.take(notes, of: topic.id) }

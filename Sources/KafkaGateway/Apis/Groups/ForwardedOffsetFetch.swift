@@ -162,7 +162,7 @@ struct ForwardedOffsetFetch: Waiting {
         ) { result in
             let told = (try? result.get())?.groups.first
             let code = ErrorCode(rawValue: told?.errorCode ?? 0)
-            // A refusal is about this broker's rights, and says nothing of the client's.
+            // A refusal is about this broker's permissions, and says nothing of the client's.
             let isUsable = !Self.withheld.contains(code) && code != .groupAuthorizationFailed
             answer.give(isUsable ? told : nil)
         }

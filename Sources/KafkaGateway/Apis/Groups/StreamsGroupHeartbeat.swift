@@ -58,7 +58,7 @@ package enum StreamsGroupHeartbeat: Api {
         return byteCount == 0 || context.hasRoom(for: 1, each: byteCount)
     }
 
-    /// Creates internal topics with the rights and the quota of the client.
+    /// Creates internal topics with the permissions and the quota of the client.
     ///
     /// - Returns: why some are not created, as far as that is known.
     private static func create(

@@ -5,7 +5,7 @@ package import KafkaProtocol
 import Security
 import Syscalls
 
-/// DescribeDelegationToken (key 41): the tokens that the client owns, can renew or has a right to see (KIP-48).
+/// DescribeDelegationToken (key 41): the tokens that the client owns, can renew or has a permission to see (KIP-48).
 ///
 /// - v3: who has asked for each (KIP-373)
 package enum DescribeDelegationToken: Api {

@@ -48,7 +48,7 @@ enum SaslDialogue {
     func answer(_ token: [UInt8], in context: RequestContext) throws(SaslRefusal) -> Answer {
         switch self {
         case .plain:
-            let login = try PlainLogin(token)
+            let login = try PlainMessage(token)
             let settings = context.loop.configuration.logins[context.connection.listener]
             try login.check(against: settings?.passwords ?? [:])
             return .complete(
@@ -71,7 +71,7 @@ enum SaslDialogue {
             return .next(challenge, .scramProof(server, identity))
         case .scramProof(let server, let identity):
             return .complete(try server.finish(token), identity)
-        case .bearer: return try bearer(try BearerLogin(token), in: context)
+        case .bearer: return try bearer(try BearerMessage(token), in: context)
         case .bearerRefused(let refusal): throw refusal
         case .kerberos(let server): return try kerberos(token, server, in: context)
         }
@@ -102,7 +102,7 @@ enum SaslDialogue {
     }
 
     private func bearer(
-        _ login: BearerLogin, in context: RequestContext
+        _ login: BearerMessage, in context: RequestContext
     ) throws(SaslRefusal) -> Answer {
         let listener = context.connection.listener
         guard let settings = context.loop.configuration.logins[listener]?.bearer else {
@@ -132,7 +132,7 @@ enum SaslDialogue {
         _ name: String, _ mechanism: SaslMechanism, salt: [UInt8], in context: RequestContext
     ) -> Known? {
         var identity = SaslIdentity(mechanism: mechanism, principal: Principal(name: name))
-        let own = context.loop.configuration.nodeLogin(
+        let own = context.loop.configuration.nodeCredentials(
             of: name, mechanism, on: context.connection.listener)
         // The nodes' own password may have changed while this node was down. Until its metadata is current, the
         // configured password is used for that user instead of the stored credential.

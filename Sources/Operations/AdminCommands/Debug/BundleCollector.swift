@@ -113,7 +113,7 @@ struct BundleCollector {
         let diagnostics: DescribeDiagnosticsResponse?
         do throws(ClientError) {
             node = try asker.reach(address, withinMs: .max)
-            // Only the first request shows that a listener requires a login.
+            // Only the first request shows that a listener requires authentication.
             diagnostics = try node.diagnostics()
         } catch {
             let hint: String =

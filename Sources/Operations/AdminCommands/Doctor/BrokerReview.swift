@@ -14,7 +14,7 @@ struct BrokerReview {
     /// The options with which a command reaches this cluster.
     let options: String
 
-    /// The names of the listeners that other machines can use without TLS or without a login.
+    /// The names of the listeners that other machines can use without TLS or without authentication.
     func openListeners(of broker: Int32) -> [String] {
         let protocols: [String] = listItems(
             value("listener.security.protocol.map", of: broker) ?? "")

@@ -48,7 +48,7 @@ struct TierTraffic {
             throw Failure(error.message)
         }
         // Basic sends the password as it is, which SCRAM with the same properties never does.
-        let login = address.isPrivate ? try properties.basicLogin() : nil
+        let login = address.isPrivate ? try properties.basicCredentials() : nil
         do throws(WebError) {
             return try WebClient.get(
                 address, largest: 256 << 20, tls: tls, authorization: login?.header)

@@ -165,7 +165,7 @@ package struct MigrationInspector {
             \.partition.topic)
         let missing = seen.union(stored).filter { migration.topics[$0] == nil }
         guard !missing.isEmpty else { return }
-        // Only a lack of rights makes a topic hidden. The other missing topics were created or deleted meanwhile.
+        // Only a lack of permissions makes a topic hidden. The other missing topics were created or deleted meanwhile.
         for topic in try client.metadata(of: Array(missing)).topics {
             let name = topic.name ?? ""
             let code = ErrorCode(rawValue: topic.errorCode)

@@ -24,7 +24,7 @@ package struct TopicDescription {
     package private(set) var rescaling: String?
     private let ranges: [PartitionName: Range<Int64>]
 
-    /// Describes a topic; this waits for each leader, and needs the right to read the topic's settings.
+    /// Describes a topic; this waits for each leader, and needs the permission to read the topic's settings.
     package init(
         of name: String, by client: KafkaClient,
         showing isShown: (Partition, _ minimum: Int?) -> Bool

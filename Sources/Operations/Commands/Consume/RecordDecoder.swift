@@ -47,7 +47,7 @@ final class RecordDecoder {
         do throws(RegistryError) {
             _ = try registry?.schema(.id(1), near: nil)
         } catch {
-            // The user may have rights on other schemas.
+            // The user may have permissions on other schemas.
             if case .refused(_, 403, _, _) = error { return }
             guard error.isMissing else { throw Failure(error) }
         }

@@ -98,7 +98,7 @@ struct RegistrySearch {
             // HTTP sends the password itself, and without TLS anybody could have named this address.
             let connection = {
                 try properties.registry(
-                    at: [address], inheritsLogin: isLocal || hasTLS && address.usesTLS,
+                    at: [address], inheritsCredentials: isLocal || hasTLS && address.usesTLS,
                     timeoutMs: timeoutMs)
             }
             let anonymous = try properties.anonymousRegistry(

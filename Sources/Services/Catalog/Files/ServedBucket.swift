@@ -20,8 +20,8 @@ struct ServedBucket: Sendable {
             let names = request.path.utf8.drop { $0 == UInt8(ascii: "/") }
             let bucket = String(decoding: names.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
             let key = String(decoding: names.dropFirst(bucket.utf8.count + 1), as: UTF8.self)
-            let (table, rights) = try keys.table(for: request, at: now)
-            let (store, folder) = try folder(of: table, in: bucket, rights)
+            let (table, permissions) = try keys.table(for: request, at: now)
+            let (store, folder) = try folder(of: table, in: bucket, permissions)
             if !key.isEmpty {
                 let object = try ServedObject(key.percentDecoded, in: folder, of: store)
                 return try object.answer(range: request.header("range"), isHead: request.isHead)
@@ -35,7 +35,7 @@ struct ServedBucket: Sendable {
     }
 
     /// The store, and what the keys of the table's objects begin with.
-    private func folder(of id: Uuid, in bucket: String, _ rights: RouteRights) throws(BucketError)
+    private func folder(of id: Uuid, in bucket: String, _ permissions: RoutePermissions) throws(BucketError)
         -> (FolderStore, String)
     {
         guard let store = try? lake.store(on: broker), store.isServed,
@@ -46,7 +46,7 @@ struct ServedBucket: Sendable {
             let folder = try? store.prefix(of: table)
         else { throw BucketError(403, "the table of these keys was dropped") }
         guard
-            table.resourceNames(in: broker.image).allSatisfy({ rights.allows(.read, onTopic: $0) })
+            table.resourceNames(in: broker.image).allSatisfy({ permissions.allows(.read, onTopic: $0) })
         else {
             throw BucketError(
                 403,

@@ -13,7 +13,7 @@ import Syscalls
 struct VendedCredentials: Sendable {
     private struct Reader {
         let secret: [UInt8]
-        let rights: RouteRights
+        let permissions: RoutePermissions
         /// When its newest keys expire.
         let end: Int64
 
@@ -30,10 +30,10 @@ struct VendedCredentials: Sendable {
     /// Keys stay the same for so long, so that clients can keep their connections.
     private static let stepMs: Int64 = 600_000
 
-    /// Makes keys for a client that may read the table; `opens` tells whether other rights allow that too.
+    /// Makes keys for a client that may read the table; `opens` tells whether other permissions allow that too.
     func pair(
         for table: Uuid, _ request: RouteRequest, at now: Timestamp, until limit: Timestamp? = nil,
-        opens: (RouteRights) -> Bool
+        opens: (RoutePermissions) -> Bool
     ) -> (accessKey: String, secretKey: String, endMs: Int64) {
         let end: Int64 = (now.rawValue / Self.stepMs + 1) * Self.stepMs + Self.lifetimeMs
         let hash = HashFunction.sha256.code(
@@ -43,9 +43,9 @@ struct VendedCredentials: Sendable {
         let name = Base64.address(Array(hash.prefix(18)))
         let reader = readers.withLock { readers in
             // A new login must not revive the keys of a password that has ended.
-            let secret = readers[name].flatMap { opens($0.rights) ? $0.secret : nil }
+            let secret = readers[name].flatMap { opens($0.permissions) ? $0.secret : nil }
             let reader = Reader(
-                secret: secret ?? RandomBytes.bytes(32), rights: request.rights, end: end)
+                secret: secret ?? RandomBytes.bytes(32), permissions: request.permissions, end: end)
             if readers[name] == nil, let oldest = readers.min(by: { $0.value.end < $1.value.end }),
                 oldest.value.end <= now.rawValue || readers.count >= Self.maxReaders
             {
@@ -59,9 +59,9 @@ struct VendedCredentials: Sendable {
         return (accessKey, reader.secretKey(of: accessKey), endMs)
     }
 
-    /// The table whose keys have signed the request, and the rights of the reader who has got them.
+    /// The table whose keys have signed the request, and the permissions of the reader who has got them.
     func table(for request: RouteRequest, at now: Timestamp) throws(BucketError) -> (
-        id: Uuid, rights: RouteRights
+        id: Uuid, permissions: RoutePermissions
     ) {
         guard let signed = SignedRequest(headers: request.headers) else {
             throw BucketError(403, "sign the request with the keys of a table from /iceberg")
@@ -84,6 +84,6 @@ struct VendedCredentials: Sendable {
             throw BucketError(
                 400, code: "ExpiredToken", "the keys have ended; load the table again")
         }
-        return (table, reader.rights)
+        return (table, reader.permissions)
     }
 }

@@ -102,7 +102,7 @@ final class CatalogClient: Sendable {
         return try ask(body) { $0.path(of: levels) + "/tables/" + table.percentEncoded }
     }
 
-    /// Sends a request, and once more after a new login if it is refused; a new token may also have new rights.
+    /// Sends a request, and once more after a new login if it is refused; a new token may also have new permissions.
     private func ask(_ body: JSON?, at path: (CatalogSession) -> String) throws(LakeError)
         -> HttpReply
     {

@@ -82,7 +82,7 @@ struct CatalogSession: Sendable {
     }
 
     /// Asks for a token as Iceberg's clients do, with the secret in the form.
-    private func trade(_ login: BasicLogin) throws(WebError) -> JSON {
+    private func trade(_ login: BasicCredentials) throws(WebError) -> JSON {
         let fields: [(String, String?)] = [
             ("grant_type", "client_credentials"), ("client_id", login.user),
             ("client_secret", login.password), ("scope", settings.scope),

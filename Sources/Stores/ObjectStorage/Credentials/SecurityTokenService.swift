@@ -16,7 +16,7 @@ struct SecurityTokenService: Sendable {
     var externalID: String?
     /// For how many seconds the keys are to be valid.
     var duration: String?
-    /// A policy in JSON that narrows the rights of the role.
+    /// A policy in JSON that narrows the permissions of the role.
     var policy: String?
 
     /// Errors with the status 400 that are not the request's fault.

@@ -67,7 +67,7 @@ struct ClusterAccess: Sendable {
     }
 
     /// The login with the content of its keytab, since brokers read no file for a request.
-    private func withKeys(_ login: KerberosLogin) throws(ClientError) -> ClientLogin {
+    private func withKeys(_ login: KerberosCredentials) throws(ClientError) -> SaslCredentials {
         // In Base64 it must fit into a string of the protocol.
         guard case .keytab(let path) = login.keys, let keytab = try? FileSystem.contents(of: path),
             keytab.count <= 24_000
@@ -78,8 +78,8 @@ struct ClusterAccess: Sendable {
                     "the brokers that copy need a readable keytab of at most 24 kB; they cannot use a ticket cache"
             )
         }
-        return ClientLogin(
-            KerberosLogin(principal: login.principal, keys: .sent(keytab), service: login.service))
+        return SaslCredentials(
+            KerberosCredentials(principal: login.principal, keys: .sent(keytab), service: login.service))
     }
 }
 

@@ -1,11 +1,11 @@
 import KafkaClient
 import KafkaProtocol
 
-/// One of the two clusters of `strom mirror`, to name it where its user lacks a right.
+/// One of the two clusters of `strom mirror`, to name it where its user lacks a permission.
 enum MirrorSide: String {
     case old, new
 
-    /// Makes requests that need a right, such as `DESCRIBE on topic orders`; a refusal names it.
+    /// Makes requests that need a permission, such as `DESCRIBE on topic orders`; a refusal names it.
     func needing<Value>(
         _ right: @autoclosure () -> String, _ body: () throws(ClientError) -> Value
     ) throws(ClientError) -> Value {

@@ -94,7 +94,7 @@ struct MirroredProtections {
     /// Returns the ACLs that the new cluster lacks, and the ALLOW entries that only the new cluster has.
     ///
     /// Principals with CLUSTER_ACTION are left out of the extra entries. They are the brokers and the user of this
-    /// command, which need rights of their own in the new cluster.
+    /// command, which need permissions of their own in the new cluster.
     private func compareAcls() throws(ClientError) -> (missing: [Acl], extra: [Acl]) {
         guard let originals = try acls(of: source, .old) else { return ([], []) }
         guard let present = try acls(of: target, .new).map(Set.init) else {
@@ -116,7 +116,7 @@ struct MirroredProtections {
 
     /// Nil if the cluster has no authorizer.
     private func acls(of client: KafkaClient, _ side: MirrorSide) throws(ClientError) -> [Acl]? {
-        // The right to change them includes the right to read them.
+        // The permission to change them includes the permission to read them.
         let right = side == .old ? "DESCRIBE" : "ALTER"
         do {
             return try side.needing("\(right) on the cluster") { () throws(ClientError) in

@@ -50,13 +50,13 @@ struct BrokerConfigurationNodesTests {
     @Test func `the login of the settings counts only where nodes connect`() throws {
         let configuration = try read(Self.withController, ["inter.broker.listener.name": "B"])
         let accepting = ["A", "B", "C"].filter {
-            configuration.nodeLogin(of: "node", .scramSHA512, on: $0) != nil
+            configuration.nodeCredentials(of: "node", .scramSHA512, on: $0) != nil
         }
         #expect(accepting == ["B", "C"])
-        #expect(configuration.nodeLogin(of: "node", .scramSHA256, on: "B") == nil)
-        #expect(configuration.settingWithLogin(of: "other", .scramSHA512) == nil)
+        #expect(configuration.nodeCredentials(of: "node", .scramSHA256, on: "B") == nil)
+        #expect(configuration.settingWithCredentials(of: "other", .scramSHA512) == nil)
         #expect(
-            configuration.settingWithLogin(of: "node", .scramSHA512)
+            configuration.settingWithCredentials(of: "node", .scramSHA512)
                 == "listener.name.b.scram-sha-512.sasl.jaas.config")
     }
 

@@ -14,7 +14,7 @@ struct SaslConfigurationTests {
     @Test func `a listener has the users of its login module`() throws {
         let broker = try BrokerConfiguration(BrokerLayers(given: Self.plain))
         var expected = SaslConfiguration([.plain], passwords: ["admin": "a", "bob": "b"])
-        expected.own = ClientLogin(.plain, user: "admin", password: "a")
+        expected.own = SaslCredentials(.plain, user: "admin", password: "a")
         #expect(broker.logins == ["SASL_PLAINTEXT": expected])
     }
 

@@ -25,7 +25,7 @@ import Testing
             given["ssl.keystore.location"] = "own"
             given["ssl.truststore.location"] = "trusted"
         }
-        guard security.requiresLogin else { return given }
+        guard security.requiresAuthentication else { return given }
         given["sasl.enabled.mechanisms"] = "OAUTHBEARER,SCRAM-SHA-512"
         for (key, value) in [
             ("jwks.endpoint.url", "file:///keys"), ("expected.issuer", "issuer"),

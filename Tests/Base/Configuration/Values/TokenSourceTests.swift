@@ -42,7 +42,7 @@ struct TokenSourceTests {
         #expect(throws: SettingError.self) { try BrokerConfiguration(BrokerLayers(given: given)) }
         given[Self.url] = "file:///token"
         let login = try BrokerConfiguration(BrokerLayers(given: given)).logins["SASL_PLAINTEXT"]
-        #expect(login?.own == ClientLogin(token: ""))
+        #expect(login?.own == SaslCredentials(token: ""))
         #expect(login?.tokens?.origin == .file("/token"))
     }
 

@@ -73,7 +73,7 @@ struct PartSchemasTests {
         let cache = SchemaCache()
         _ = try SchemaCatalog(RegistryClient(server), cache: cache).schema(.id(4), near: "t-key")
         #expect(cache.memory > 0)
-        server.topic.rights = { $0.topic == "t" }
+        server.topic.permissions = { $0.topic == "t" }
         #expect(throws: RegistryError.self) {
             try SchemaCatalog(RegistryClient(server), cache: cache).schema(.id(4), near: "t-key")
         }

@@ -12,7 +12,7 @@ import Testing
             ),
             ("PUT /config/t-key", #"{"alias":"a"}"#, "alias"),
         ])
-        topic.rights = { $0.topic == "t" }
+        topic.permissions = { $0.topic == "t" }
         topic.expect([
             ("GET /subjects", "", #"["t-value"]"#),
             ("GET /schemas/ids/1", "", "40301"),

@@ -6,7 +6,7 @@ import Testing
 struct RegistryTopic {
     var registry = Registry(clusterID: "cluster")
     var records: [RegistryRecord] = []
-    var rights: Registry.Rights = { _ in true }
+    var permissions: Registry.Permissions = { _ in true }
 
     /// The body that registers a record with one field; `extra` has further members of the body.
     static func schema(_ type: String, _ extra: String = "") -> String {
@@ -33,7 +33,7 @@ struct RegistryTopic {
         let request = RegistryRequest(
             method: String(words[0]), segments: words[1].split(separator: "/").map(String.init),
             query: query.map { (String($0[0]), String($0[1])) }, body: Array(body.utf8))
-        return registry.decide(request, allowing: rights)
+        return registry.decide(request, allowing: permissions)
     }
 
     /// Makes each request in turn; its answer must have the text, or be the error with that code.

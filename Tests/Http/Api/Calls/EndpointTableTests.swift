@@ -63,6 +63,6 @@ import Testing
     }
 
     @Test func `a request that nobody has admitted has no rights`() {
-        #expect(!RouteRequest().rights.allows(.read, onTopic: "t"))
+        #expect(!RouteRequest().permissions.allows(.read, onTopic: "t"))
     }
 }

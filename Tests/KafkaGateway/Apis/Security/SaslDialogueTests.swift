@@ -53,7 +53,7 @@ import Testing
 
     private func message(_ user: String, lifetime: Int64) -> [UInt8] {
         let claims = JSON.object([("sub", .string(user)), ("exp", .int(Self.now + lifetime))])
-        return BearerLogin(token: BearerToken.unsecured(claims), extensions: ["a": "b"]).message
+        return BearerMessage(token: BearerToken.unsecured(claims), extensions: ["a": "b"]).message
     }
 
     @Test func `a valid token is enough, and the login ends with it (KIP-368)`() throws {

@@ -78,7 +78,7 @@ extension SimulatedProcess {
         _ done: @escaping @Sendable (Int, String) -> Void
     ) {
         var request = RouteRequest()
-        request.rights = .all
+        request.permissions = .all
         request.method = method
         request.segments = segments
         request.body = Array(body.utf8)

@@ -5,7 +5,7 @@ import KafkaProtocol
 
 /// A transaction on one topic that spans several calls.
 ///
-/// The API keeps nothing between them: the caller carries the producer's state as ``text``. The text gives no rights,
+/// The API keeps nothing between them: the caller carries the producer's state as ``text``. The text gives no permissions,
 /// because each request with it is checked against the caller's ACLs.
 typealias ImportTransaction = ProducerTransaction
 

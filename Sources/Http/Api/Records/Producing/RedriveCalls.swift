@@ -36,7 +36,7 @@ enum RedriveCalls {
         redrive.group = call.query.text("group")
         redrive.repeats = try call.query.flag("again")
         redrive.objection = { topic in
-            guard call.request.rights.shows(.write, onTopic: topic) else {
+            guard call.request.permissions.shows(.write, onTopic: topic) else {
                 return "you may not write the topic"
             }
             let masks = call.masks(of: topic)

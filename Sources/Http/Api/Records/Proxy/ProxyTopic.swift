@@ -48,7 +48,7 @@ struct ProxyTopic {
         }
     }
 
-    /// Registers the schema unless the subject already has it; looking it up needs fewer rights than registering.
+    /// Registers the schema unless the subject already has it; looking it up needs fewer permissions than registering.
     func register(_ schema: CompiledSchema, under subject: String) throws -> SchemaChoice {
         if let version = version(of: schema, under: subject) {
             return SchemaChoice(subject: subject, version: .number(version))

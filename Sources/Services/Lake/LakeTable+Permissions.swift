@@ -3,7 +3,7 @@ package import ClusterMetadata
 import Security
 
 extension LakeTable {
-    /// The names of the topic resources on all of which a user needs a right, to have that right on the table.
+    /// The names of the topic resources on all of which a user needs a permission, to have that right on the table.
     ///
     /// Once another topic has taken the name, the name's ACLs speak of that topic. The table then also needs
     /// `@TOPIC-ID`, which no prefix of a topic's name matches. The name still counts, so that its denials hold.

@@ -1,13 +1,13 @@
 package import Security
 
 /// How this node logs in to others.
-package struct PeerLogins: Sendable {
+package struct PeerCredentials: Sendable {
     /// At the listener between brokers; nil if it requires no login.
-    package var brokers: ClientLogin?
+    package var brokers: SaslCredentials?
     /// At the listener of the metadata quorum.
-    package var controllers: ClientLogin?
+    package var controllers: SaslCredentials?
     /// What takes the place of both while the node runs.
-    package let changed = ChangedLogins()
+    package let changed = ChangedCredentials()
     /// Returns the token with which to log in by OAUTHBEARER now, without waiting; nil if there is none.
     package var brokerToken: @Sendable () -> String? = { nil }
     /// The same for the listener of the metadata quorum.
@@ -16,7 +16,7 @@ package struct PeerLogins: Sendable {
     package var failed: @Sendable (String, String) -> Void
 
     package init(
-        brokers: ClientLogin? = nil, controllers: ClientLogin? = nil,
+        brokers: SaslCredentials? = nil, controllers: SaslCredentials? = nil,
         failed: @escaping @Sendable (String, String) -> Void = { _, _ in }
     ) {
         self.brokers = brokers
@@ -25,7 +25,7 @@ package struct PeerLogins: Sendable {
     }
 
     /// The login for a connection that is made now; nil if it needs none.
-    package func login(for purpose: ConnectionKey.Purpose) -> ClientLogin? {
+    package func login(for purpose: ConnectionKey.Purpose) -> SaslCredentials? {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
@@ -38,8 +38,8 @@ package struct PeerLogins: Sendable {
         }
     }
 
-    private func withToken(_ login: ClientLogin?, _ token: () -> String?) -> ClientLogin? {
+    private func withToken(_ login: SaslCredentials?, _ token: () -> String?) -> SaslCredentials? {
         guard let login, login.mechanism == .oauthBearer else { return login }
-        return ClientLogin(token: token() ?? "", extensions: login.extensions)
+        return SaslCredentials(token: token() ?? "", extensions: login.extensions)
     }
 }

@@ -6,7 +6,7 @@ import Security
 import Syscalls
 import Testing
 
-@Suite struct LoginQueueTests {
+@Suite struct AuthenticationQueueTests {
     @Test func `wrong logins keep their places while they wait, and leave some to other addresses`()
     {
         let capacity = HttpCapacity.small(.threads, failedLoginDelayMs: 3_600_000)

@@ -7,7 +7,7 @@ import Syscalls
 import Telemetry
 
 /// Applies the ACLs to requests over HTTP, with the audit log of Kafka's requests.
-final class HttpRights: Sendable {
+final class HttpAuthorizer: Sendable {
     /// An authorizer that passes between threads.
     ///
     /// The unchecked `Sendable` is safe, because the thread that takes it from `idle` has the only reference.
@@ -32,11 +32,11 @@ final class HttpRights: Sendable {
     }
 
     /// Returns a client's permissions, which last while its login is valid; `request` names the request in the audit log.
-    func rights(
+    func permissions(
         of principal: Principal, at address: IPAddress, request: String,
         while isLoggedIn: @escaping @Sendable () -> Bool
-    ) -> RouteRights {
-        RouteRights { [self] right, name, isAudited in
+    ) -> RoutePermissions {
+        RoutePermissions { [self] permission, name, isAudited in
             guard isLoggedIn() else { return false }
             guard let configuration else { return true }
             let lent =
@@ -44,12 +44,12 @@ final class HttpRights: Sendable {
             defer { idle.withLock { $0.append(lent) } }
             let audit = lent.authorizer.audit
             var client = Requester(principal, at: address)
-            let isAllowed = lent.authorizer.allows(right, name, to: &client, by: acls())
+            let isAllowed = lent.authorizer.allows(permission, name, to: &client, by: acls())
             if isAudited, !isAllowed {
-                audit.refused(right, name, client, request: request, now: .now())
-            } else if isAudited, right.isAdministrative || right.operation == .write {
+                audit.refused(permission, name, client, request: request, now: .now())
+            } else if isAudited, permission.isAdministrative || permission.operation == .write {
                 // Over HTTP, WRITE creates something, such as a version of a schema.
-                audit.allowed(right, name, client, request: request, now: .now())
+                audit.allowed(permission, name, client, request: request, now: .now())
             }
             return isAllowed
         }

@@ -8,7 +8,7 @@ import Syscalls
 ///
 /// The signing key is derived from the user's stored credentials, which every broker has. So any broker can verify the token,
 /// none has to store it, and it becomes invalid when the password changes.
-struct LoginToken {
+struct SessionToken {
     /// For how long a new one is valid.
     static let seconds: Int64 = 3_600
 
@@ -56,10 +56,10 @@ struct LoginToken {
     /// Verifies the token's expiry and signature against a listener's users; `given` is the token as it was sent.
     func login(
         _ given: Substring, by sasl: SaslConfiguration, at now: Timestamp,
-        _ credentials: LoginCache.Credentials
-    ) throws(SaslRefusal) -> LoginCache.Login {
+        _ credentials: AuthenticationCache.Credentials
+    ) throws(SaslRefusal) -> AuthenticationCache.Login {
         guard now < end else { throw SaslRefusal("the token has expired") }
-        var login = LoginCache.Login(
+        var login = AuthenticationCache.Login(
             principal: Principal(name: user), remainingMs: end.rawValue - now.rawValue,
             token: Logouts.Token(signed: signed, endMs: end.rawValue))
         func fits(_ key: [UInt8]) -> Bool { isSame(given.utf8, Array(text(signedWith: key).utf8)) }

@@ -1,5 +1,5 @@
 /// The message of a PLAIN login: the authorization id, the user and the password, separated by zeros (RFC 4616).
-package struct PlainLogin: Sendable {
+package struct PlainMessage: Sendable {
     package let user: String
     private let password: [UInt8]
 

@@ -1,9 +1,9 @@
 import Security
 import Testing
 
-struct PlainLoginTests {
-    private func login(_ token: String) throws -> PlainLogin {
-        try PlainLogin(Array(token.utf8))
+struct PlainMessageTests {
+    private func login(_ token: String) throws -> PlainMessage {
+        try PlainMessage(Array(token.utf8))
     }
 
     @Test(arguments: ["\0alice\0secret", "alice\0alice\0secret"])

@@ -3,9 +3,9 @@ import Security
 import Syscalls
 import Telemetry
 
-/// The login of the admin listener (`strom.admin.users`).
-final class AdminLogin: Sendable {
-    private let users: [BasicLogin]
+/// Authenticates the users of the admin listener (`strom.admin.users`).
+final class AdminAuthenticator: Sendable {
+    private let users: [BasicCredentials]
     private let log: Log
     private let nextWarning = Lock(Instant(nanoseconds: 0))
 
@@ -19,7 +19,7 @@ final class AdminLogin: Sendable {
     /// The principal's type is not `User`: these users are not Kafka's, although they may have the same names.
     func principal(_ authorization: String) -> Principal? {
         guard !users.isEmpty else { return .anonymous }
-        if let login = BasicLogin(header: authorization), login.isAmong(users) {
+        if let login = BasicCredentials(header: authorization), login.isAmong(users) {
             return Principal(type: "AdminListener", name: login.user)
         }
         // Many clients send their credentials only after a 401, so an empty header is not worth a warning.

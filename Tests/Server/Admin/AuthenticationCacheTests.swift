@@ -4,8 +4,8 @@ import Testing
 
 @testable import Server
 
-struct LoginCacheTests {
-    private let cache = LoginCache()
+struct AuthenticationCacheTests {
+    private let cache = AuthenticationCache()
     private let ann = Principal(name: "ann")
 
     private func time(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }

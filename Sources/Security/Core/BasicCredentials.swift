@@ -1,7 +1,7 @@
 import Encoding
 
 /// A user and a password for HTTP's Basic scheme (RFC 7617).
-package struct BasicLogin: Equatable, Sendable {
+package struct BasicCredentials: Equatable, Sendable {
     /// `USER:PASSWORD`.
     private let bytes: [UInt8]
 
@@ -38,7 +38,7 @@ package struct BasicLogin: Equatable, Sendable {
     package var header: String { "Basic \(Base64.text(bytes))" }
 
     /// Whether it is one of these; an unknown user takes as long as a wrong password.
-    package func isAmong(_ known: [BasicLogin]) -> Bool {
+    package func isAmong(_ known: [BasicCredentials]) -> Bool {
         known.count { isSame(bytes, $0.bytes) } > 0
     }
 }

@@ -5,7 +5,7 @@ import Syscalls
 ///
 /// A wrong login keeps its slot until it is refused, so the number of slots bounds how fast passwords can be tried
 /// (KIP-306). An address must have fewer slots than are free, so that it cannot lock others out.
-final class LoginQueue: Sendable {
+final class AuthenticationQueue: Sendable {
     private struct Slots {
         var free: Int
         var taken: [IPAddress: Int] = [:]

@@ -1,5 +1,5 @@
 /// How a client gets its Kerberos tickets.
-package struct KerberosLogin: Equatable, Sendable {
+package struct KerberosCredentials: Equatable, Sendable {
     /// Empty for the first one of the keytab, or that of the ticket cache.
     package let principal: String
     package let keys: Keys

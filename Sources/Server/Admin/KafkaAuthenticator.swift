@@ -11,9 +11,9 @@ import Telemetry
 
 /// Authenticates HTTP requests with the users, identity providers and trust stores of the Kafka listeners.
 ///
-/// Basic credentials are checked against the PLAIN and SCRAM users. A bearer token is either a ``LoginToken`` or an
+/// Basic credentials are checked against the PLAIN and SCRAM users. A bearer token is either a ``SessionToken`` or an
 /// OAUTHBEARER token. A client certificate is mapped to a principal as on its Kafka listener.
-struct KafkaLogins: Sendable {
+struct KafkaAuthenticator: Sendable {
     let broker: LocalBroker
     let log: Log
     private let listeners: [BoundListener]
@@ -31,15 +31,15 @@ struct KafkaLogins: Sendable {
     ///
     /// If any method accepts passwords or tokens, a wrong header is refused even with a valid certificate.
     func check(
-        _ authorization: String, _ certificates: [UInt8], by methods: [LoginRules.Method]
-    ) throws(SaslRefusal) -> LoginCache.Login {
+        _ authorization: String, _ certificates: [UInt8], by methods: [AuthenticationRules.Method]
+    ) throws(SaslRefusal) -> AuthenticationCache.Login {
         let usesHeader = !authorization.isEmpty && methods.contains { $0.sasl != nil }
         var refusal = SaslRefusal("the credentials are missing")
         for way in methods where (way.sasl != nil) == usesHeader {
             do throws(SaslRefusal) {
                 let owner = way.needsCertificate ? try owner(of: certificates, way.listener) : nil
                 if let sasl = way.sasl { return try check(authorization, sasl, of: way.listener) }
-                if let owner { return LoginCache.Login(principal: owner) }
+                if let owner { return AuthenticationCache.Login(principal: owner) }
             } catch {
                 refusal = error
             }
@@ -48,7 +48,7 @@ struct KafkaLogins: Sendable {
     }
 
     /// Whether a logout has ended a login.
-    func hasEnded(_ login: LoginCache.Login) -> Bool {
+    func hasEnded(_ login: AuthenticationCache.Login) -> Bool {
         login.token.map { Logouts(of: login.principal, in: broker.image).contains($0) } ?? false
     }
 
@@ -75,11 +75,11 @@ struct KafkaLogins: Sendable {
 
     private func check(
         _ authorization: String, _ sasl: SaslConfiguration, of listener: String
-    ) throws(SaslRefusal) -> LoginCache.Login {
-        if let login = BasicLogin(header: authorization) { return try check(login, sasl) }
+    ) throws(SaslRefusal) -> AuthenticationCache.Login {
+        if let login = BasicCredentials(header: authorization) { return try check(login, sasl) }
         let words = authorization.split(separator: " ")
         let isBearer = words.count == 2 && words[0].lowercased() == "bearer"
-        if isBearer, let token = LoginToken(words[1], in: broker.image.clusterID) {
+        if isBearer, let token = SessionToken(words[1], in: broker.image.clusterID) {
             return try token.login(words[1], by: sasl, at: .now(), broker.image.credential)
         }
         guard isBearer, sasl.mechanisms.contains(.oauthBearer), let settings = sasl.bearer
@@ -88,7 +88,7 @@ struct KafkaLogins: Sendable {
             let time = Timestamp.now()
             let owner = try tokens.verifier(of: listener, settings)
                 .verify(String(words[1]), at: time, now: .now())
-            return LoginCache.Login(
+            return AuthenticationCache.Login(
                 principal: owner.principal,
                 remainingMs: max(owner.endMs, time.rawValue) - time.rawValue,
                 token: Logouts.Token(
@@ -102,14 +102,14 @@ struct KafkaLogins: Sendable {
 
     /// Checks a password; an unknown user is hashed too, so that timing does not reveal which users exist.
     private func check(
-        _ login: BasicLogin, _ sasl: SaslConfiguration
-    ) throws(SaslRefusal) -> LoginCache.Login {
+        _ login: BasicCredentials, _ sasl: SaslConfiguration
+    ) throws(SaslRefusal) -> AuthenticationCache.Login {
         let principal = Principal(name: login.user)
         if sasl.mechanisms.contains(.plain),
-            let plain = try? PlainLogin(Array("\0\(login.user)\0\(login.password)".utf8)),
+            let plain = try? PlainMessage(Array("\0\(login.user)\0\(login.password)".utf8)),
             (try? plain.check(against: sasl.passwords)) != nil
         {
-            return LoginCache.Login(principal: principal)
+            return AuthenticationCache.Login(principal: principal)
         }
         for mechanism in sasl.mechanisms {
             guard let function = mechanism.scram?.function else { continue }
@@ -119,7 +119,7 @@ struct KafkaLogins: Sendable {
             let given = ScramCredential(
                 password: login.password, salt: known.salt, iterations: known.iterations, function)
             guard isSame(given.storedKey, known.storedKey) else { continue }
-            return LoginCache.Login(principal: principal, scram: (mechanism, known))
+            return AuthenticationCache.Login(principal: principal, scram: (mechanism, known))
         }
         throw .wrongPassword
     }

@@ -2,7 +2,7 @@ import Configuration
 import Security
 
 /// How clients of the services log in at one address of the admin listener: as they do at Kafka's listeners.
-struct LoginRules: Sendable {
+struct AuthenticationRules: Sendable {
     /// The login of one of Kafka's listeners; it needs a certificate, a password or token, or both.
     struct Method: Sendable {
         let listener: String
@@ -11,7 +11,7 @@ struct LoginRules: Sendable {
         let sasl: SaslConfiguration?
     }
 
-    /// Whether any of Kafka's listeners requires a login.
+    /// Whether any of Kafka's listeners requires authentication.
     private(set) var isRequired = false
     /// The logins that the address can take.
     private(set) var methods: [Method] = []
@@ -29,16 +29,16 @@ struct LoginRules: Sendable {
             let demand =
                 security.usesTLS
                 ? TLSConfiguration(demandsOf: settings, security).clientAuthentication : .none
-            let isStrict = security.requiresLogin || demand == .required
+            let isStrict = security.requiresAuthentication || demand == .required
             isRequired = isRequired || isStrict
-            let needsCertificate = demand == .required || !security.requiresLogin
+            let needsCertificate = demand == .required || !security.requiresAuthentication
             guard isStrict || demand == .requested && hasCertificates else { continue }
             if needsCertificate, !hasCertificates {
                 let remedy =
                     address.security.usesTLS
                     ? "a restart of this node" : "HTTPS in strom.admin.listener"
                 obstacles.append("the certificates of the listener \(name) need \(remedy)")
-            } else if !security.requiresLogin {
+            } else if !security.requiresAuthentication {
                 methods.append(Method(listener: name, needsCertificate: true, sasl: nil))
             } else if configuration.logins[name]?.mechanisms == [.gssapi] {
                 obstacles.append(

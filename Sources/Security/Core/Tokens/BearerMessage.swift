@@ -1,5 +1,5 @@
 /// What a client sends to log in by OAUTHBEARER: `n,,^Aauth=Bearer TOKEN^A^A` (RFC 7628).
-package struct BearerLogin: Equatable, Sendable {
+package struct BearerMessage: Equatable, Sendable {
     package let token: String
     /// The authorization id; if it is empty, the token names the user.
     package let user: String

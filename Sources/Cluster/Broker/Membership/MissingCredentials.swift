@@ -3,8 +3,8 @@ package import Telemetry
 
 /// Reports a node that has become part of a cluster, and cannot log in to the others.
 ///
-/// A broker that is alone needs no login, so its settings pass at the start.
-enum MissingLogin {
+/// A broker that is alone needs no credentials, so its settings pass at the start.
+enum MissingCredentials {
     static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [PeriodicTask(everyMs: 1000, first: 0) { _ in report(broker) }]
     }

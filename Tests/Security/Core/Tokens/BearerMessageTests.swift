@@ -1,16 +1,16 @@
 import Security
 import Testing
 
-struct BearerLoginTests {
-    private func read(_ message: String) throws -> BearerLogin {
-        try BearerLogin(Array(message.replacing("^", with: "\u{1}").utf8))
+struct BearerMessageTests {
+    private func read(_ message: String) throws -> BearerMessage {
+        try BearerMessage(Array(message.replacing("^", with: "\u{1}").utf8))
     }
 
     @Test func `a message is read as it was written`() throws {
-        let login = BearerLogin(token: "a.b-_~+/.c==", extensions: ["traceId": "4 2", "a": "=b"])
+        let login = BearerMessage(token: "a.b-_~+/.c==", extensions: ["traceId": "4 2", "a": "=b"])
         let message = "n,,^auth=Bearer a.b-_~+/.c==^a==b^traceId=4 2^^"
         #expect(login.message == Array(message.replacing("^", with: "\u{1}").utf8))
-        #expect(try BearerLogin(login.message) == login)
+        #expect(try BearerMessage(login.message) == login)
     }
 
     @Test(arguments: [
@@ -33,10 +33,10 @@ struct BearerLoginTests {
     }
 
     @Test func `an extension has a name of letters, and is not the token`() {
-        #expect(BearerLogin.isExtension("logicalCluster", "lkc-1"))
-        #expect(!BearerLogin.isExtension("auth", "x"))
-        #expect(!BearerLogin.isExtension("a b", "x"))
-        #expect(!BearerLogin.isExtension("a=b", "x"))
-        #expect(!BearerLogin.isExtension("a", "x\u{1}"))
+        #expect(BearerMessage.isExtension("logicalCluster", "lkc-1"))
+        #expect(!BearerMessage.isExtension("auth", "x"))
+        #expect(!BearerMessage.isExtension("a b", "x"))
+        #expect(!BearerMessage.isExtension("a=b", "x"))
+        #expect(!BearerMessage.isExtension("a", "x\u{1}"))
     }
 }

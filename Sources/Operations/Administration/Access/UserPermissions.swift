@@ -8,7 +8,7 @@ import Syscalls
 ///
 /// A row holds for the names that its pattern matches and no narrower row does. So it has what wider patterns, `User:*`
 /// and implied operations add, and lacks what is denied. The same goes for the addresses of a row's network.
-package struct UserRights {
+package struct UserPermissions {
     private let principal: Principal
     private let table: AclTable
     private let settings: AuthorizationConfiguration
@@ -29,7 +29,7 @@ package struct UserRights {
         self.settings = settings
     }
 
-    /// A row for each pattern that matters to the user, and one more for each host whose rights differ from those around it.
+    /// A row for each pattern that matters to the user, and one more for each host whose permissions differ from those around it.
     ///
     /// `reserve` is told the number of new rows after each pattern, and may throw.
     package func json(among acls: [Acl], reserve: (Int) throws -> Void) rethrows -> JSON {

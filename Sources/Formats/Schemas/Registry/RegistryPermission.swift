@@ -1,7 +1,7 @@
 package import Security
 
 /// What a principal must be allowed to do.
-package struct RegistryRight: Equatable, Sendable {
+package struct RegistryPermission: Equatable, Sendable {
     package let operation: AclOperation
     /// Nil for the cluster.
     package let topic: String?

@@ -2,8 +2,8 @@ import KafkaGateway
 import Security
 import Syscalls
 
-/// Caches successful logins, because HTTP repeats the login with each request and a check takes milliseconds.
-final class LoginCache: Sendable {
+/// Caches successful authentications, because HTTP repeats the credentials with each request and a check takes milliseconds.
+final class AuthenticationCache: Sendable {
     /// The result of a successful authentication.
     struct Login: Sendable {
         let principal: Principal

@@ -9,9 +9,9 @@ import Testing
 
 @testable import Server
 
-struct HttpRightsTests {
+struct HttpAuthorizerTests {
     @Test func `no decision waits while another thread writes the audit log`() {
-        let inner = Lock<RouteRights?>(nil)
+        let inner = Lock<RoutePermissions?>(nil)
         let isDecided = Monitor(false)
         let wasInTime = Lock(false)
         let logs = Logs(level: "info") { _ in
@@ -23,10 +23,10 @@ struct HttpRightsTests {
             let ended: Bool? = isDecided.wait(milliseconds: 30_000) { $0 ? true : nil }
             wasInTime.withLock { $0 = ended != nil }
         }
-        let rights = HttpRights(AuthorizationConfiguration(), logs.log("network")) { AclTable() }
-            .rights(of: .anonymous, at: .loopback4, request: "test") { true }
-        inner.withLock { $0 = rights }
-        #expect(!rights.allows(.read, onTopic: "orders"))
+        let permissions = HttpAuthorizer(AuthorizationConfiguration(), logs.log("network")) { AclTable() }
+            .permissions(of: .anonymous, at: .loopback4, request: "test") { true }
+        inner.withLock { $0 = permissions }
+        #expect(!permissions.allows(.read, onTopic: "orders"))
         #expect(wasInTime.withLock { $0 })
     }
 }
