@@ -78,7 +78,7 @@ struct KeyRouter {
         let isUniform: Bool = afterWriting.isUniform()
         if mayLookUp, !isComplete || !isUniform { try lookUp(&destinations, by: names) }
         let guess: String =
-            "the keys of topic \(table.topic.name) are spelled or partitioned in several ways, so a write may not replace "
+            "the keys of topic \(table.topic.name) are encoded or partitioned in several ways, so a write may not replace "
             + "the row of its key; `strom topic repair-keys \(table.topic.name)` gives them one"
         let isGuess: Bool = !mayLookUp && !isUniform
         return .object([

@@ -77,7 +77,7 @@ final class RowLookup {
             missed.isEmpty && diverged.isEmpty ? nil : try LakeOnlyRows(of: table)
         if lakeOnly != nil, !diverged.isEmpty {
             table.warning =
-                "\(diverged.problem(of: table.topic.name)), so its lake table may have a newer row than a look-up finds"
+                "\(diverged.problem(of: table.topic.name)), so its lake table may have a newer row than a lookup finds"
         }
         let stored = try lakeOnly?.find(missed, among: question.values, by: names) ?? []
         // The records that were found may have schemas that are newer than the first load.
@@ -96,7 +96,7 @@ final class RowLookup {
         guard let hit = result.current else { return }
         if hit.isAmbiguous {
             table.warning =
-                "topic \(table.topic.name) has keys of several types with equal fields, and a look-up finds only the newest"
+                "topic \(table.topic.name) has keys of several types with equal fields, and a lookup finds only the newest"
         }
         foundBytes += 256 + hit.body.count + (hit.key ?? result.key).count
         try table.memory.need(foundBytes, for: .record)

@@ -26,7 +26,7 @@ final class TypedKeySerializer {
         guard table.modes.key != .latest else {
             throw TableReadError(
                 .conflict,
-                "the keys of topic \(table.topic.name) name no schema, so they cannot be spelled",
+                "the keys of topic \(table.topic.name) name no schema, so they cannot be encoded",
                 advice: "Give them by __key.")
         }
         let schemas: KeySchemas = KeySchemas { try table.supplier(of: .key).schemas.get() }

@@ -22,7 +22,7 @@ extension TopicSettings {
         Setting(
             "strom.lake.mode", .string, "auto", in: .oneOf(["auto", "append", "upsert"]),
             update: .clusterWide,
-            "append gives the table a row for each record, and upsert one for each partition and key. auto means upsert for a compacted topic, and with strom.lake.unwrap. It is fixed when the table is made."
+            "append gives the lake table a row for each record, and upsert one for each partition and key. auto means upsert for a compacted topic, and with strom.lake.unwrap. It is fixed when the table is made."
         ),
         Setting(
             "strom.lake.history", .list, "", in: .listOf(["changelog", "binlog"]),
@@ -59,23 +59,23 @@ extension TopicSettings {
         Setting(
             "strom.lake.partition.by", .string, "day(__timestamp)", in: .partitionTerms,
             update: .clusterWide,
-            "Columns by which the table's files are divided, so that queries can skip them."),
+            "Columns by which the lake table's files are divided, so that queries can skip them."),
         Setting(
             "strom.lake.commit.interval.ms", .long, "60000", in: .atLeast(100),
             update: .clusterWide,
             "Time in milliseconds between two commits of new records to the table."),
         Setting(
             "strom.lake.retention.ms", .long, "-1", in: .atLeast(-1), update: .clusterWide,
-            "Time in milliseconds after which a row leaves the table, counted from its timestamp. -1 means never."
+            "Time in milliseconds after which a row leaves the lake table, counted from its timestamp. -1 means never."
         ),
         Setting(
             "strom.lake.snapshot.retention.ms", .long, "21600000", in: .atLeast(0),
             update: .clusterWide,
-            "Time in milliseconds for which earlier snapshots of the table can be read. At most 1,000 are kept. In an outside catalog, the table's own policy comes first."
+            "Time in milliseconds for which earlier snapshots of the lake table can be read. At most 1,000 are kept. In an external catalog, the table's own policy comes first."
         ),
         Setting(
             "strom.lake.maintenance", .boolean, "true", update: .clusterWide,
-            "If true, the broker merges small files of the table, and deletes old snapshots and files."
+            "If true, the broker merges small files of the lake table, and deletes old snapshots and files."
         ),
         Setting(
             "strom.lake.maintenance.merge", .boolean, "true", update: .clusterWide, from: 2,
@@ -83,7 +83,7 @@ extension TopicSettings {
         ),
         Setting(
             "strom.lake.maintenance.expiry", .boolean, "true", update: .clusterWide, from: 2,
-            "If false, the broker lets no snapshot of the table expire, so the files of removed rows stay in the store."
+            "If false, the broker lets no snapshot of the lake table expire, so the files of removed rows stay in the store."
         ),
     ]
 
@@ -93,11 +93,11 @@ extension BrokerSettings {
     static let lake: [Setting] = [
         Setting(
             "strom.lake.store", .string, "",
-            "Where the tables of topics with strom.lake lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER, with the endpoint and keys of strom.tier.*. An empty value means lake/ in strom.tier, or else in the data directory."
+            "Where the lake tables of topics with strom.lake lie: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER, with the endpoint and keys of strom.tier.*. An empty value means lake/ in strom.tier, or else in the data directory."
         ),
         Setting(
             "strom.lake.reader.role", .string, "",
-            "Role with which the catalog gets keys for the readers of a table in a bucket: the ARN of a role that the broker may assume, or for gs:// roles/storage.objectViewer. An empty value means that readers need their own keys."
+            "Role with which the catalog gets keys for the readers of a lake table in a bucket: the ARN of a role that the broker may assume, or for gs:// roles/storage.objectViewer. An empty value means that readers need their own keys."
         ),
         Setting(
             "strom.lake.reader.endpoint", .string, "",
@@ -116,14 +116,14 @@ extension BrokerSettings {
             "Number of threads that write tables. They run at a low priority."),
         Setting(
             "strom.lake.catalog", .string, "",
-            "URL of an outside Iceberg REST catalog that takes the commits of new tables, such as https://HOST/api/catalog. The locations that it gives them must lie in strom.lake.store. An empty value means that only the catalog of the brokers has them."
+            "URL of an external Iceberg REST catalog that takes the commits of new tables, such as https://HOST/api/catalog. The locations that it gives them must lie in strom.lake.store. An empty value means that only the catalog of the brokers has them."
         ),
         Setting(
             "strom.lake.catalog.warehouse", .string, "",
             "Warehouse to ask strom.lake.catalog for."),
         Setting(
             "strom.lake.catalog.namespace", .string, "strom",
-            "Namespace of the tables in strom.lake.catalog, with dots between its levels. It is created if it is missing."
+            "Namespace of the lake tables in strom.lake.catalog, with dots between its levels. It is created if it is missing."
         ),
         Setting(
             "strom.lake.catalog.credential", .password, nil,

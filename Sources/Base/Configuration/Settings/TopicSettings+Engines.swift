@@ -16,7 +16,7 @@ extension TopicSettings {
             deletesName, .string, "allow",
             in: .oneOf(TopicDefinition.Deletes.allCases.map(\.rawValue)),
             update: .clusterWide, from: 2,
-            "Whether producers may write records without a value, which delete their keys. With ignore, a table with strom.merge accepts deletes and keeps its rows."
+            "Whether producers may write records without a value, which delete their keys. With ignore, a merged table accepts deletes and keeps its rows."
         ),
         Setting(
             mergeName, .string, "", update: .clusterWide, from: 3,
@@ -30,7 +30,7 @@ extension TopicSettings {
         ),
         Setting(
             definitionName, .string, "", update: .clusterWide, from: 2,
-            "The definition of the topic's table, as Flink's catalog has stored it. Brokers do not interpret it."
+            "The definition of the topic's SQL table, as Flink's catalog has stored it. Brokers do not interpret it."
         ),
     ]
 

@@ -26,7 +26,7 @@ package enum TopicSettings {
     static let lookups: [Setting] = [
         Setting(
             IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide, from: 1,
-            "key makes brokers keep an index for look-ups by key. Each further item allows look-ups by that field. An empty list means no index."
+            "key makes brokers keep an index for lookups by key. Each further item allows lookups by that field. An empty list means no index."
         ),
         Setting(
             KeyFormat.setting, .string, "auto",
