@@ -91,7 +91,9 @@ extension FieldCoder {
     }
 
     /// The expression that reads a field in these versions.
-    private func read(_ place: FieldContext, in versions: Versions, isTagged: Bool = false) -> String {
+    private func read(_ place: FieldContext, in versions: Versions, isTagged: Bool = false)
+        -> String
+    {
         let field = place.field
         let compact = compact(in: versions)
         let nullable = field.nullable.condition(within: versions).expression
@@ -164,7 +166,9 @@ extension FieldCoder {
     }
 
     /// The statement that writes a field in these versions.
-    private func write(_ place: FieldContext, in versions: Versions, isTagged: Bool = false) -> String {
+    private func write(_ place: FieldContext, in versions: Versions, isTagged: Bool = false)
+        -> String
+    {
         let field = place.field
         let compact = compact(in: versions)
         let nullable = field.nullable.condition(within: versions).expression

@@ -105,7 +105,8 @@ extension SwiftWriter {
             case .group(_, let messages): messages
             }
         return messages.flatMap {
-            FieldContext.all($0.fields, around: $0.valid, flexible: $0.flexible.intersection($0.valid))
+            FieldContext.all(
+                $0.fields, around: $0.valid, flexible: $0.flexible.intersection($0.valid))
         }.flatMap(sharedStructs(in:))
     }
 

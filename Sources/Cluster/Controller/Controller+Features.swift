@@ -87,7 +87,8 @@ extension Draft {
         }
         let update: FeatureUpdate = FeatureUpdate(name, to: level ?? 1, .upgrade)
         if let validationError = unableNode(for: update, members) {
-            throw .invalidUpdateVersion("The migration needs Strom on all nodes. \(validationError)")
+            throw .invalidUpdateVersion(
+                "The migration needs Strom on all nodes. \(validationError)")
         }
         setLevel(of: update.feature, to: update.level)
     }

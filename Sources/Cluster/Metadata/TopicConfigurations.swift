@@ -33,7 +33,9 @@ package struct TopicConfigurations {
         var configuration =
             overrides.isEmpty
             ? common : TopicConfiguration(overrides: overrides, broker: layers)
-        if topic.isInternal, !configuration.definition.isDiskless { configuration.durability = .sync }
+        if topic.isInternal, !configuration.definition.isDiskless {
+            configuration.durability = .sync
+        }
         return configuration
     }
 }

@@ -3,7 +3,8 @@ import Syscalls
 
 /// The credentials for other nodes as they are after settings were changed; all copies of a ``PeerCredentials`` share them.
 package final class ChangedCredentials: Sendable {
-    private let logins = Lock<(brokers: SaslCredentials?, controllers: SaslCredentials?)>((nil, nil))
+    private let logins = Lock<(brokers: SaslCredentials?, controllers: SaslCredentials?)>(
+        (nil, nil))
 
     var brokers: SaslCredentials? { logins.withLock { $0.brokers } }
     var controllers: SaslCredentials? { logins.withLock { $0.controllers } }

@@ -25,7 +25,8 @@ final class PeerTickets {
 
     /// Begins a login at a host; `done` may be called at once.
     func begin(
-        _ login: KerberosCredentials, at host: String, now: Instant, _ done: @escaping (Begun) -> Void
+        _ login: KerberosCredentials, at host: String, now: Instant,
+        _ done: @escaping (Begun) -> Void
     ) {
         failures = failures.filter { now < $0.end }
         if let failure = failures.first(where: { $0.host == host }) {

@@ -112,7 +112,8 @@ extension Replica.State {
 
     /// Whether an unclean election may have lost markers; a mirror gets them from its source again.
     private var mayLackMarkers: Bool {
-        !configuration.definition.isMirror && (isRecovering || uncleanEpoch != .none && tier?.pointer != nil)
+        !configuration.definition.isMirror
+            && (isRecovering || uncleanEpoch != .none && tier?.pointer != nil)
     }
 
     /// Writes the markers that are due; the caller requests the sync.

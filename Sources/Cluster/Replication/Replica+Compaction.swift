@@ -88,7 +88,8 @@ extension Replica: LogHolder {
             if case .corruptBatch? = state.compactionFailure { return (nil, nil) }
             // A table gets a child's rows only from the parent's moved keys, so these wait for it even on a full disk.
             let switchedAt: Int64 =
-                state.configuration.definition.state.scaling?.steps.last?.ends.dropFirst(index).first ?? 0
+                state.configuration.definition.state.scaling?.steps.last?.ends.dropFirst(index)
+                .first ?? 0
             let unread: Offset = state.unreadStart
             let held: Offset =
                 unread.rawValue < switchedAt ? min(unread, state.heldStart) : state.heldStart

@@ -68,7 +68,10 @@ extension Replica {
 
     /// The number of the topic's closing, once all records of the log are stable; no further one can follow.
     package var settledClosing: Int64? {
-        state.withLock { $0.lastStableOffset == $0.log?.endOffset ? $0.configuration.definition.state.closing : nil }
+        state.withLock {
+            $0.lastStableOffset == $0.log?.endOffset
+                ? $0.configuration.definition.state.closing : nil
+        }
     }
 
     /// Takes the replica out of service for ever: its topic was deleted.

@@ -29,7 +29,8 @@ enum WriteAdmission: Equatable {
                 resumed.lossCount == partition.lossCount
                 ? .from(Offset(rawValue: resumed.offset)) : .paused
         } else if let step = configuration.definition.state.scaling?.steps.last {
-            let copiedEnd: Int64 = configuration.definition.state.scaling?.origin(of: index)?.copiedEnd ?? 0
+            let copiedEnd: Int64 =
+                configuration.definition.state.scaling?.origin(of: index)?.copiedEnd ?? 0
             self = .placed(among: Int(step.children.upperBound), from: Offset(rawValue: copiedEnd))
         } else {
             self = .open
@@ -61,7 +62,8 @@ extension Replica {
     package var leaderEnds: LeaderEnds? {
         state.withLock { state in
             guard state.isOnline, case .leading(let epoch, let start) = state.role,
-                state.highWatermark >= start, !state.configuration.definition.isMirror, let log = state.log
+                state.highWatermark >= start, !state.configuration.definition.isMirror,
+                let log = state.log
             else { return nil }
             let end: Offset = log.endOffset
             let stable: Offset = state.lastStableOffset
@@ -70,7 +72,8 @@ extension Replica {
                 highWatermark: state.highWatermark, lastStableOffset: stable,
                 isQuiet: log.producers.open.isEmpty,
                 isSettled: stable == end && state.inSync.haveFetched(end),
-                isPaused: state.writeAdmission == .paused, firstEpoch: log.epochs.entries.first?.epoch,
+                isPaused: state.writeAdmission == .paused,
+                firstEpoch: log.epochs.entries.first?.epoch,
                 scaling: state.configuration.definition.state.scaling)
         }
     }
@@ -87,7 +90,8 @@ extension Replica {
             let first: RecordBatchHeader? = RecordBatchHeader(frame.bytes, at: 0)
             let isDue: Bool =
                 state.log?.endOffset == end && !state.configuration.definition.isMirror
-                && (state.writeAdmission == .derived || state.writeAdmission == .from(first?.nextOffset ?? .none))
+                && (state.writeAdmission == .derived
+                    || state.writeAdmission == .from(first?.nextOffset ?? .none))
             if isDue, let first {
                 try state.append(
                     copies: &frame, at: 0..<frame.byteCount, from: first.baseOffset, now: now)
@@ -117,7 +121,8 @@ extension Replica {
 
 extension Replica.State {
     /// Refuses a client's batch unless the ``writeAdmission`` takes it; after a retriable error, the client asks for metadata.
-    mutating func checkWriteAdmission(placedAmong count: Int?, now: Timestamp) throws(ReplicaError) {
+    mutating func checkWriteAdmission(placedAmong count: Int?, now: Timestamp) throws(ReplicaError)
+    {
         if case .placed(_, let copiedEnd) = writeAdmission { try skip(to: copiedEnd, now: now) }
         let isTaken: Bool =
             switch writeAdmission {
@@ -127,7 +132,8 @@ extension Replica.State {
             case .placed(let present, _): count ?? present == present
             }
         guard !isTaken else { return }
-        throw configuration.definition.isMerged ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
+        throw configuration.definition.isMerged
+            ? .policyViolation : .notLeader(leader: -1, epoch: leaderEpoch)
     }
 
     /// A child that has lost copies must not give their offsets to new records, which readers would pass over.

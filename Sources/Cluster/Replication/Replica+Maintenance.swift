@@ -20,9 +20,12 @@ extension Replica {
         let beginning = state.withLock { state in
             state.configure(configuration)
             // A diskless leader stays a mirror until it has handed over.
-            if image.leaderEpoch < image.openedEpoch { state.configuration.definition.isMirror = true }
+            if image.leaderEpoch < image.openedEpoch {
+                state.configuration.definition.isMirror = true
+            }
             state.openedEpoch = image.openedEpoch
-            state.writeAdmission = WriteAdmission(configuration, of: partition.partition.rawValue, image)
+            state.writeAdmission = WriteAdmission(
+                configuration, of: partition.partition.rawValue, image)
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
             state.minInsyncReplicas = image.minInSync(configuration.minInsyncReplicas)

@@ -76,7 +76,9 @@ extension Replica.State {
 
     /// The open transactions that were copied, which no coordinator of this cluster knows.
     var copiedTransactions: [OpenTransaction] {
-        guard openedEpoch.rawValue >= 0, !configuration.definition.isMirror, let log else { return [] }
+        guard openedEpoch.rawValue >= 0, !configuration.definition.isMirror, let log else {
+            return []
+        }
         guard !endsWithCopy else { return log.producers.open }
         // An earlier leader has aborted only some of them.
         return log.producers.open.filter {

@@ -95,7 +95,8 @@ package struct ArrowWriter: ~Copyable {
     }
 
     /// Numbers without nulls have the same bytes in both formats; it returns false for any other leaf.
-    private mutating func addUnchanged(_ column: LeveledField, of rows: borrowing RowGroup) -> Bool {
+    private mutating func addUnchanged(_ column: LeveledField, of rows: borrowing RowGroup) -> Bool
+    {
         if case .decimal = column.field.type { return false }
         var isAdded: Bool = false
         rows.withEntries(of: column.leaf) { levels, plain in
@@ -110,7 +111,9 @@ package struct ArrowWriter: ~Copyable {
     }
 
     /// Collects the slots of a struct, a list or a map, and returns how many are null.
-    private mutating func collect(nested column: LeveledField, _ levels: RawSpan, _ isChosen: [Bool])
+    private mutating func collect(
+        nested column: LeveledField, _ levels: RawSpan, _ isChosen: [Bool]
+    )
         -> Int
     {
         var row: Int = -1

@@ -24,7 +24,9 @@ package struct BrowserRules: Sendable {
     ///
     /// A page that uses DNS rebinding has no login, so with `requiresAuthentication` any host name is accepted. A route that
     /// `takesForm` accepts any content type: it changes nothing, and another site cannot read its response.
-    package func refusal(of request: RouteRequest, requiresAuthentication: Bool, takesForm: Bool = false)
+    package func refusal(
+        of request: RouteRequest, requiresAuthentication: Bool, takesForm: Bool = false
+    )
         -> Admission?
     {
         let host = request.header("host")?.lowercased()

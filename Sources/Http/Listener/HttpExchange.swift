@@ -280,7 +280,8 @@ package final class HttpExchange: Sendable {
         guard let rest = answer.rest else { return answer }
         let limiter = answer.queue.map { RouteLimiter(slots: .max, $0) } ?? capacity.pages
         let stream = AnswerStream(
-            answer.body, rest: rest, answerReservation, limiter, waits: answer.queue != nil, wake: wake
+            answer.body, rest: rest, answerReservation, limiter, waits: answer.queue != nil,
+            wake: wake
         )
         state.withLock { $0.stream = stream }
         return answer

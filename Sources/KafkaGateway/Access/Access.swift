@@ -34,7 +34,8 @@ package struct Access {
     /// `permission` is one of the API's row. `isAudited` says whether a refusal or a change is logged: not if another
     /// right may be enough, or if the client did not name the resource.
     package func allows(
-        _ permission: RequiredPermission, _ name: String = ResourceType.clusterName, isAudited: Bool = true
+        _ permission: RequiredPermission, _ name: String = ResourceType.clusterName,
+        isAudited: Bool = true
     ) -> Bool {
         assert(permissions.contains(permission), "the row of \(api) lacks \(permission)")
         return has(permission, name, isAudited: isAudited)
@@ -42,7 +43,8 @@ package struct Access {
 
     /// The same for a right that the value of a setting or one of Strom's tags requires, and not the API.
     func has(_ permission: RequiredPermission, _ name: String, isAudited: Bool = true) -> Bool {
-        let isAllowed = authorizer.allows(permission, name, to: &client.requester, by: loop.image.acls)
+        let isAllowed = authorizer.allows(
+            permission, name, to: &client.requester, by: loop.image.acls)
         guard isAudited else { return isAllowed }
         if !isAllowed {
             authorizer.audit.refused(
@@ -56,7 +58,8 @@ package struct Access {
     /// Writes an administrative operation to the audit log without checking the right, as when another right allows it.
     func noteUse(of permission: RequiredPermission, _ name: String) {
         guard permission.isAdministrative else { return }
-        authorizer.audit.allowed(permission, name, client.requester, request: "\(api)", now: loop.now)
+        authorizer.audit.allowed(
+            permission, name, client.requester, request: "\(api)", now: loop.now)
     }
 
     /// Whether the client may do something with any resource of a type.

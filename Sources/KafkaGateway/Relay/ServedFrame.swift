@@ -177,13 +177,15 @@ final class ServedFrame: Waiting {
         charged = references.missingBytes
         loop.memory.ledger.enter(charged, in: .replies)
         let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: loop)
-        let waitMs: Int64 = parts.relayObjects.add(.slices(references.missing), for: relay, location.give)
+        let waitMs: Int64 = parts.relayObjects.add(
+            .slices(references.missing), for: relay, location.give)
         stage = .packing(references, location, until: loop.now.advanced(byMilliseconds: waitMs))
         return nil
     }
 
     private func wrap(
-        _ references: ReplyReferences, relayObject: RelayObjectWriter.ContentLocation?, in loop: LoopContext
+        _ references: ReplyReferences, relayObject: RelayObjectWriter.ContentLocation?,
+        in loop: LoopContext
     ) -> Reply {
         let reply: Reply = references.reply
         let isPlain: Bool = relayObject == nil && !references.missing.isEmpty

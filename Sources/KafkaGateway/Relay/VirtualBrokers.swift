@@ -23,7 +23,8 @@ struct VirtualBrokers {
     init?(for addresses: @autoclosure () -> [NodeAddress], in context: RequestContext) {
         let (connection, image) = (context.connection, context.image)
         guard let route = connection.route, route.zone != nil || route.lanes > 1,
-            image.allowsVirtualBrokers, !image.brokers.keys.contains(where: { VirtualBroker(id: $0) != nil })
+            image.allowsVirtualBrokers,
+            !image.brokers.keys.contains(where: { VirtualBroker(id: $0) != nil })
         else { return nil }
         lanes = connection.knowsLanes ? route.lanes : 1
         brokerCount = max(image.brokers.count, 1)
@@ -77,7 +78,8 @@ struct VirtualBrokers {
 
     private func address(of way: Way, lane: Int) -> NodeAddress? {
         guard way.relay != way.address.id || lane > 0,
-            let virtualBroker = VirtualBroker(relay: way.relay, target: way.address.id, lane: Int32(lane))
+            let virtualBroker = VirtualBroker(
+                relay: way.relay, target: way.address.id, lane: Int32(lane))
         else { return nil }
         var address: NodeAddress = way.address
         address.id = virtualBroker.id

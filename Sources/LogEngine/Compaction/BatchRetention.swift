@@ -30,7 +30,8 @@ package struct BatchRetention {
     ) {
         // Without its tombstone, a key's older record in another place, or its copy in a child, would be current again.
         let hasCopies: Bool =
-            !configuration.definition.state.divergedKeys.isEmpty || configuration.definition.state.scaling?.attempt != nil
+            !configuration.definition.state.divergedKeys.isEmpty
+            || configuration.definition.state.scaling?.attempt != nil
         self.purgeLimit = hasCopies ? .zero : purgeLimit
         keyFilter = configuration.removalOfMovedKeys(in: partition, now: now)
         self.firstDirty = firstDirty

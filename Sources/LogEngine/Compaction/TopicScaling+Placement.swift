@@ -9,7 +9,8 @@ extension TopicScaling {
     /// Says which records of a partition are no moved keys; nil if there can be none.
     ///
     /// With `steps` only so many of the first rescalings count.
-    package func keyFilter(of partition: Int32, afterSteps count: Int = .max) -> PartitionKeyFilter? {
+    package func keyFilter(of partition: Int32, afterSteps count: Int = .max) -> PartitionKeyFilter?
+    {
         guard let step = steps.prefix(count).last, partition < step.children.lowerBound,
             let hash = KeyPartitioner(rawValue: partitioner)
         else { return nil }

@@ -131,7 +131,8 @@ package struct TierRound: Sendable {
                 now: now)
             try manifest.expire(by: retention, log.contents(of:))
             // No disk remembers the producers of a diskless partition, and they may repeat an expired batch.
-            if configuration.definition.isDiskless, manifest.segments.isEmpty, let last = before?.segments.last
+            if configuration.definition.isDiskless, manifest.segments.isEmpty,
+                let last = before?.segments.last
             {
                 do throws(ObjectStoreError) {
                     manifest.producers = try log.objects.details(of: last).producers

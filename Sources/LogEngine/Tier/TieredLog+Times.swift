@@ -28,7 +28,8 @@ extension TieredLog {
         init(_ location: ChunkLocation) {
             let chunk = location.details.chunks[location.chunk]
             part = .chunk(location)
-            offsets = chunk.baseOffset..<location.details.end(of: location.chunk, in: location.segment)
+            offsets =
+                chunk.baseOffset..<location.details.end(of: location.chunk, in: location.segment)
             largestTimestamp = chunk.largestTimestamp
         }
     }
@@ -98,7 +99,8 @@ extension TieredLog {
     ///
     /// A lookup starts over after each load, and its chunks may not all fit into the chunk cache.
     private func latestRecord(
-        in location: ChunkLocation, among offsets: Range<Offset>, for reader: TierReader, _ limit: Int,
+        in location: ChunkLocation, among offsets: Range<Offset>, for reader: TierReader,
+        _ limit: Int,
         _ memory: Decompression.Memory
     ) throws(ReadPending) -> TimedOffset? {
         let key = Tier.SegmentPart(segment: location.segment.id, offsets: offsets)

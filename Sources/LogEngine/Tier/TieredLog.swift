@@ -176,7 +176,8 @@ package struct TieredLog: Sendable {
             throw .failed(.damaged("the manifest has no segment with offset \(offset)"))
         }
         let details = try details(of: segment, for: reader)
-        return ChunkLocation(segment: segment, details: details, chunk: details.chunk(holding: offset))
+        return ChunkLocation(
+            segment: segment, details: details, chunk: details.chunk(holding: offset))
     }
 
     func details(

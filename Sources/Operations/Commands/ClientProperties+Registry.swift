@@ -17,7 +17,9 @@ extension ClientProperties {
         at addresses: [RegistryAddress], inheritsCredentials: Bool = false, timeoutMs: Int
     ) throws -> RegistryConnection {
         let trust = try read { addresses.contains(where: \.usesTLS) ? try $0.trust() : .system }
-        let login = try read { try $0.registryCredentials() ?? (inheritsCredentials ? $0.brokersCredentials() : nil) }
+        let login = try read {
+            try $0.registryCredentials() ?? (inheritsCredentials ? $0.brokersCredentials() : nil)
+        }
         // Registries in private networks often have logins without TLS, so this is no error.
         for address in addresses
         where (login != nil || address.hasLogin) && ResourceAddress(address.url)?.isPrivate == false

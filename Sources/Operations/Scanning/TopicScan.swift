@@ -44,7 +44,8 @@ package final class TopicScan {
         start = cursor
         wanted = limit
         tools = .init(
-            source: source, decoder: decoder, writer: writer, budget: budget, isBackward: isBackward)
+            source: source, decoder: decoder, writer: writer, budget: budget, isBackward: isBackward
+        )
         // A partition that was added since the cursor was made is read from its start.
         while start.offsets.count < source.leaders.partitions.count { start.offsets.append(.zero) }
         guard countsLosses || !start.versions.isEmpty else { return }

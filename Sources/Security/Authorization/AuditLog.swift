@@ -49,7 +49,8 @@ package final class AuditLog {
 
     /// Logs a refusal; `request` names the API or the route.
     package func refused(
-        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String, now: Instant
+        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String,
+        now: Instant
     ) {
         let fields = fields(permission, name, client, request: request)
         let subject = fields.dropLast().map { $0.value }.joined(separator: " ")
@@ -65,7 +66,8 @@ package final class AuditLog {
 
     /// Logs that a client may make a change; other lines say whether it was made.
     package func allowed(
-        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String, now: Instant
+        _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String,
+        now: Instant
     ) {
         guard changes.take(for: "changes", now: now, log) else { return }
         log.info("change requested", fields(permission, name, client, request: request))

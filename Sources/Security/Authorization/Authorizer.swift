@@ -47,13 +47,16 @@ package final class Authorizer {
 
     /// Whether a client may do something with a resource.
     package func allows(
-        _ permission: RequiredPermission, _ name: String, to client: inout Requester, by acls: AclTable
+        _ permission: RequiredPermission, _ name: String, to client: inout Requester,
+        by acls: AclTable
     ) -> Bool {
         decide(permission, name, &client, acls) { $0.allows(permission, name) }
     }
 
     /// Whether a client may do something with any resource of the type.
-    package func allowsAny(_ permission: RequiredPermission, to client: inout Requester, by acls: AclTable) -> Bool {
+    package func allowsAny(
+        _ permission: RequiredPermission, to client: inout Requester, by acls: AclTable
+    ) -> Bool {
         decide(permission, nil, &client, acls) { $0.allowsAny(permission) }
     }
 
@@ -70,7 +73,8 @@ package final class Authorizer {
     }
 
     private func decide(
-        _ permission: RequiredPermission, _ name: String?, _ client: inout Requester, _ acls: AclTable,
+        _ permission: RequiredPermission, _ name: String?, _ client: inout Requester,
+        _ acls: AclTable,
         _ ask: (AccessRule) -> Bool
     ) -> Bool {
         let identity = identity(of: &client, by: acls)

@@ -13,18 +13,32 @@ package struct RequiredPermission: Hashable, Sendable, CustomStringConvertible {
 
 extension RequiredPermission {
     /// The permission to an operation on a type of resource.
-    package static func read(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.read, type) }
-    package static func write(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.write, type) }
-    package static func create(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.create, type) }
-    package static func delete(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.delete, type) }
-    package static func alter(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.alter, type) }
-    package static func describe(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.describe, type) }
+    package static func read(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.read, type)
+    }
+    package static func write(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.write, type)
+    }
+    package static func create(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.create, type)
+    }
+    package static func delete(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.delete, type)
+    }
+    package static func alter(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.alter, type)
+    }
+    package static func describe(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.describe, type)
+    }
     /// The permission to see settings.
     package static func describeConfigs(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.describeConfigs, type)
     }
     /// The permission to change settings.
-    package static func alterConfigs(_ type: ResourceType) -> RequiredPermission { RequiredPermission(.alterConfigs, type) }
+    package static func alterConfigs(_ type: ResourceType) -> RequiredPermission {
+        RequiredPermission(.alterConfigs, type)
+    }
     /// What brokers and controllers need for their requests to each other.
     package static let clusterAction = RequiredPermission(.clusterAction, .cluster)
     /// The permission to write with sequence numbers, for a client that has no right on any topic yet.

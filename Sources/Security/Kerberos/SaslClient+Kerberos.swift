@@ -4,7 +4,8 @@ extension SaslClient {
     /// Begins a login by GSSAPI at a host (RFC 4752).
     ///
     /// This call may block on a KDC and on DNS. The later steps do not block.
-    package static func kerberos(_ login: KerberosCredentials, at host: String) throws(KerberosError)
+    package static func kerberos(_ login: KerberosCredentials, at host: String)
+        throws(KerberosError)
         -> SaslClient
     {
         let context = try KerberosContext()

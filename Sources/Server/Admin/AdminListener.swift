@@ -149,7 +149,8 @@ struct AdminListener {
     }
 
     /// Warns if the listener cannot keep to the list of cipher suites.
-    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaAuthenticator) -> TLSPriorities
+    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaAuthenticator)
+        -> TLSPriorities
     {
         let priorities: TLSPriorities = TLSPriorities(tls)
         guard !priorities.unlistedSuites.isEmpty else { return priorities }

@@ -36,7 +36,8 @@ final class HttpAuthenticator: Sendable {
     /// The rules of the moment.
     var rules: AuthenticationRules { policy(in: broker.image).rules }
 
-    init(at address: ListenerEndpoint, _ logins: KafkaAuthenticator, _ permissions: HttpAuthorizer) {
+    init(at address: ListenerEndpoint, _ logins: KafkaAuthenticator, _ permissions: HttpAuthorizer)
+    {
         let broker = logins.broker
         let settings = broker.core.settings.configuration(in: broker.image)
         asksForCertificate = AuthenticationRules(
@@ -97,7 +98,8 @@ final class HttpAuthenticator: Sendable {
             guard !logins.hasEnded(login) else { return Self.unknown }
             let principal = login.principal
             let user = UserPasswords(of: principal, by: rules, in: image)
-            var granted = permissions.permissions(of: principal, at: client.address, request: name) {
+            var granted = permissions.permissions(of: principal, at: client.address, request: name)
+            {
                 [self] in
                 let image = broker.image
                 return user.hold(by: self.policy(in: image).rules, in: image)
@@ -108,7 +110,8 @@ final class HttpAuthenticator: Sendable {
         }
         let header = rules.isRequired ? authorization(of: request, route) : ""
         guard !header.isEmpty || !client.certificates.isEmpty && !rules.methods.isEmpty else {
-            return rules.isRequired ? Self.unknown : grant(AuthenticationCache.Login(principal: .anonymous))
+            return rules.isRequired
+                ? Self.unknown : grant(AuthenticationCache.Login(principal: .anonymous))
         }
         let key = policy.cache.key(header, client.certificates, at: client.address)
         let isRenewal = policy.cache.beginRenewal(of: key, now: .now())
@@ -133,7 +136,8 @@ final class HttpAuthenticator: Sendable {
     ///
     /// A token cannot be exchanged for a new one, so a stolen token expires. The console gets the same token back, for its cookie.
     private func trade(
-        _ request: RouteRequest, from client: HttpPeer, by rules: AuthenticationRules, _ route: HttpRoute
+        _ request: RouteRequest, from client: HttpPeer, by rules: AuthenticationRules,
+        _ route: HttpRoute
     )
         -> Admission
     {
@@ -186,7 +190,8 @@ final class HttpAuthenticator: Sendable {
         return login
     }
 
-    private func check(_ header: String, _ client: HttpPeer, by rules: AuthenticationRules) -> AuthenticationCache
+    private func check(_ header: String, _ client: HttpPeer, by rules: AuthenticationRules)
+        -> AuthenticationCache
         .Login?
     {
         do {
@@ -209,7 +214,8 @@ final class HttpAuthenticator: Sendable {
             next = known
         } else {
             let settings = broker.core.settings.configuration(in: image)
-            let rules = AuthenticationRules(settings, at: address, hasCertificates: asksForCertificate)
+            let rules = AuthenticationRules(
+                settings, at: address, hasCertificates: asksForCertificate)
             next = Policy(layers: layers, rules: rules)
             if let old = known?.rules,
                 old.obstacles != rules.obstacles || old.isRequired != rules.isRequired

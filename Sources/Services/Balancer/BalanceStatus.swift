@@ -66,7 +66,8 @@ struct BalanceStatus: Sendable {
         }
         response.hasPlan = true
         for move in plan {
-            guard let partition = image.topics[partition: move.key], !image.definition(of: move.topic).isPinned,
+            guard let partition = image.topics[partition: move.key],
+                !image.definition(of: move.topic).isPinned,
                 partition.staying == (partition.removing.isEmpty ? move.from : move.to)
             else { continue }
             var step = DescribeBalanceResponse.Steps()

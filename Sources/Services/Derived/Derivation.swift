@@ -64,7 +64,8 @@ struct Derivation {
             !topic.isRescaled,
             let hash = KeyPartitioner(rawValue: topic.definition.partitioning.rawValue)
         else { return nil }
-        return PlacementCheck(PartitionKeyFilter(hash, partition: partition.sourceIndex, of: Int(count)))
+        return PlacementCheck(
+            PartitionKeyFilter(hash, partition: partition.sourceIndex, of: Int(count)))
     }
 
     /// Whether the input of a partition has lost records since it was last resumed.

@@ -82,8 +82,10 @@ struct SourceReader {
         answer.isSettled = ends.isPaused && ends.isSettled
         let start: Offset = Offset(rawValue: asked.offset)
         guard start <= ends.end else {
-            let resumed: Int64? = replica.configuration.definition.mergeInput?.resumption(of: asked.index)
-                .offset
+            let resumed: Int64? = replica.configuration.definition.mergeInput?.resumption(
+                of: asked.index
+            )
+            .offset
             let code: ErrorCode =
                 asked.offset <= resumed ?? 0 ? .notLeaderOrFollower : .offsetOutOfRange
             answer.errorCode = code.rawValue

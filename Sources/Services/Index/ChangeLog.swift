@@ -80,7 +80,8 @@ struct ChangeLog {
     }
 
     /// Returns the first needed tombstone that has no successor before `firstChange`.
-    func firstNeededTombstone(for firstChange: Offset, _ store: any KeyValueStore) throws(KeyValueStoreError)
+    func firstNeededTombstone(for firstChange: Offset, _ store: any KeyValueStore)
+        throws(KeyValueStoreError)
         -> Offset?
     {
         var first: Offset?
@@ -93,7 +94,8 @@ struct ChangeLog {
     }
 
     /// Returns the links of the first `limit` records in a range, and the offset up to which they are complete.
-    func links(in range: Range<Offset>, limit: Int, _ store: any KeyValueStore) throws(KeyValueStoreError)
+    func links(in range: Range<Offset>, limit: Int, _ store: any KeyValueStore)
+        throws(KeyValueStoreError)
         -> (links: [Links], end: Offset)
     {
         var found: [Links] = []

@@ -79,7 +79,7 @@ struct IndexCheckpoint: Equatable {
     /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get reindexing,
     /// because they do not tell of records that cannot be decoded.
     private static let revision: UInt8 = 1
-        /// The stored marks begin with the value of `strom.index`, and this text if the topic has `strom.changes`.
+    /// The stored marks begin with the value of `strom.index`, and this text if the topic has `strom.changes`.
     private static let changesSuffix: String = ", with old rows"
 
     /// Creates the checkpoint of an empty index.
@@ -123,7 +123,8 @@ struct IndexCheckpoint: Equatable {
 
     /// Begins a reindexing of all indexed records.
     mutating func beginReindexing(ofKeys: Bool) {
-        reindexesKeys = ofKeys || reindexesKeys && partitions.values.contains { !$0.toReindex.isEmpty }
+        reindexesKeys =
+            ofKeys || reindexesKeys && partitions.values.contains { !$0.toReindex.isEmpty }
         for (index, mark) in partitions { partitions[index]?.toReindex = mark.start..<mark.next }
     }
 

@@ -28,7 +28,8 @@ struct KeyAuditJob {
     }
 
     /// Counts the keys, and has the controller record the result; if the topic has not changed, the `last` result is reused.
-    func run(by client: KafkaClient, after last: WatchedTopic.AuditResult?) throws -> WatchedTopic.AuditResult
+    func run(by client: KafkaClient, after last: WatchedTopic.AuditResult?) throws
+        -> WatchedTopic.AuditResult
     {
         let configuration: TopicConfiguration = broker.configuration(of: topic)
         let leaders: TopicLeaders = try TopicLeaders(of: topic.name, by: client)
@@ -72,7 +73,9 @@ struct KeyAuditJob {
     }
 
     private func report(_ keys: DivergedKeys) {
-        var isRecorded: Bool { broker.configuration(of: topic).definition.state.divergedKeys == keys }
+        var isRecorded: Bool {
+            broker.configuration(of: topic).definition.state.divergedKeys == keys
+        }
         guard broker.image.clusterVersion >= 3, !isRecorded else { return }
         broker.report(keys, of: topic.name)
         for _ in 0..<Self.reportWaitMs / 5 where !isRecorded && !broker.isStopping {

@@ -53,13 +53,16 @@ struct WatchedTopic: Sendable {
     /// Whether a key may be in several partitions or encodings without an audit having found it.
     func isInDoubt(_ topic: TopicConfiguration) -> Bool {
         let isUnread: Bool =
-            !news.isEmpty || !examined.isEmpty || keyAudit?.partitioning != topic.definition.partitioning
-        return isUnread && !forms.isUniform(ignoringPartitions: topic.definition.partitioning == .custom)
+            !news.isEmpty || !examined.isEmpty
+            || keyAudit?.partitioning != topic.definition.partitioning
+        return isUnread
+            && !forms.isUniform(ignoringPartitions: topic.definition.partitioning == .custom)
     }
 
     /// The diverged keys that the metadata records, or else those that this broker's last audit found.
     func diverged(_ topic: TopicConfiguration) -> DivergedKeys {
-        topic.definition.state.divergedKeys.isEmpty ? keyAudit?.diverged ?? DivergedKeys() : topic.definition.state.divergedKeys
+        topic.definition.state.divergedKeys.isEmpty
+            ? keyAudit?.diverged ?? DivergedKeys() : topic.definition.state.divergedKeys
     }
 
     /// Returns whether a key audit may begin, and notes that it has.

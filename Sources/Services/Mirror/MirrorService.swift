@@ -93,7 +93,8 @@ package final class MirrorService: Service {
         for topic in broker.image.topics.all {
             for (index, partition) in topic.partitions.enumerated()
             where partition.leader == broker.nodeID
-                && broker.replica(of: topic.id, Int32(index))?.configuration.definition.isMirror == true
+                && broker.replica(of: topic.id, Int32(index))?.configuration.definition.isMirror
+                    == true
             {
                 copies[PartitionKey(topic: topic.id, partition: Int32(index))] = topic.name
             }

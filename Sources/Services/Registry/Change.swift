@@ -35,7 +35,8 @@ struct Change: Sendable {
     static let timeoutMs: Int64 = 15_000
 
     /// Decides the change without applying it; the decision counts only if no further permissions are needed.
-    func decision(of registry: inout Registry) -> (Registry.Decision, needed: [RequiredPermission]) {
+    func decision(of registry: inout Registry) -> (Registry.Decision, needed: [RequiredPermission])
+    {
         var needed: [RequiredPermission] = []
         let decision = registry.decide(request) { asked in
             if let isGranted = permissions[RequiredPermission(asked)] { return isGranted }
@@ -47,7 +48,9 @@ struct Change: Sendable {
 }
 
 extension Change.RequiredPermission {
-    init(_ permission: RegistryPermission) { self.init(operation: permission.operation, topic: permission.topic) }
+    init(_ permission: RegistryPermission) {
+        self.init(operation: permission.operation, topic: permission.topic)
+    }
 
     fileprivate init?(operation: Int8, topic: String?) {
         guard let known = AclOperation(rawValue: operation) else { return nil }
@@ -56,7 +59,8 @@ extension Change.RequiredPermission {
 
     /// Asks the ACLs, and writes the audit log.
     func isGranted(by permissions: RoutePermissions) -> Bool {
-        topic.map { permissions.allows(operation, onTopic: $0) } ?? permissions.allowsOnCluster(operation)
+        topic.map { permissions.allows(operation, onTopic: $0) }
+            ?? permissions.allowsOnCluster(operation)
     }
 }
 
@@ -69,7 +73,9 @@ extension Change {
             query: asked.query.map { (name: $0.name, value: $0.value) }, body: asked.body)
         permissions = [:]
         for entry in asked.rights {
-            guard let permission = RequiredPermission(operation: entry.operation, topic: entry.topic) else {
+            guard
+                let permission = RequiredPermission(operation: entry.operation, topic: entry.topic)
+            else {
                 continue
             }
             permissions[permission] = entry.isGranted

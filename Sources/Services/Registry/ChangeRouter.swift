@@ -72,7 +72,10 @@ struct ChangeRouter: Sendable {
     }
 
     /// Adds the verdicts on some permissions to a change, and returns the transient error that causes the next attempt.
-    private func judge(_ needed: [Change.RequiredPermission], for change: inout Change, _ permissions: RoutePermissions)
+    private func judge(
+        _ needed: [Change.RequiredPermission], for change: inout Change,
+        _ permissions: RoutePermissions
+    )
         -> RegistryFailure
     {
         for permission in needed where change.permissions[permission] == nil {
@@ -86,7 +89,8 @@ struct ChangeRouter: Sendable {
     private var hasTopic: Bool { runner.broker.image.topics[SchemasTopic.name] != nil }
 
     /// Answers a change for which the empty registry has nothing to write, or returns nil once the topic exists.
-    private func beginWithoutTopic(_ change: inout Change, _ permissions: RoutePermissions) async throws
+    private func beginWithoutTopic(_ change: inout Change, _ permissions: RoutePermissions)
+        async throws
         -> RegistryResponse?
     {
         if let failure = try await runner.result(of: { catchUp.then($0) }) { throw failure }

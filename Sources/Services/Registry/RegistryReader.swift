@@ -21,7 +21,9 @@ struct RegistryReader: Sendable {
     private static let timeoutMs: Int64 = 5000
 
     /// Answers a request for a schema by id or GUID from the copy, on any thread; nil if the request must be queued.
-    func answerAtOnce(_ request: RegistryRequest, _ permissions: RoutePermissions) -> RegistryResponse? {
+    func answerAtOnce(_ request: RegistryRequest, _ permissions: RoutePermissions)
+        -> RegistryResponse?
+    {
         let segments = request.segments
         guard request.method == "GET", segments.count == 3, segments[0] == "schemas",
             segments[1] == "ids" || segments[1] == "guids",
@@ -31,7 +33,8 @@ struct RegistryReader: Sendable {
     }
 
     /// Answers after catching up; its first step may run on any thread.
-    func answer(_ request: RegistryRequest, _ permissions: RoutePermissions) async throws -> RegistryResponse
+    func answer(_ request: RegistryRequest, _ permissions: RoutePermissions) async throws
+        -> RegistryResponse
     {
         try await runner.retrying(
             during: runner.next(Self.timeoutMs), { try await attempt(request, permissions).get() },
@@ -52,7 +55,8 @@ struct RegistryReader: Sendable {
                         done(.success(Self.audited(request, permissions, in: &registry)))
                     }
                 } else {
-                    done(.success(copy.use { Self.audited(request, permissions, in: &$0.registry) }))
+                    done(
+                        .success(copy.use { Self.audited(request, permissions, in: &$0.registry) }))
                 }
             }
         }
@@ -68,13 +72,16 @@ struct RegistryReader: Sendable {
             lacking = permission
             return false
         }
-        if answer.status == 403, let lacking { _ = Change.RequiredPermission(lacking).isGranted(by: permissions) }
+        if answer.status == 403, let lacking {
+            _ = Change.RequiredPermission(lacking).isGranted(by: permissions)
+        }
         return answer
     }
 
     /// Returns the answer if the copy may give it without having caught up.
     private func known(
-        _ request: RegistryRequest, _ permissions: RoutePermissions, in contents: inout RegistryCopy.Contents
+        _ request: RegistryRequest, _ permissions: RoutePermissions,
+        in contents: inout RegistryCopy.Contents
     ) -> RegistryResponse? {
         guard contents.isServable(of: runner.broker.image.topics[SchemasTopic.name]?.id) else {
             return nil
@@ -88,6 +95,7 @@ struct RegistryReader: Sendable {
 extension RoutePermissions {
     /// Whether the client has a permission; it filters the results of reads, and writes no audit log.
     fileprivate func shows(_ permission: RegistryPermission) -> Bool {
-        permission.topic.map { shows(permission.operation, onTopic: $0) } ?? showsOnCluster(permission.operation)
+        permission.topic.map { shows(permission.operation, onTopic: $0) }
+            ?? showsOnCluster(permission.operation)
     }
 }

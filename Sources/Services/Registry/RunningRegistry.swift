@@ -75,7 +75,9 @@ final class RunningRegistry: Sendable {
         let request: RegistryRequest = request.sharingSubjects(in: runner.broker.image)
         var granted: [Change.RequiredPermission: Bool] = [:]
         for permission in request.permissions {
-            guard Change.RequiredPermission(permission).isGranted(by: permissions) else { return done(.forbidden(permission)) }
+            guard Change.RequiredPermission(permission).isGranted(by: permissions) else {
+                return done(.forbidden(permission))
+            }
             granted[Change.RequiredPermission(permission)] = true
         }
         if request.mayChange, runner.broker.configuration.admin.masksRelyOnSchemas,
@@ -90,7 +92,8 @@ final class RunningRegistry: Sendable {
             alerts.note(Self.busy, at: now)
             return done(Self.busy)
         }
-        let change = Change(request: request, permissions: granted, time: runner.next(Change.timeoutMs))
+        let change = Change(
+            request: request, permissions: granted, time: runner.next(Change.timeoutMs))
         runner.startHere { [self] in
             let answer: RegistryResponse
             if request.mayChange {

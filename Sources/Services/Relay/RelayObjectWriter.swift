@@ -147,7 +147,9 @@ package final class RelayObjectWriter: Sendable {
             let extent: StoreExtent = StoreExtent(
                 key, first..<bytes.count,
                 checksum: CRC32C.checksum(unsafe bytes.span.bytes.extracting(droppingFirst: first)))
-            for (index, start) in starts { places[index] = ContentLocation(extent: extent, start: start) }
+            for (index, start) in starts {
+                places[index] = ContentLocation(extent: extent, start: start)
+            }
         }
         let hasHome: Bool = broker?.image.hasWalHome ?? true
         if case .failure(let error) = store.put(key, bytes, hasHome: hasHome) {

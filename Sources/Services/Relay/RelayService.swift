@@ -99,7 +99,8 @@ package final class RelayService: Service {
                 parts.extents.expire(at: round.now)
             },
             PeriodicTask(everyMs: relayObjectMs / 6) { [self] round in
-                parts.withLock { $0 }?.relayObjects.delete(olderThanMs: relayObjectMs, at: round.now)
+                parts.withLock { $0 }?.relayObjects.delete(
+                    olderThanMs: relayObjectMs, at: round.now)
             },
         ]
     }

@@ -93,7 +93,8 @@ package final class TieringService: Service {
         let diskless: [PeriodicTask] = PeriodicTask.withLatestSettings(
             of: broker, everyMs: 1000, if: { broker.image.usesWals },
             { [self] round in
-                for replica in broker.replicas.inUse where replica.configuration.definition.isDiskless {
+                for replica in broker.replicas.inUse
+                where replica.configuration.definition.isDiskless {
                     uploader.proceed(with: TieredPartition(replica), on: broker, round)
                 }
             })

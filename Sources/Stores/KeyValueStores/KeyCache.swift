@@ -83,7 +83,8 @@ struct KeyCache: ~Copyable {
     }
 
     /// Returns where the value lies in bytes that were read at a place; nil unless they are that entry of this key.
-    static func value(of key: [UInt8], in bytes: [UInt8], at location: EntryLocation) -> Range<Int>? {
+    static func value(of key: [UInt8], in bytes: [UInt8], at location: EntryLocation) -> Range<Int>?
+    {
         guard bytes.count >= headBytes else { return nil }
         let entry: RawSpan = unsafe bytes.span.bytes
         let start: Int = headBytes + Int(entry.integer(at: 4, as: UInt16.self))

@@ -11,7 +11,8 @@ package import LogEngine
 
     private typealias Visit = ([UInt8], [UInt8]) -> Bool
 
-    package init(in folder: String, on disk: any Disk, memoryBytes: Int) throws(KeyValueStoreError) {
+    package init(in folder: String, on disk: any Disk, memoryBytes: Int) throws(KeyValueStoreError)
+    {
         guard let disk = disk as? PosixDisk else { throw .unavailable("its disk has no files") }
         var opened: OpaquePointer?
         try unsafe Self.check(rocks_open("\(disk.root)/\(folder)", memoryBytes, &opened))

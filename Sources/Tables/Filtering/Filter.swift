@@ -166,7 +166,9 @@ package final class Filter {
     private func hasText(_ record: borrowing RecordView) -> Bool {
         guard let prefilter = search?.prefilter else { return true }
         return record.anyText { bytes in
-            guard prefilter.occurs(in: bytes) || LiteralPrefilter.mayBeDisguised(in: bytes), let search else {
+            guard prefilter.occurs(in: bytes) || LiteralPrefilter.mayBeDisguised(in: bytes),
+                let search
+            else {
                 return false
             }
             if occurs(search, in: bytes) { return true }

@@ -55,7 +55,8 @@ package final class KeyAudit {
         keys = TopicKeys(schemas)
         keepsPartitionsApart = configuration.definition.partitioning == .custom
         declared = KeyPartitioner(rawValue: configuration.definition.partitioning.rawValue)
-        readsTable = configuration.definition.lake != nil && ranges.contains { $0.lowerBound > .zero }
+        readsTable =
+            configuration.definition.lake != nil && ranges.contains { $0.lowerBound > .zero }
         self.leaders = leaders
         self.maxBytes = maxBytes
         self.memory = memory
@@ -135,7 +136,8 @@ package final class KeyAudit {
         let begun: Instant = .now()
         // Skips the keys that a rescaling has moved to another partition.
         let keyFilter: PartitionKeyFilter? = declared.flatMap {
-            leaders.isRescaled ? PartitionKeyFilter($0, partition: partition, of: ranges.count) : nil
+            leaders.isRescaled
+                ? PartitionKeyFilter($0, partition: partition, of: ranges.count) : nil
         }
         try memory.need(Int(Self.fetchBytes), for: .fetched)
         repeat {

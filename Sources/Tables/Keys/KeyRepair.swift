@@ -140,7 +140,8 @@ package final class KeyRepair {
                 }
                 continue
             }
-            _ = try keyAudit.read(id.partition, from: Offset(rawValue: id.offset)) { place, record in
+            _ = try keyAudit.read(id.partition, from: Offset(rawValue: id.offset)) {
+                place, record in
                 let found: RecordID = RecordID(
                     partition: id.partition, offset: place.offset.rawValue)
                 guard wanted.contains(found), let key = record.key?.array else { return }

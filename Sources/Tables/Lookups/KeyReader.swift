@@ -93,7 +93,9 @@ package final class KeyReader {
     /// Calls `show` with the result for each key, in the order of the keys.
     ///
     /// If the registry fails while other encodings of a missing key are tried, the results are shown before the error is thrown.
-    package func find(_ texts: [String], by serializer: KeySerializer, _ show: (FoundKey) throws -> Void)
+    package func find(
+        _ texts: [String], by serializer: KeySerializer, _ show: (FoundKey) throws -> Void
+    )
         throws
     {
         var rest = try texts.map(serializer.key)[...]

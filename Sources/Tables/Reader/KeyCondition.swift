@@ -91,7 +91,9 @@ struct KeyCondition {
         var hits: [LookUpKeysResponse.Hits] = []
         do {
             // Keys without a frame are asked for in any case, since producers may have changed their converter.
-            for encoding in [KeyFinder.KeyEncoding.plain] + schemaIDs.map(KeyFinder.KeyEncoding.schema) {
+            for encoding in [KeyFinder.KeyEncoding.plain]
+                + schemaIDs.map(KeyFinder.KeyEncoding.schema)
+            {
                 try finder.find(Array(keys.enumerated()), by: names, as: encoding) { _, found in
                     hits += found.hits.map { hit in
                         var small: LookUpKeysResponse.Hits = hit

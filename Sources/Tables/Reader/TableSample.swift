@@ -67,7 +67,8 @@ struct TableSample {
             _ = try table.add(fetched, in: range, of: partition, to: $0)
         }
         _ = table.joinTwins(
-            table.repeatedKeyFields.filter { !table.learned.apartFields.contains($0.key.name) }, in: page)
+            table.repeatedKeyFields.filter { !table.learned.apartFields.contains($0.key.name) },
+            in: page)
         let keys: TopicKeys? = table.isKeyed ? TopicKeys(table.supplier(of: .key)) : nil
         var notes: KeyStatistics = table.newNotes(partition)
         defer { table.source.note(notes) }

@@ -8,7 +8,8 @@ extension RowPage {
     ///
     /// Returns the rows whose value cannot be converted exactly. Without `mayConvert`, the two columns have different meanings,
     /// so nothing is filled, and every row that has a value only in `other` is returned.
-    package func fill(_ column: LeveledField, fromSplit other: LeveledField, mayConvert: Bool) throws
+    package func fill(_ column: LeveledField, fromSplit other: LeveledField, mayConvert: Bool)
+        throws
         -> [Int]
     {
         let isElsewhere: [Bool] = try results(

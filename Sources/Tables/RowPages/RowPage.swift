@@ -107,7 +107,8 @@ package final class RowPage {
     ///
     /// - Throws: `MissingColumns` if the table must first evolve, ``NeedsAllColumns``, or the error of a supplier or of `reserve`.
     package func add(
-        _ record: borrowing Record, at place: RowOrigin, as change: Change, causedBy cause: RowOrigin
+        _ record: borrowing Record, at place: RowOrigin, as change: Change,
+        causedBy cause: RowOrigin
     ) throws {
         try writer.prepare(record, at: place)
         try fill(change, offset: cause.offset, microseconds: cause.microseconds)

@@ -46,7 +46,8 @@ final class KeptBytes {
     private var hasUnknownFields: Search?
 
     /// `value` has the ways of the filter's paths through the columns.
-    init(_ options: MaskingDecoder.Options, _ filter: Filter, _ value: ColumnFields, unwraps: Bool) {
+    init(_ options: MaskingDecoder.Options, _ filter: Filter, _ value: ColumnFields, unwraps: Bool)
+    {
         func search(in member: String) -> Search {
             var paths: [FieldPath] = filter.paths
             for (index, own) in value.ways.enumerated() where !own.steps.isEmpty {

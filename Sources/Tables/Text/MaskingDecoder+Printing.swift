@@ -38,7 +38,9 @@ extension MaskingDecoder {
         record.fields = (try? JSON.read(Array(text.utf8), numbers: .exact))?.text ?? text
     }
 
-    private func decoded(_ decoder: MaskingPartDecoder, of record: PrintedRecord) throws -> DecodedPart? {
+    private func decoded(_ decoder: MaskingPartDecoder, of record: PrintedRecord) throws
+        -> DecodedPart?
+    {
         let bytes = record.stored(decoder.part) ?? []
         let header = record.header(for: decoder.part)
         let named = header ?? []
@@ -52,7 +54,8 @@ extension MaskingDecoder {
         }
         guard
             let source = decoder.format.map(DecodedPart.Source.format)
-                ?? decoder.frame.map(DecodedPart.Source.schema) ?? (decoder.isPrinted ? .group : nil)
+                ?? decoder.frame.map(DecodedPart.Source.schema)
+                ?? (decoder.isPrinted ? .group : nil)
         else { return nil }
         return DecodedPart(
             json: decoder.withText(of: unsafe bytes.span.bytes) { $0.string }, source: source)

@@ -87,7 +87,9 @@ package final class RecordWriter {
         if part.masking != .untouched { masked.append(.string(part.part.rawValue)) }
     }
 
-    private func write(_ part: MaskingPartDecoder, of record: borrowing Record, as asked: PartEncoding?)
+    private func write(
+        _ part: MaskingPartDecoder, of record: borrowing Record, as asked: PartEncoding?
+    )
         throws
     {
         let name = part.part.rawValue

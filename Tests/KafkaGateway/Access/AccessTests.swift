@@ -37,7 +37,8 @@ import Testing
         for permission in ApiTable.withServices.permissions(of: sample.key) {
             for name in ["t", "g", "x", "User:u"] {
                 // On the right things something else, and on others the right.
-                try world.allow("alice", RequiredPermission(.describeTokens, permission.type), on: name)
+                try world.allow(
+                    "alice", RequiredPermission(.describeTokens, permission.type), on: name)
                 try world.allow("bob", permission, on: name)
             }
             if permission.type != .cluster { try world.allow("alice", permission, on: "other") }

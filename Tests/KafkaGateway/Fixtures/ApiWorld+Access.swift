@@ -27,7 +27,8 @@ extension ApiWorld {
     }
 
     private func set(
-        _ permissions: [RequiredPermission], of name: String, on resource: String, _ permission: Acl.Permission
+        _ permissions: [RequiredPermission], of name: String, on resource: String,
+        _ permission: Acl.Permission
     ) throws {
         let acls = permissions.map { right in
             Acl(

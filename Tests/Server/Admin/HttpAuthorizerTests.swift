@@ -23,8 +23,10 @@ struct HttpAuthorizerTests {
             let ended: Bool? = isDecided.wait(milliseconds: 30_000) { $0 ? true : nil }
             wasInTime.withLock { $0 = ended != nil }
         }
-        let permissions = HttpAuthorizer(AuthorizationConfiguration(), logs.log("network")) { AclTable() }
-            .permissions(of: .anonymous, at: .loopback4, request: "test") { true }
+        let permissions = HttpAuthorizer(AuthorizationConfiguration(), logs.log("network")) {
+            AclTable()
+        }
+        .permissions(of: .anonymous, at: .loopback4, request: "test") { true }
         inner.withLock { $0 = permissions }
         #expect(!permissions.allows(.read, onTopic: "orders"))
         #expect(wasInTime.withLock { $0 })

@@ -34,7 +34,8 @@ import Testing
         checkpoint.beginReindexing(ofKeys: false)
         #expect(checkpoint.reindexesKeys)
         for identifier: SchemaIdentifier? in [.id(3), .guid(4), nil] {
-            checkpoint.schemas.note(5, of: .init(part: .key, identifier: identifier, mustBelong: true))
+            checkpoint.schemas.note(
+                5, of: .init(part: .key, identifier: identifier, mustBelong: true))
         }
         #expect(IndexCheckpoint(checkpoint.bytes) == checkpoint)
     }
@@ -53,7 +54,8 @@ import Testing
         #expect(stored.layout(inPartitions: 1000).encoding == frame)
         #expect(stored.layout(inPartitions: 1000).partitioners == [.crc32])
         #expect(stored.layout(inPartitions: 2000).partitioners == [])
-        #expect(IndexCheckpoint(checkpoint.bytes.dropLast(6))?.layout(inPartitions: 1000) == .unknown)
+        #expect(
+            IndexCheckpoint(checkpoint.bytes.dropLast(6))?.layout(inPartitions: 1000) == .unknown)
         unsafe checkpoint.note(key.span.bytes, .plain, in: 0, of: 1000)
         #expect(checkpoint.layout(inPartitions: 1000) == .unknown)
     }

@@ -35,7 +35,8 @@ import Testing
         _ = try world.broker.controller.deleteTopics([.init(name: "t")], now: world.now)
         world.settle()
         tiered.tick(3, everyMs: OrphanSweep.intervalMs)
-        #expect(Set(store.objects.keys.filter { !$0.hasPrefix(MetadataBackup.root) }) == Set(foreign))
+        #expect(
+            Set(store.objects.keys.filter { !$0.hasPrefix(MetadataBackup.root) }) == Set(foreign))
     }
 
     @Test func `write-ahead logs keep their fences, their spans, and all from the floor on`() throws

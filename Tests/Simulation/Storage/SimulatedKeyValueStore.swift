@@ -12,7 +12,8 @@ package final class SimulatedKeyValueStore: KeyValueStore {
     private let entries: Lock<[[UInt8]: [UInt8]]?>
     private let batches = Lock(0)
 
-    package init(in folder: String, on disk: any Disk, memoryBytes: Int) throws(KeyValueStoreError) {
+    package init(in folder: String, on disk: any Disk, memoryBytes: Int) throws(KeyValueStoreError)
+    {
         self.disk = disk
         path = "\(folder)/keys"
         let bytes: [UInt8]?

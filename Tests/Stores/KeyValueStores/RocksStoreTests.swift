@@ -66,7 +66,9 @@ import Testing
         try write(to: store) { $0.put([1], [2]) }
         try store.sync()
         store.close()
-        #expect(throws: KeyValueStoreError.unavailable("the store is closed")) { try store.get([1]) }
+        #expect(throws: KeyValueStoreError.unavailable("the store is closed")) {
+            try store.get([1])
+        }
         store = try open()
         #expect(try store.get([1]) == [2])
         store.close()

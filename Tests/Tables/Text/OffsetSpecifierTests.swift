@@ -5,7 +5,8 @@ import Testing
 
 struct OffsetSpecifierTests {
     @Test(arguments: [
-        ("beginning", OffsetSpecifier.beginning), ("earliest", .beginning), ("end", .end), ("latest", .end),
+        ("beginning", OffsetSpecifier.beginning), ("earliest", .beginning), ("end", .end),
+        ("latest", .end),
         ("12", .offset(12)), ("-3", .beforeEnd(3)), ("-9223372036854775808", .beforeEnd(.max)),
         ("@17", .time(PointInTime(milliseconds: 17))),
         ("1970-01-01T00:00:01Z", .time(PointInTime(milliseconds: 1000))),

@@ -62,7 +62,8 @@ extension GivenSettings {
         }
         // A section for a listener that this node lacks becomes a setting too, and is validated like any other.
         for (listener, entries) in sections {
-            let isUsed = used.contains(listener) && protocols[listener]?.requiresAuthentication == true
+            let isUsed =
+                used.contains(listener) && protocols[listener]?.requiresAuthentication == true
             // Kerberos entries of an unused listener are skipped, because ignoring a keytab lifts no restriction.
             for entry in entries where isUsed || entry.module != SaslMechanism.gssapi.loginModule {
                 for mechanism in SaslMechanism.allCases where mechanism.loginModule == entry.module

@@ -5,7 +5,6 @@ package struct DivergedKeys: Equatable, Sendable {
     /// Keys with such a record in the same partition, but in another encoding.
     package var reencodedCount: Int64 = 0
 
-
     /// Reads what ``text`` gives.
     package init(_ text: String? = nil) {
         let counts: [Int64] = text?.split(separator: ",").compactMap { Int64($0) } ?? []

@@ -86,4 +86,3 @@ package final class LakeTableConfiguration: Sendable, Equatable {
             && left.vectors == right.vectors
     }
 }
-

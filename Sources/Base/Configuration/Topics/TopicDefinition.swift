@@ -85,7 +85,9 @@ package struct TopicDefinition: Sendable, Equatable {
     package var keepsChanges: Bool { index?.keepsChanges ?? false }
 
     /// The settings of the topic's lake table; nil unless it has `strom.lake`.
-    package var lake: LakeTableConfiguration? { lakeSettings.flatMap { $0.formats.isEmpty ? nil : $0 } }
+    package var lake: LakeTableConfiguration? {
+        lakeSettings.flatMap { $0.formats.isEmpty ? nil : $0 }
+    }
 
     /// The settings by which records become rows, which also hold for a topic without a lake table.
     package var rows: LakeTableConfiguration { lakeSettings ?? .defaults }

@@ -11,7 +11,8 @@ extension BrokerConfiguration {
         }
         checkListeners(&errors)
         errors.note { () throws(SettingError) in try checkAdvertised() }
-        for listener in listeners + controllerListeners where listener.security.requiresAuthentication {
+        for listener in listeners + controllerListeners
+        where listener.security.requiresAuthentication {
             errors.note { () throws(SettingError) in
                 logins[listener.name] = try SaslConfiguration(listener, values)
             }

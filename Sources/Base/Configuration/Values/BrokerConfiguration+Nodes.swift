@@ -20,7 +20,8 @@ extension BrokerConfiguration {
         guard let theirs = controllerListenerNames.first.flatMap({ protocols[$0] }),
             let own = protocols[listener]
         else { return true }
-        return own.usesTLS == theirs.usesTLS && (theirs.requiresAuthentication || !own.requiresAuthentication)
+        return own.usesTLS == theirs.usesTLS
+            && (theirs.requiresAuthentication || !own.requiresAuthentication)
     }
 
     /// Whether this node expects other nodes at a listener.

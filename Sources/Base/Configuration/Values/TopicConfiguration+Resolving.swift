@@ -7,7 +7,9 @@ extension TopicConfiguration {
         definition = TopicDefinition(overrides)
         for setting in TopicSettings.all {
             let own: [String] =
-                (overrides[setting.name] ?? definition.impliedDefault(of: setting.name)).map { [$0] } ?? []
+                (overrides[setting.name] ?? definition.impliedDefault(of: setting.name)).map {
+                    [$0]
+                } ?? []
             let inherited = TopicSettings.inherited(setting, from: broker).lazy.map(\.text)
             for text in own + inherited where set(setting.name, to: text) {
                 break
@@ -19,7 +21,6 @@ extension TopicConfiguration {
         retentionMs = retentionMs < 0 ? maxCompactionLagMs : min(retentionMs, maxCompactionLagMs)
         segmentMs = min(segmentMs, maxCompactionLagMs)
     }
-
 
     /// Sets one setting from its text; returns false, changing nothing, if the name or the text is invalid.
     private mutating func set(_ name: String, to text: String) -> Bool {

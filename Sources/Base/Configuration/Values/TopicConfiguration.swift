@@ -33,8 +33,8 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var validation = SchemaValidation()
     /// Whether share groups may write their dead letters to it.
     package var takesDeadLetters: Bool = false
-    
-package var minInsyncReplicas = 1
+
+    package var minInsyncReplicas = 1
     package var durability = Durability.sync
     package var uncleanLeaderElectionEnable = false
     package var leaderThrottledReplicas = ThrottledReplicas.none
@@ -47,7 +47,7 @@ package var minInsyncReplicas = 1
     package var localRetentionBytes: Int64 = -2
     package var remoteLogCopyDisable = false
     package var remoteLogDeleteOnDisable = false
-    
+
     /// The features of Strom that the topic has.
     package var definition: TopicDefinition = TopicDefinition()
 

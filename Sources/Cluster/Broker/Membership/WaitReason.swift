@@ -121,7 +121,8 @@ private struct Facts {
                 + "or be silent for broker.session.timeout.ms"
         }
         let validationError = broker.member.registration.validationError(in: broker.image)
-        return "\(name(leader)) refuses with \(error)" + (validationError.map { ": \($0.message)" } ?? "")
+        return "\(name(leader)) refuses with \(error)"
+            + (validationError.map { ": \($0.message)" } ?? "")
     }
 
     private func problem(with leader: Int32) -> String? {

@@ -4,7 +4,8 @@ package import Syscalls
 /// What the principal of a request over HTTP may do, by the ACLs of the moment; any thread may ask.
 package struct RoutePermissions: Sendable {
     /// Decides on a permission to the resource of a name, and writes the audit log if `isAudited`.
-    package typealias Decision = @Sendable (RequiredPermission, _ name: String, _ isAudited: Bool) -> Bool
+    package typealias Decision =
+        @Sendable (RequiredPermission, _ name: String, _ isAudited: Bool) -> Bool
 
     /// The permissions on a broker without an authorizer.
     package static let all = RoutePermissions { _, _, _ in true }

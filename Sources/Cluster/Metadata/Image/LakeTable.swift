@@ -87,11 +87,11 @@ package struct LakeTable: Sendable, Equatable {
     /// The pointer of a table in an external catalog has this prefix and its name there in place of a metadata key.
     package static let externalMark: String = "rest:"
 
-
     /// Its name in the external catalog; nil if the pointer is its commit.
     package var outsideName: String? {
         let key = pointer.metadataKey
-        return key.hasPrefix(Self.externalMark) ? String(key.dropFirst(Self.externalMark.count)) : nil
+        return key.hasPrefix(Self.externalMark)
+            ? String(key.dropFirst(Self.externalMark.count)) : nil
     }
 
     /// What its name gets when a later table takes it, such as `__5f0c19ab`.

@@ -34,7 +34,8 @@ extension MetadataImage {
         guard let broker = brokers[id], !broker.isFenced else { return }
         // Older builds and Apache Kafka store no epochs.
         let storesEpoch = broker.features.versions(of: SupportedFeature.clusterVersion).contains(1)
-        var service: UnfencedIncarnation = UnfencedIncarnation(epoch: broker.epoch, directories: broker.directories)
+        var service: UnfencedIncarnation = UnfencedIncarnation(
+            epoch: broker.epoch, directories: broker.directories)
         if let before = lastUnfenced[id], before.epoch == broker.epoch {
             service.storedOffset = before.storedOffset
         }

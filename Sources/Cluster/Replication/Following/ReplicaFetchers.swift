@@ -19,7 +19,8 @@ package final class ReplicaFetchers: Sendable {
     private struct State {
         var fetchers: [FetcherID: ReplicaFetcher] = [:]
         /// Which fetcher has a partition, in which epoch, and for which replica.
-        var assignments: [PartitionKey: (fetcherID: FetcherID, epoch: LeaderEpoch, replica: Replica)] = [:]
+        var assignments:
+            [PartitionKey: (fetcherID: FetcherID, epoch: LeaderEpoch, replica: Replica)] = [:]
         /// Those that have got partitions since the last ``begin()``.
         var changed: Set<FetcherID> = []
     }

@@ -10,7 +10,9 @@ package struct KeyStatistics: Sendable {
     private let keyFilter: PartitionKeyFilter?
 
     /// The keys that `keyFilter` does not have are moved keys of a rescaling, and are not noted.
-    package init(partition: Int32, of partitionCount: Int, only keyFilter: PartitionKeyFilter? = nil) {
+    package init(
+        partition: Int32, of partitionCount: Int, only keyFilter: PartitionKeyFilter? = nil
+    ) {
         self.keyFilter = keyFilter
         self.partition = partition
         self.partitionCount = partitionCount

@@ -42,7 +42,8 @@ package struct RegistryAddress: Equatable, Sendable {
             let user = rest[..<end].prefix { $0 != ":" }
             let password = rest[user.endIndex..<end].dropFirst()
             authorization =
-                BasicCredentials(user: user.percentDecoded, password: password.percentDecoded).header
+                BasicCredentials(user: user.percentDecoded, password: password.percentDecoded)
+                .header
             rest = rest[end...].dropFirst()
         } else {
             authorization = nil

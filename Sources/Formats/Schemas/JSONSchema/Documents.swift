@@ -68,6 +68,7 @@ struct Documents {
         guard path[0] == 0, let text = texts[0] else { return SchemaError(reason) }
         let ordinals = zip(path, path.dropFirst()).map { $1 - (opened[$0]?.lowerBound ?? $1) }
         let flaw = JSON.SyntaxError(atPath: ordinals, in: Array(text.utf8))
-        return SchemaError(reason, at: SchemaError.TextPosition(line: flaw.line, column: flaw.column))
+        return SchemaError(
+            reason, at: SchemaError.TextPosition(line: flaw.line, column: flaw.column))
     }
 }

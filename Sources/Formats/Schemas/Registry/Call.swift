@@ -14,7 +14,8 @@ struct Call {
 
     /// Throws if there is no such route, or the principal may not take it.
     init(
-        _ request: RegistryRequest, _ settings: Settings, permissions: @escaping Registry.Permissions
+        _ request: RegistryRequest, _ settings: Settings,
+        permissions: @escaping Registry.Permissions
     ) throws(RegistryResponse) {
         route = try request.route.get()
         isVerbatim = request.query.contains {

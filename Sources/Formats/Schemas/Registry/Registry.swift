@@ -71,11 +71,14 @@ package struct Registry: Sendable {
     /// Decides any request without applying its records.
     ///
     /// All records of the topic must have been applied, also those of the decision before.
-    package mutating func decide(_ request: RegistryRequest, allowing permissions: Permissions) -> Decision {
+    package mutating func decide(_ request: RegistryRequest, allowing permissions: Permissions)
+        -> Decision
+    {
         withoutActuallyEscaping(permissions) { permissions in
             do throws(RegistryResponse) {
                 var change = Change(to: state)
-                let answer = try perform(Call(request, state.settings, permissions: permissions), &change)
+                let answer = try perform(
+                    Call(request, state.settings, permissions: permissions), &change)
                 return Decision(answer: answer, batches: change.batches)
             } catch {
                 return Decision(answer: error, batches: [])

@@ -51,7 +51,8 @@ struct Subject: Hashable, Comparable, Sendable, CustomStringConvertible {
         let bytes = Array(description.utf8)
         let suffix = ["-key", "-value"].first { bytes.suffix($0.utf8.count).elementsEqual($0.utf8) }
         let topic = bytes.dropLast(suffix?.utf8.count ?? 0)
-        return RegistryPermission(operation: operation, topic: String(decoding: topic, as: UTF8.self))
+        return RegistryPermission(
+            operation: operation, topic: String(decoding: topic, as: UTF8.self))
     }
 
     static func < (one: Self, other: Self) -> Bool {

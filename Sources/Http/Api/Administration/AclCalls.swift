@@ -43,7 +43,8 @@ enum AclCalls {
         // Only a login tells the groups of a user.
         let user: Principal =
             principal == call.request.principal ? call.request.principal : principal
-        return try UserPermissions(of: user, by: call.broker.image.acls, settings).json(among: acls) {
+        return try UserPermissions(of: user, by: call.broker.image.acls, settings).json(among: acls)
+        {
             try call.proceed()
             try call.hold(rows: $0)
         }

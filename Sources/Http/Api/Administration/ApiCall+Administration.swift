@@ -49,7 +49,9 @@ extension ApiCall {
 
     /// Whether the caller may describe every topic.
     var showsAllTopics: Bool {
-        broker.image.topics.all.allSatisfy { request.permissions.shows(.describe, onTopic: $0.name) }
+        broker.image.topics.all.allSatisfy {
+            request.permissions.shows(.describe, onTopic: $0.name)
+        }
     }
 
     /// Whether the caller may see the settings of a topic.

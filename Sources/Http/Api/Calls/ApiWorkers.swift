@@ -46,7 +46,9 @@ final class ApiWorkers: Sendable {
     var isStopping: Bool { state.withLock { $0.isStopping } }
 
     /// Starts a call, or lets it wait; one user gets only a share of a pool.
-    func start(in pool: Endpoint.WorkerPool, for user: String, _ work: @escaping @Sendable () -> Void)
+    func start(
+        in pool: Endpoint.WorkerPool, for user: String, _ work: @escaping @Sendable () -> Void
+    )
         throws(ApiError)
     {
         let hasSlot = state.withLock { state in

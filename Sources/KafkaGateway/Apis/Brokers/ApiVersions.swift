@@ -49,7 +49,8 @@ package enum ApiVersions: Api {
             return nil
         }
         let own: Int32 = context.connection.line?.target ?? context.broker.nodeID
-        let isMeant: Bool = request.nodeId == own || VirtualBroker(id: request.nodeId)?.target == own
+        let isMeant: Bool =
+            request.nodeId == own || VirtualBroker(id: request.nodeId)?.target == own
         return cluster == context.broker.clusterID && isMeant ? nil : .rebootstrapRequired
     }
 

@@ -129,7 +129,8 @@ package enum FindCoordinator: Api {
         return context.addresses.first { $0.id == leader }
     }
 
-    private static func told(_ location: CoordinatorLocation, _ key: String) -> FindCoordinatorResponse.Coordinators
+    private static func told(_ location: CoordinatorLocation, _ key: String)
+        -> FindCoordinatorResponse.Coordinators
     {
         var told = FindCoordinatorResponse.Coordinators()
         told.key = key

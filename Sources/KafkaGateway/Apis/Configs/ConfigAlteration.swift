@@ -106,7 +106,8 @@ struct ConfigAlteration {
             return false
         }
         return resources.contains { type, name, changes in
-            resource(type, name).flatMap { validationError(about: changes, of: $0, in: context) } != nil
+            resource(type, name).flatMap { validationError(about: changes, of: $0, in: context) }
+                != nil
         }
     }
 

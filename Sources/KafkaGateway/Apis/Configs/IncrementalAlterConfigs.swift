@@ -82,7 +82,9 @@ package enum IncrementalAlterConfigs: Api {
         guard ConfigResource.Kind(rawValue: type) == .brokerLogger else {
             return ConfigAlteration.unsupported(type)
         }
-        if let validationError = changes.lazy.compactMap(validationError).first { return validationError }
+        if let validationError = changes.lazy.compactMap(validationError).first {
+            return validationError
+        }
         do throws(ClusterError) {
             try LoggerConfigs.alter(
                 changes.compactMap(\.change), of: name, validateOnly: validateOnly,

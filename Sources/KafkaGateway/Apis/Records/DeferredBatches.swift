@@ -56,7 +56,8 @@ final class DeferredBatches {
     /// Copies a batch out of its frame, and gives it to the validator.
     func add(
         _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
-        in frame: RawSpan, to replica: Replica, _ topic: TopicImage, at position: Produce.BatchPosition,
+        in frame: RawSpan, to replica: Replica, _ topic: TopicImage,
+        at position: Produce.BatchPosition,
         _ context: RequestContext
     ) {
         guard case .inFrame(let range) = asked.records else {

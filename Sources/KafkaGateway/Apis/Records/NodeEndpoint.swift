@@ -33,7 +33,8 @@ extension RequestContext {
         guard var address = image.brokers[leader.id].flatMap(address(of:)) else { return leader }
         if topic.isRelayable {
             let virtualBrokers: VirtualBrokers? = VirtualBrokers(for: [address], in: self)
-            address = virtualBrokers?.address(of: leader.id, for: partition, of: topic.id) ?? address
+            address =
+                virtualBrokers?.address(of: leader.id, for: partition, of: topic.id) ?? address
         }
         if !endpoints.contains(where: { $0.nodeId == address.id }) {
             var endpoint = Endpoint()

@@ -258,13 +258,15 @@ extension Produce.Pending {
             goals.reserveCapacity(asked.partitionData.count)
         }
         let found = context.loop.find(RequestedTopic(asked, version: context.version))
-        var position = Produce.BatchPosition(number: count, topic: response.responses.count - 1, partition: 0)
+        var position = Produce.BatchPosition(
+            number: count, topic: response.responses.count - 1, partition: 0)
         var admission: Admission?
         for partition in asked.partitionData {
             var entry: Entry = Entry()
             if postponed.isEmpty, context.loop.hasDescriptors {
                 entry = add(
-                    partition, of: asked, to: found, at: position, nextCheck, &admission, frame: &frame
+                    partition, of: asked, to: found, at: position, nextCheck, &admission,
+                    frame: &frame
                 )
             } else {
                 postponed.append(.init(partition: partition, named: asked, position: position))
@@ -291,7 +293,8 @@ extension Produce.Pending {
             let entry: Entry = add(
                 batch.partition, of: batch.named, to: found, at: batch.position, nextCheck,
                 &admission, frame: &frame)
-            response.responses[batch.position.topic].partitionResponses[batch.position.partition] = entry
+            response.responses[batch.position.topic].partitionResponses[batch.position.partition] =
+                entry
             count += 1
         }
         postponed.removeFirst(count)
@@ -312,7 +315,8 @@ extension Produce.Pending {
             let entry = add(
                 batch.partition, of: batch.named, to: .success(batch.topic), at: batch.position,
                 standing, &admission, frame: &frame)
-            response.responses[batch.position.topic].partitionResponses[batch.position.partition] = entry
+            response.responses[batch.position.topic].partitionResponses[batch.position.partition] =
+                entry
             count += 1
         }
         if deferred?.isTaken == true { deferred = nil }
@@ -368,14 +372,17 @@ extension Produce.Pending {
     }
 
     private mutating func note(
-        _ batch: AppendedBatch, in replica: Replica, at position: Produce.BatchPosition, _ entry: inout Entry
+        _ batch: AppendedBatch, in replica: Replica, at position: Produce.BatchPosition,
+        _ entry: inout Entry
     ) {
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1
         entry.logStartOffset = batch.logStartOffset.rawValue
         guard batch.mustAwaitCommit else { return }
         goals.append(
-            Goal(replica: replica, batch: batch, topic: position.topic, partition: position.partition))
+            Goal(
+                replica: replica, batch: batch, topic: position.topic, partition: position.partition
+            ))
     }
 
     private mutating func refuse(

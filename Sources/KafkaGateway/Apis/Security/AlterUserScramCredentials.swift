@@ -28,7 +28,8 @@ package enum AlterUserScramCredentials: Api {
         for deletion in request.deletions {
             guard let mechanism = SaslMechanism(scramNumber: deletion.mechanism),
                 context.image.credential(of: deletion.name, mechanism) != nil,
-                let key = context.loop.configuration.settingWithCredentials(of: deletion.name, mechanism)
+                let key = context.loop.configuration.settingWithCredentials(
+                    of: deletion.name, mechanism)
             else { continue }
             return .policyViolation(
                 "No user was changed. Nodes log in as \(deletion.name), so the password in \(key) "

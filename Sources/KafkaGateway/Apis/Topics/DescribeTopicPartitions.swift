@@ -108,7 +108,8 @@ package enum DescribeTopicPartitions: Api {
             let image = topic.partitions[index]
             var partition = Entry.Partitions()
             partition.partitionIndex = Int32(index)
-            partition.leaderId = reach.validationError(about: image.leader) == nil ? image.leader : -1
+            partition.leaderId =
+                reach.validationError(about: image.leader) == nil ? image.leader : -1
             partition.leaderEpoch = image.leaderEpoch.rawValue
             partition.replicaNodes = image.replicas
             partition.isrNodes = image.isr

@@ -71,7 +71,8 @@ package enum Metadata: Api {
             guard image.topics[id]?.isRelayable == true else { continue }
             for (number, partition) in entries[index].partitions.enumerated() {
                 entries[index].partitions[number].leaderId =
-                    virtualBrokers.address(of: partition.leaderId, for: partition.partitionIndex, of: id)?
+                    virtualBrokers.address(
+                        of: partition.leaderId, for: partition.partitionIndex, of: id)?
                     .id ?? partition.leaderId
             }
         }

@@ -62,7 +62,8 @@ struct NodeSettingsReview {
     ///
     /// A listener shows one conflict at a time, so each is repaired on trial, and the settings are read again.
     private func conflicts(in accepted: [String: String]) -> [SettingError] {
-        var given: [String: String] = accepted.merging(virtualBrokers(beside: accepted)) { explicit, _ in
+        var given: [String: String] = accepted.merging(virtualBrokers(beside: accepted)) {
+            explicit, _ in
             explicit
         }
         var all: [SettingError] = []
@@ -87,7 +88,8 @@ struct NodeSettingsReview {
     }
 
     /// Adds the setting of TLS or SASL that a conflict lacks, or removes the one that it refuses; returns its name.
-    private static func repair(_ conflict: SettingError, in given: inout [String: String]) -> String?
+    private static func repair(_ conflict: SettingError, in given: inout [String: String])
+        -> String?
     {
         let plain: String = "strom.sasl.plain.without.tls"
         if conflict.names.contains(plain) {

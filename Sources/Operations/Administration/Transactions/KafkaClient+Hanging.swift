@@ -50,5 +50,7 @@ extension ActiveProducer {
         let partition: Int32
     }
 
-    fileprivate var producerPartition: ProducerPartition { ProducerPartition(id: id, topic: topic, partition: partition) }
+    fileprivate var producerPartition: ProducerPartition {
+        ProducerPartition(id: id, topic: topic, partition: partition)
+    }
 }

@@ -68,7 +68,8 @@ struct RescalingCheck {
             guard var next = try stable[partition]?.get().upperBound,
                 let end = try whole[partition]?.get().upperBound
             else { continue }
-            let keyFilter: PartitionKeyFilter = PartitionKeyFilter(hash, partition: partition, of: all.count)
+            let keyFilter: PartitionKeyFilter = PartitionKeyFilter(
+                hash, partition: partition, of: all.count)
             while next < end {
                 next = try leaders.client.fetch(
                     topic: topic, partition: partition, from: next, maxWaitMs: 500,

@@ -40,7 +40,8 @@ final class FileAccess: Sendable {
         to table: LakeTable, in store: LakeStore, for request: RouteRequest,
         then completion: @escaping @Sendable (Result<Grant?, CatalogError>) -> Void
     ) {
-        let end: Timestamp? = broker.configuration.lake.keysOutlastToken ? nil : request.permissions.end
+        let end: Timestamp? =
+            broker.configuration.lake.keysOutlastToken ? nil : request.permissions.end
         let renewal: JSON? = Self.renewalPath(for: request)
         if store.isServed {
             return completion(.success(servedGrant(to: table, for: request, until: end, renewal)))

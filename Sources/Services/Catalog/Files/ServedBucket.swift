@@ -35,7 +35,8 @@ struct ServedBucket: Sendable {
     }
 
     /// The store, and what the keys of the table's objects begin with.
-    private func folder(of id: Uuid, in bucket: String, _ permissions: RoutePermissions) throws(BucketError)
+    private func folder(of id: Uuid, in bucket: String, _ permissions: RoutePermissions)
+        throws(BucketError)
         -> (FolderStore, String)
     {
         guard let store = try? lake.store(on: broker), store.isServed,
@@ -46,7 +47,9 @@ struct ServedBucket: Sendable {
             let folder = try? store.prefix(of: table)
         else { throw BucketError(403, "the table of these keys was dropped") }
         guard
-            table.resourceNames(in: broker.image).allSatisfy({ permissions.allows(.read, onTopic: $0) })
+            table.resourceNames(in: broker.image).allSatisfy({
+                permissions.allows(.read, onTopic: $0)
+            })
         else {
             throw BucketError(
                 403,

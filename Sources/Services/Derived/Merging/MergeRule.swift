@@ -29,7 +29,7 @@ final class MergeRule {
     /// Nil if the engine is not known.
     init?(of topic: String, _ settings: TopicConfiguration) {
         guard case .merged(let engine?) = settings.definition.role else { return nil }
-self.engine = engine
+        self.engine = engine
         schemas = ValueSchemas(of: topic, settings.validation.valueStrategy)
         ignoresDeletes = settings.definition.deletes == .ignore
         unwraps = settings.definition.rows.unwraps

@@ -30,7 +30,10 @@ struct ChangeSearch {
     }
 
     /// Without offsets in the request it begins with the oldest change that is known.
-    init(_ request: LookUpKeysRequest, _ source: Lookup.Source, _ checkpoint: IndexCheckpoint, now: Timestamp)
+    init(
+        _ request: LookUpKeysRequest, _ source: Lookup.Source, _ checkpoint: IndexCheckpoint,
+        now: Timestamp
+    )
         throws(Lookup.Stop)
     {
         self.now = now
@@ -60,7 +63,9 @@ struct ChangeSearch {
         )
     }
 
-    func read(_ keys: IndexKeys, _ store: any KeyValueStore, into response: inout LookUpKeysResponse)
+    func read(
+        _ keys: IndexKeys, _ store: any KeyValueStore, into response: inout LookUpKeysResponse
+    )
         throws(Lookup.Stop)
     {
         let history = ChangeLog(keys, partition: source.mark.partition, run: source.mark.run)

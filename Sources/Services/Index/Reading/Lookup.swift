@@ -134,7 +134,8 @@ struct Lookup {
         response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
-            terms: terms, schemas: checkpoint.schemas, encoding: layout.encoding, mayBlock: mayBlock)
+            terms: terms, schemas: checkpoint.schemas, encoding: layout.encoding, mayBlock: mayBlock
+        )
         if request.countsUndecodable, let searchedPart {
             guard mayBlock else { throw .later }
             response.undecodableCount = Int32(try search.countUndecodable(in: searchedPart))
@@ -227,7 +228,8 @@ struct Lookup {
         for (place, partition) in request.partitions.enumerated() {
             var mark = checkpoint.partitions[partition]
             guard let replica = broker.replica(of: topic.id, partition),
-                let log = replica.stableRecords(since: mark?.anchor ?? PartitionCheckpoint.noAnchor),
+                let log = replica.stableRecords(
+                    since: mark?.anchor ?? PartitionCheckpoint.noAnchor),
                 log.isLeading
             else {
                 throw .refused(

@@ -23,7 +23,9 @@ struct Sweep {
         into changes: inout IndexChanges,
         now: Instant, counts: (IndexEntry, _ key: ArraySlice<UInt8>) -> Bool
     ) throws(KeyValueStoreError) {
-        if position == nil, checkpoint.garbageGeneration != checkpoint.sweptGeneration, due ?? now <= now {
+        if position == nil, checkpoint.garbageGeneration != checkpoint.sweptGeneration,
+            due ?? now <= now
+        {
             position = (keys.entries(of: []), checkpoint.garbageGeneration)
             keyCount = 0
         }

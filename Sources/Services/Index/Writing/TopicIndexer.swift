@@ -46,7 +46,9 @@ final class TopicIndexer {
     /// Takes the hosted partitions from a new image.
     func host(_ partitions: [Int32]) {
         hosted = partitions
-        for partition in Set(checkpoint.partitions.keys).subtracting(partitions) { abandon(partition) }
+        for partition in Set(checkpoint.partitions.keys).subtracting(partitions) {
+            abandon(partition)
+        }
     }
 
     /// Lets compaction go on without the index.
@@ -63,7 +65,8 @@ final class TopicIndexer {
     }
 
     /// Writes a batch of new records, one of reindexing and one of the sweep; returns whether there is more to do at once.
-    func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void) throws(KeyValueStoreError)
+    func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void)
+        throws(KeyValueStoreError)
         -> Bool
     {
         let store = try context.store.open()
@@ -86,7 +89,8 @@ final class TopicIndexer {
         changes = IndexChanges(keys, store)
         let known = checkpoint.partitions
         let scaling: TopicScaling? = finishedScaling(on: broker)
-        try sweep.proceed(&checkpoint, keys, store, into: &changes, now: broker.clock()) { entry, key in
+        try sweep.proceed(&checkpoint, keys, store, into: &changes, now: broker.clock()) {
+            entry, key in
             known[entry.partition]?.counts(entry) == true && !hasLeftTier(entry, on: broker)
                 && (key.count > WantedKey.maxWholeBytes
                     || scaling?.keyFilter(of: entry.partition)?.has(Array(key)) != false)
@@ -279,7 +283,9 @@ final class TopicIndexer {
             checkpoint.partitions[partition]?.toReindex = min(next, end)..<end
             // Only a new run can add keys, because reindexing may miss a tombstone that is purged meanwhile.
             // Links follow the identities, so they need a new run too.
-            if lacksKey || checkpoint.keepsChanges && changes.hasNewIdentities { abandon(partition) }
+            if lacksKey || checkpoint.keepsChanges && changes.hasNewIdentities {
+                abandon(partition)
+            }
             if next > start { context.note(nil, of: "older records of \(name)-\(partition)") }
             return next > start
         } catch {

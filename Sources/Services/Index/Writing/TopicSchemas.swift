@@ -75,10 +75,11 @@ final class TopicSchemas {
     init(of topic: String, _ checkpoint: IndexCheckpoint) {
         self.topic = topic
         used = checkpoint.schemas
-        paths = Dictionary(grouping: checkpoint.fields) { RecordPart(rawValue: $0.path[0]) }.mapValues {
-            fields in
-            fields.map { $0.path.dropFirst().map { .member(Array($0.utf8)) } }
-        }
+        paths = Dictionary(grouping: checkpoint.fields) { RecordPart(rawValue: $0.path[0]) }
+            .mapValues {
+                fields in
+                fields.map { $0.path.dropFirst().map { .member(Array($0.utf8)) } }
+            }
     }
 
     /// Why the last question has failed.

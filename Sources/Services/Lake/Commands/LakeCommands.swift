@@ -195,7 +195,8 @@ struct LakeCommands: Sendable {
             response.tables = [status]
             done(response)
         }
-        var full = try await entry.completed(of: table, topic, currentProblem: currentProblem, in: lake)
+        var full = try await entry.completed(
+            of: table, topic, currentProblem: currentProblem, in: lake)
         full.mayBeShared = table.map { dropped.others.mayShare($0, in: lake) } ?? false
         reply(full)
     }

@@ -72,7 +72,9 @@ extension TableStatus {
     var isFilled: Bool { !formats.isEmpty }
 
     /// Returns the status with the lag that the leaders report, and with the figures of the table's metadata.
-    func completed(of table: LakeTable?, _ topic: TopicImage?, currentProblem: String?, in lake: Lake)
+    func completed(
+        of table: LakeTable?, _ topic: TopicImage?, currentProblem: String?, in lake: Lake
+    )
         async throws -> TableStatus
     {
         var reports: [PartitionReport]?
@@ -82,7 +84,8 @@ extension TableStatus {
         var status = self
         if table == nil, lake.store.catalog != nil { status.keepOnlyIceberg() }
         let fault = reports?.lazy.compactMap(\.fault).first
-        status.lastError = currentProblem ?? fault?.reason ?? (isFilled ? table?.unsettledLosses : nil)
+        status.lastError =
+            currentProblem ?? fault?.reason ?? (isFilled ? table?.unsettledLosses : nil)
         if let reports, fault == nil {
             status.lag = reports.reduce(0) {
                 $0 &+ max($1.endOffset &- max($1.nextOffset, $1.startOffset), 0)

@@ -63,7 +63,8 @@ extension TableFolder {
     /// Returns the folder of one of the table's histories, or this folder for nil.
     func folder(of history: TableHistory?, isExternal: Bool) -> TableFolder {
         guard let history else { return self }
-        return TableFolder(store, prefix: historiesPrefix(isExternal: isExternal) + history.subfolder)
+        return TableFolder(
+            store, prefix: historiesPrefix(isExternal: isExternal) + history.subfolder)
     }
 
     /// The histories of an external table lie apart from it, because a clean-up of its folder would take them for orphans.

@@ -55,7 +55,8 @@ final class UpsertFiles: RoundOutput {
     private static let maxColumns: Int = 50_000
 
     init(
-        _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns, _ keys: PrimaryKeyResolver,
+        _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns,
+        _ keys: PrimaryKeyResolver,
         _ destination: NewFiles
     )
         throws(LakeError)
@@ -73,7 +74,8 @@ final class UpsertFiles: RoundOutput {
         folder = destination.folder.externalParent ?? destination.folder
         let external = try ExternalTable(roundKey: order.metadataKey, in: lake.store.catalog)
         do throws(TableError) {
-            table = if let external { external.metadata } else { try folder.load(order.metadataKey) }
+            table =
+                if let external { external.metadata } else { try folder.load(order.metadataKey) }
             files = try folder.upsertFiles(of: table)
         } catch {
             throw LakeError(error)
@@ -203,7 +205,8 @@ final class UpsertFiles: RoundOutput {
             let hash = KeyPartitioner(rawValue: scaling.partitioner)
         else { throw .transient("its leader has not seen its rescaling") }
         return MovedRows(
-            to: child, by: PartitionKeyFilter(hash, partition: child, of: Int(step.children.upperBound)),
+            to: child,
+            by: PartitionKeyFilter(hash, partition: child, of: Int(step.children.upperBound)),
             from: files.filter { $0.partition == child % step.children.lowerBound }, in: folder)
     }
 

@@ -49,7 +49,8 @@ final class RoundFiles: RoundOutput {
         value = spec.parts.map { _ in nil }
         leafCount = ColumnType.struct(fields).leafCount
         maxOpenFiles = max(16, min(256, 8192 / leafCount))
-        buckets = RowSpillBuckets(fields: fields, destination.spool, maxHeldBytes: destination.rowBytes / 2)
+        buckets = RowSpillBuckets(
+            fields: fields, destination.spool, maxHeldBytes: destination.rowBytes / 2)
     }
 
     var isFull: Bool {
@@ -116,8 +117,9 @@ final class RoundFiles: RoundOutput {
 
     func noteMemory() {
         let statistics: Int = uploaded.count * (uploaded.first?.statisticsByteCount ?? 0)
-        destination.memory.byteCount = open.reduce(valueBytes + statistics + buckets.memoryByteCount)
-        {
+        destination.memory.byteCount = open.reduce(
+            valueBytes + statistics + buckets.memoryByteCount
+        ) {
             $0 + $1.rows.memoryByteCount
         }
     }

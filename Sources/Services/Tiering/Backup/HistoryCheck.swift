@@ -156,7 +156,8 @@ final class HistoryCheck: Sendable {
             let due = state.withLock({ $0.sweep.take() })
         else { return }
         jobs.run(.history) { [weak broker, self] in
-            guard let broker, let versions = try? MetadataBackup(of: name, in: tier.store).versions()
+            guard let broker,
+                let versions = try? MetadataBackup(of: name, in: tier.store).versions()
             else { return }
             let history: TierHistory = TierHistory(broker.image)
             guard history.leader == nil, versions.allSatisfy({ !$0.isMark || history.has($0) }),

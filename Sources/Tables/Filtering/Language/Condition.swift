@@ -103,10 +103,13 @@ package struct TextPattern {
     package static var maxBytes: Int { 1 << 20 }
 
     init?(expression: [UInt8]) {
-        self.init(expression, as: expression, isLiteral: false, LiteralPrefilter(expression: expression))
+        self.init(
+            expression, as: expression, isLiteral: false, LiteralPrefilter(expression: expression))
     }
 
-    private init?(_ text: [UInt8], as expression: [UInt8], isLiteral: Bool, _ prefilter: LiteralPrefilter) {
+    private init?(
+        _ text: [UInt8], as expression: [UInt8], isLiteral: Bool, _ prefilter: LiteralPrefilter
+    ) {
         guard let compiled = CompiledPattern(String(decoding: expression, as: UTF8.self)) else {
             return nil
         }
@@ -119,7 +122,8 @@ package struct TextPattern {
 
     init?(containing text: [UInt8], inAnyCase: Bool = false) {
         let flags = Array((inAnyCase ? "(?i)" : "").utf8)
-        self.init(text, as: flags + text.flatMap(Self.quoted), isLiteral: true, LiteralPrefilter(text))
+        self.init(
+            text, as: flags + text.flatMap(Self.quoted), isLiteral: true, LiteralPrefilter(text))
     }
 
     package init?(like text: [UInt8]) {

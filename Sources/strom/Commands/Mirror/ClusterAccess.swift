@@ -79,7 +79,8 @@ struct ClusterAccess: Sendable {
             )
         }
         return SaslCredentials(
-            KerberosCredentials(principal: login.principal, keys: .sent(keytab), service: login.service))
+            KerberosCredentials(
+                principal: login.principal, keys: .sent(keytab), service: login.service))
     }
 }
 

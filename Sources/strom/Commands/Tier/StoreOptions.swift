@@ -35,7 +35,8 @@ struct StoreOptions: ParsableArguments {
             guard let configuration = try TierConfiguration(layers) else {
                 throw SettingError.conflict(["strom.tier"], "strom.tier is not set")
             }
-            if case .folder(let path) = configuration.location, !mayCreate, !FileSystem.exists(path) {
+            if case .folder(let path) = configuration.location, !mayCreate, !FileSystem.exists(path)
+            {
                 throw SettingError.conflict(["strom.tier"], "the folder \(path) does not exist")
             }
             isNamed = true

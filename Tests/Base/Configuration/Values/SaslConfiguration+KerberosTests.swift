@@ -26,7 +26,8 @@ import Testing
             login?.kerberos == KerberosService(principal: "queue/h@R", keytab: "/k", rules: rules))
         #expect(
             login?.own?.kerberos
-                == KerberosCredentials(principal: "queue/h@R", keys: .keytab("/k"), service: "queue"))
+                == KerberosCredentials(
+                    principal: "queue/h@R", keys: .keytab("/k"), service: "queue"))
         #expect(try SecurityReview(configuration).check(given).isEmpty)
     }
 

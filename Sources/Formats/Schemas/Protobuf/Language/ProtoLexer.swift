@@ -42,7 +42,8 @@ struct ProtoLexer {
             while byte().isInWord { advance() }
         } else {
             guard first > 0x20, first < 0x7f else {
-                throw SchemaError("this character may be only in a string or a comment", at: location)
+                throw SchemaError(
+                    "this character may be only in a string or a comment", at: location)
             }
             token.kind = .symbol
             advance()

@@ -197,7 +197,8 @@ struct ProtoParser {
     private mutating func map(_ field: inout Field) throws(SchemaError) {
         guard field.label == .unlabeled, field.oneof == nil, field.extendee == nil else {
             throw SchemaError(
-                "a map has no label, and is neither in a oneof nor an extension", at: field.location)
+                "a map has no label, and is neither in a oneof nor an extension", at: field.location
+            )
         }
         var entry = Message(name: "", location: field.location, isMapEntry: true, isImplied: true)
         try tokens.expect("map")

@@ -92,14 +92,17 @@ struct DeclarationRules {
         try check(values, enumeration.reserved, Enumeration.numbers)
     }
 
-    private func check(_ visibility: Visibility, at location: SchemaError.TextPosition?) throws(SchemaError) {
+    private func check(_ visibility: Visibility, at location: SchemaError.TextPosition?)
+        throws(SchemaError)
+    {
         guard visibility == .unset || syntax == .edition2024 else {
             throw SchemaError("export and local need edition 2024", at: location)
         }
     }
 
     private func check(
-        _ members: [(name: String, number: Int, location: SchemaError.TextPosition?)], _ reserved: Reserved,
+        _ members: [(name: String, number: Int, location: SchemaError.TextPosition?)],
+        _ reserved: Reserved,
         _ numbers: ClosedRange<Int>
     ) throws(SchemaError) {
         let ranges = reserved.ranges.ascending

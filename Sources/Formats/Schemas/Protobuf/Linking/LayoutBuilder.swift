@@ -63,7 +63,8 @@ struct LayoutBuilder {
     private func check(_ enumeration: Enumeration, _ layout: EnumLayout) throws(SchemaError) {
         guard layout.isClosed || enumeration.values[0].number == 0 else {
             throw SchemaError(
-                "the first value of \(layout.fullName) must be 0", at: enumeration.values[0].location)
+                "the first value of \(layout.fullName) must be 0",
+                at: enumeration.values[0].location)
         }
         guard enumeration.options["allow_alias"] != "true" else { return }
         for value in enumeration.values where layout.names[value.number] != value.name {

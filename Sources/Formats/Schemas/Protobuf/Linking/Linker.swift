@@ -138,7 +138,8 @@ struct Linker {
         }
     }
 
-    private mutating func link(_ file: inout ProtoFile, virtualBrokers: [String] = []) throws(SchemaError)
+    private mutating func link(_ file: inout ProtoFile, virtualBrokers: [String] = [])
+        throws(SchemaError)
         -> Exports
     {
         var result = Exports(files: [fileCount], messages: [])

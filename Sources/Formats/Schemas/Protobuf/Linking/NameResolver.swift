@@ -34,7 +34,8 @@ struct NameResolver {
     }
 
     @discardableResult private func declare(
-        _ name: String, _ scope: String, _ kind: SymbolTable.Kind, _ location: SchemaError.TextPosition?,
+        _ name: String, _ scope: String, _ kind: SymbolTable.Kind,
+        _ location: SchemaError.TextPosition?,
         _ visibility: Visibility = .unset
     ) throws(SchemaError) -> String {
         try definitions.symbols.declare(
@@ -45,7 +46,9 @@ struct NameResolver {
         let scope = message.fullName
         for field in message.fields { try declare(field.name, scope, .member, field.location) }
         for oneof in message.oneofs { try declare(oneof.name, scope, .member, oneof.location) }
-        for field in message.extensions { try declare(field.name, scope, .extension, field.location) }
+        for field in message.extensions {
+            try declare(field.name, scope, .extension, field.location)
+        }
         for position in message.enums.indices {
             let item = message.enums[position]
             let index = definitions.types.enums.count
@@ -116,7 +119,8 @@ struct NameResolver {
         guard let value = field.defaultValue else { return }
         field.defaultValue = canonical(value, of: field)
         guard field.defaultValue != nil else {
-            throw SchemaError("the default of \(field.name) does not fit its type", at: field.location)
+            throw SchemaError(
+                "the default of \(field.name) does not fit its type", at: field.location)
         }
     }
 
@@ -145,7 +149,9 @@ struct NameResolver {
         }
     }
 
-    private func resolve(message name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?)
+    private func resolve(
+        message name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?
+    )
         throws(SchemaError)
     {
         guard try resolve(&name, scope, location) else {
@@ -154,7 +160,9 @@ struct NameResolver {
     }
 
     /// Returns whether the type is a message.
-    private func resolve(_ name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?)
+    private func resolve(
+        _ name: inout TypeName, _ scope: String, _ location: SchemaError.TextPosition?
+    )
         throws(SchemaError) -> Bool
     {
         guard let (full, kind) = try definitions.symbols.find(name.text, from: scope) else {

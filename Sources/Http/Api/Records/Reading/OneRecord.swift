@@ -55,7 +55,9 @@ struct OneRecord {
         return answer
     }
 
-    private func find(_ read: (RecordPosition, borrowing Record) throws -> [UInt8]) throws -> [UInt8] {
+    private func find(_ read: (RecordPosition, borrowing Record) throws -> [UInt8]) throws
+        -> [UInt8]
+    {
         let source = try query.source(by: call.client)
         try source.leaders.check(partition)
         var found: [UInt8]?

@@ -134,7 +134,9 @@ package final class MirrorWorld: SeededWorld {
             let replicas = world.nodes.compactMap { $0.broker?.replica(of: topic.id, partition) }
             let newest: LeaderEpoch? = replicas.map(\.leaderEpoch).max()
             for replica in replicas where replica.status.isLeader && replica.leaderEpoch == newest {
-                try hold("MI2", !replica.configuration.definition.isMirror, "\(partition) refuses producers")
+                try hold(
+                    "MI2", !replica.configuration.definition.isMirror,
+                    "\(partition) refuses producers")
                 let starts = ((try? replica.producers()) ?? []).compactMap(\.transactionStart)
                 try hold(
                     "MI2", starts.allSatisfy { $0 >= sources[Int(partition)].end },
