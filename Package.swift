@@ -80,7 +80,7 @@ let table: [Row] = [
     .library("ClusterController", in: "Cluster/Controller", [unchecked, small], imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata"),
     .library("ClusterReplication", in: "Cluster/Replication", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers"),
     .library("ClusterRaft", in: "Cluster/Quorum", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration Raft KafkaProtocol KafkaMessages ObjectStorage LogEngine ClusterMetadata ClusterPeers ClusterReplication"),
-    .library("ClusterCoordination", in: "Cluster/Coordination", [unchecked], imports: "Bytes Syscalls Scheduling KafkaProtocol LogEngine ClusterMetadata ClusterReplication"),
+    .library("ClusterCoordination", in: "Cluster/Coordination", [unchecked], imports: "Syscalls Scheduling KafkaProtocol LogEngine ClusterMetadata ClusterReplication"),
     .library("ClusterGroups", in: "Cluster/Groups", [unchecked], imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination"),
     .library("ClusterTransactions", in: "Cluster/Transactions", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination ClusterGroups"),
     .library("ClusterShares", in: "Cluster/Shares", [unchecked], imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata ClusterReplication ClusterCoordination"),

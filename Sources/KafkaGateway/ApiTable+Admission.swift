@@ -3,7 +3,6 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 package import KafkaProtocol
-import Security
 import Syscalls
 
 // Which requests end their connection without an answer, although the API is known.

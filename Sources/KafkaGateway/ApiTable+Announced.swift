@@ -1,5 +1,4 @@
 import ClusterPeers
-import Encoding
 import KafkaMessages
 import KafkaProtocol
 

@@ -1,7 +1,5 @@
 import ClusterMetadata
 import KafkaProtocol
-import Syscalls
-import Telemetry
 
 extension ApiTable.Row {
     /// Begins a request of a client that may have quotas: the bytes of a Produce and the time of

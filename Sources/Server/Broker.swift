@@ -1,4 +1,3 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterPeers
@@ -12,7 +11,6 @@ import LogEngine
 import OAuth
 import OtlpService
 import Relaying
-import Security
 import ServiceApis
 package import Syscalls
 import TLS

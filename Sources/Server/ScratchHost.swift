@@ -1,6 +1,5 @@
 package import Configuration
 package import KafkaMessages
-import KafkaProtocol
 package import LogEngine
 package import Syscalls
 package import Telemetry

@@ -1,9 +1,7 @@
 import AdminCommands
-import Bytes
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
-import Commands
 import Configuration
 import KafkaProtocol
 import LogEngine

@@ -4,7 +4,6 @@ import Commands
 import Configuration
 import KafkaClient
 import SchemaClient
-import Server
 import Syscalls
 
 /// The program: `strom serve` is the broker, all else is the command line that sends requests to brokers.

@@ -1,4 +1,3 @@
-import Encoding
 package import Syscalls
 
 /// A point in time as people type it, such as `2026-12-01T10:00+01:00`, `1796119200`, `yesterday` or `-90m`.

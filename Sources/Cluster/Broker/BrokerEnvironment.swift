@@ -1,12 +1,8 @@
 package import Bytes
-import ClusterController
 package import ClusterMetadata
 package import ClusterPeers
 package import ClusterRaft
-import ClusterReplication
-import Configuration
 import EventLoop
-import KafkaProtocol
 package import LogEngine
 package import Scheduling
 package import Syscalls

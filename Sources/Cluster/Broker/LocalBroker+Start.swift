@@ -1,14 +1,10 @@
 import Bytes
 import ClusterController
 package import ClusterMetadata
-import ClusterPeers
 import ClusterRaft
-import ClusterReplication
 package import Configuration
-import EventLoop
 import KafkaProtocol
 import LogEngine
-import Scheduling
 package import Syscalls
 import Telemetry
 

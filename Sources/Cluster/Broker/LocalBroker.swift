@@ -2,13 +2,11 @@ package import Bytes
 package import ClusterController
 package import ClusterGroups
 package import ClusterMetadata
-import ClusterPeers
 package import ClusterRaft
 package import ClusterReplication
 package import ClusterTransactions
 package import Configuration
 package import EventLoop
-import KafkaProtocol
 package import LogEngine
 package import Scheduling
 package import Syscalls

@@ -1,7 +1,6 @@
 package import ClusterMetadata
 package import Configuration
 import KafkaMessages
-import KafkaProtocol
 package import Syscalls
 
 /// What is to be changed about the configs of one resource.

@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterMetadata
 import KafkaProtocol
 package import LogEngine

@@ -1,6 +1,5 @@
 package import ClusterMetadata
 import Configuration
-import KafkaMessages
 package import Syscalls
 
 /// A feature that is to be finalized at another level (KIP-584).

@@ -1,7 +1,6 @@
 package import ClusterMetadata
 package import KafkaMessages
 import KafkaProtocol
-import LogEngine
 package import Syscalls
 
 /// AlterPartition: a partition's leader proposes a new in-sync set, and the controller validates and records it.

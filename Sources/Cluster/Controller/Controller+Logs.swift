@@ -1,6 +1,4 @@
-import Bytes
 package import ClusterMetadata
-import Configuration
 import KafkaMessages
 import KafkaProtocol
 package import Syscalls

@@ -1,6 +1,4 @@
 package import ClusterMetadata
-import Configuration
-import KafkaProtocol
 package import Syscalls
 
 extension Controller {

@@ -1,5 +1,4 @@
 package import ClusterMetadata
-import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -1,6 +1,5 @@
 import ClusterMetadata
 import Configuration
-import KafkaMessages
 
 /// A merged table is two topics. Its input has the table's settings, except those that make a table.
 extension Draft {

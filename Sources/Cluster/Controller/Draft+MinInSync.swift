@@ -1,5 +1,4 @@
 import ClusterMetadata
-import Configuration
 import KafkaMessages
 
 /// How the controller keeps ``ClusterMinInSync``.

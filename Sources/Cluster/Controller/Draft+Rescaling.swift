@@ -1,6 +1,5 @@
 package import ClusterMetadata
 package import Configuration
-import KafkaMessages
 import KafkaProtocol
 package import Syscalls
 

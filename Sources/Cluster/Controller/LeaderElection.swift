@@ -1,6 +1,4 @@
-import Bytes
 import ClusterMetadata
-import KafkaProtocol
 
 /// Computes a partition's next leader and in-sync set after a change, as Kafka's controller does.
 ///

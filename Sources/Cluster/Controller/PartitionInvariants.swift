@@ -1,5 +1,4 @@
 import ClusterMetadata
-import KafkaProtocol
 
 /// What holds for every change of a partition that the controller writes; release builds check it too.
 ///

@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterMetadata
 import KafkaProtocol
 import Syscalls

@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterReplication
 package import KafkaProtocol
 package import LogEngine

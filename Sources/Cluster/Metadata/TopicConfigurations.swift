@@ -1,5 +1,4 @@
 package import Configuration
-import KafkaProtocol
 
 /// The configuration of each topic of an image on a broker.
 ///

@@ -1,6 +1,5 @@
 import EventLoop
 import Scheduling
-import Security
 import Syscalls
 
 /// A message to the thread of ``Peers``.

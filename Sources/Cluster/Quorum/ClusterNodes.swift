@@ -1,7 +1,5 @@
-import Bytes
 package import Configuration
 package import LogEngine
-import Raft
 package import Syscalls
 
 /// The file `cluster-nodes`: the addresses of the other nodes that can vote, one in each line.

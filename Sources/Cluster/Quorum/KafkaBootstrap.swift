@@ -1,6 +1,4 @@
-import Bytes
 package import ClusterMetadata
-import KafkaProtocol
 package import LogEngine
 import Syscalls
 

@@ -4,7 +4,6 @@ package import ClusterReplication
 import Configuration
 package import KafkaProtocol
 package import LogEngine
-import Raft
 package import Syscalls
 
 /// This node's copy of the metadata log: a partition of the log engine like any other.

@@ -2,7 +2,6 @@ package import ClusterPeers
 import KafkaMessages
 package import KafkaProtocol
 package import Raft
-import Syscalls
 
 /// Sends Raft's requests over the connections of ``Peers``.
 package struct PeerTransport: QuorumTransport {

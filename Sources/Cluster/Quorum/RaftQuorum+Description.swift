@@ -1,4 +1,3 @@
-import Bytes
 import KafkaProtocol
 import Raft
 package import Syscalls

@@ -1,6 +1,4 @@
-import Bytes
 package import KafkaProtocol
-import LogEngine
 package import Raft
 package import Scheduling
 package import Syscalls

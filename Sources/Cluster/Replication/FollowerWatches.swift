@@ -1,6 +1,5 @@
 import EventLoop
 import KafkaProtocol
-import Syscalls
 
 /// The event loops whose follower fetches wait for news of a partition.
 ///

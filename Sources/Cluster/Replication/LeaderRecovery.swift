@@ -1,5 +1,4 @@
 import Bytes
-import ClusterMetadata
 import Configuration
 package import KafkaProtocol
 import LogEngine

@@ -1,5 +1,4 @@
 import Configuration
-import EventLoop
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

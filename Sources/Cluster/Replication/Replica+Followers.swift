@@ -1,5 +1,4 @@
 import Configuration
-import EventLoop
 package import KafkaProtocol
 import LogEngine
 package import Syscalls

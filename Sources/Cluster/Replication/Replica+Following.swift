@@ -1,6 +1,4 @@
-import Bytes
 import Configuration
-import EventLoop
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

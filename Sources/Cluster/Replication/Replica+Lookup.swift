@@ -1,4 +1,3 @@
-import Configuration
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

@@ -1,6 +1,5 @@
 package import Bytes
 package import Configuration
-import EventLoop
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

@@ -1,6 +1,5 @@
 package import ClusterMetadata
 import Configuration
-import EventLoop
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

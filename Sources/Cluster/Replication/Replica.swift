@@ -1,5 +1,4 @@
 package import Bytes
-import ClusterMetadata
 package import Configuration
 package import EventLoop
 package import KafkaProtocol

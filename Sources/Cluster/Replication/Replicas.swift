@@ -1,8 +1,6 @@
 package import Bytes
 import ClusterMetadata
 import EventLoop
-import KafkaProtocol
-import LogEngine
 import Syscalls
 
 /// The replicas that this broker holds, by topic and partition.

@@ -1,5 +1,4 @@
 import LogEngine
-import Syscalls
 
 /// The faults that were already logged, so that one which affects many partitions is reported only once.
 struct ReportedFaults {

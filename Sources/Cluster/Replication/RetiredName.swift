@@ -1,5 +1,4 @@
 package import Bytes
-import KafkaProtocol
 package import LogEngine
 
 /// The name that a partition's directory gets when no topic uses it any more.

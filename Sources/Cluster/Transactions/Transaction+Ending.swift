@@ -1,6 +1,5 @@
 import ClusterCoordination
 import KafkaProtocol
-import LogEngine
 import Syscalls
 
 /// The state transitions that end a transaction: EndTxn, fencing, timeouts and completion.

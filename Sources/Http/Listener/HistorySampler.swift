@@ -3,7 +3,6 @@ import ClusterReplication
 import GatewayNetwork
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
 import Scheduling
 import Syscalls
 

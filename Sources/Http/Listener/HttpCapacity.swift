@@ -2,7 +2,6 @@ import ClusterBroker
 import Configuration
 package import Telemetry
 package import Scheduling
-import Syscalls
 
 /// The limits that all sockets of the admin listener share: memory, threads, and slots for waiting requests.
 ///

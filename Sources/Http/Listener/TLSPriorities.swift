@@ -1,5 +1,4 @@
 package import Configuration
-import Encoding
 
 /// Translates a listener's TLS versions and cipher suites for GnuTLS, which libmicrohttpd uses.
 package struct TLSPriorities: Sendable, CustomStringConvertible {

@@ -2,7 +2,6 @@ import Authorization
 import ClusterMetadata
 package import KafkaProtocol
 package import Security
-import Syscalls
 
 /// The permissions of the client of one request.
 ///

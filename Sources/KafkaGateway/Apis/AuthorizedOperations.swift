@@ -1,5 +1,4 @@
 import Authorization
-import KafkaProtocol
 import Security
 
 extension RequestContext {

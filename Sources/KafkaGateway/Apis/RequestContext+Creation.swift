@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
-import KafkaProtocol
 
 extension RequestContext {
     /// Creates a topic that the client wants to use, with the broker's defaults (M-2, M-3).

@@ -1,7 +1,6 @@
 import ClusterController
 package import ClusterMetadata
 import Configuration
-import Encoding
 import KafkaProtocol
 import Relaying
 import Security

@@ -1,9 +1,7 @@
 import Authorization
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import Syscalls
 
 extension RequestContext {

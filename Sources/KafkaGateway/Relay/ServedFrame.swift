@@ -1,8 +1,6 @@
 import Bytes
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
-import LogTier
 import ObjectStorage
 import Relaying
 import Syscalls

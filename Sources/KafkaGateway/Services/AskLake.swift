@@ -4,7 +4,6 @@ import KafkaGateway
 import KafkaMessages
 import KafkaProtocol
 import LakeService
-import Security
 import ServiceMessages
 
 /// AskLake (key 10067, Strom's own): what `strom lake` asks a broker about tables, and what brokers ask each other.

@@ -4,7 +4,6 @@ import ClusterMetadata
 import ClusterReplication
 import KafkaGateway
 import KafkaMessages
-import KafkaProtocol
 import Mirroring
 
 /// DescribeProducers with the tagged fields by which `strom mirror` makes a broker copy another cluster (decision 9),

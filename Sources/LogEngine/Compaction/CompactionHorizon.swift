@@ -1,5 +1,4 @@
 package import KafkaProtocol
-import Syscalls
 
 /// The end of the records on which a log's compaction has relied.
 ///

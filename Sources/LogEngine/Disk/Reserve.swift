@@ -1,5 +1,3 @@
-import Syscalls
-
 /// Disk space that a broker sets aside for the time when the disk is full.
 ///
 /// A start must write a little before it serves, and so must the deletion of a topic, which frees space. On a full disk

@@ -1,7 +1,6 @@
 internal import Scheduling
 package import Syscalls
 
-internal import KafkaProtocol
 
 /// Makes logs durable, many at a time: group commit.
 ///

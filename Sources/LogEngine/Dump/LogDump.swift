@@ -1,4 +1,3 @@
-internal import KafkaProtocol
 package import LogEngine
 internal import Syscalls
 

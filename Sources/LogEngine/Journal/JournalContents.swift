@@ -1,4 +1,3 @@
-import Bytes
 import Syscalls
 
 /// The entries that a start finds in a journal file, and whether missing ones are a torn write or damage (ST9).

@@ -1,4 +1,3 @@
-import KafkaProtocol
 import Syscalls
 
 /// The journal entries that recovery found for one segment, and the code that writes them back into it.

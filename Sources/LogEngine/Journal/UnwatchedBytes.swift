@@ -1,5 +1,4 @@
 import Bytes
-import KafkaProtocol
 import Syscalls
 
 /// Bytes of a segment that wait for their write-back while no descriptor may be open to learn of its failure.

@@ -1,4 +1,3 @@
-internal import Configuration
 import KafkaProtocol
 import Syscalls
 

@@ -1,5 +1,4 @@
 package import KafkaProtocol
-import Syscalls
 
 /// The newest batches, for followers that keep up.
 extension PartitionLog {

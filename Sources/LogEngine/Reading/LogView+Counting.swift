@@ -1,5 +1,4 @@
 package import KafkaProtocol
-import Syscalls
 
 /// What the headers of batches tell of a range of offsets.
 package struct RangeCounts: Sendable {

@@ -1,5 +1,4 @@
 import KafkaProtocol
-import Syscalls
 
 /// The segment that is being appended to.
 ///

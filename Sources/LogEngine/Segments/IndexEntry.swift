@@ -1,5 +1,3 @@
-import KafkaProtocol
-
 /// A row of an index file, whose rows are in ascending order.
 package protocol IndexEntry: BitwiseCopyable, Sendable, Equatable {
     /// How many bytes it takes in the file.

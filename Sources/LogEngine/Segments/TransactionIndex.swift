@@ -1,4 +1,3 @@
-import KafkaProtocol
 import Syscalls
 
 /// The `.txnindex` of a closed segment: the transactions whose markers it holds, and which were

@@ -1,5 +1,4 @@
 import Bytes
-import Syscalls
 
 /// The frame of what Strom writes to the object store, all big-endian.
 ///

@@ -1,7 +1,5 @@
-import Bytes
 import KafkaProtocol
 import LogEngine
-import ObjectStorage
 import Syscalls
 
 /// Cached chunks from the object store, each in a file of its own so that it can be served like a local segment.

@@ -1,7 +1,6 @@
 package import Bytes
 import Encoding
 import KafkaProtocol
-import LogEngine
 import Syscalls
 
 /// Older segments of a manifest, which an object of their own lists.

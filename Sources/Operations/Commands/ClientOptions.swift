@@ -1,8 +1,6 @@
 package import UserInput
 import Administration
 package import ArgumentParser
-import Configuration
-import Encoding
 package import KafkaClient
 package import Syscalls
 

@@ -4,7 +4,6 @@ import OAuth
 import SchemaClient
 import Security
 import Syscalls
-import TLS
 
 extension ClientProperties {
     private static let prefix = "schema.registry."

@@ -1,4 +1,3 @@
-import KafkaProtocol
 import Syscalls
 import TLS
 

@@ -1,5 +1,4 @@
 package import KafkaMessages
-import KafkaProtocol
 
 /// Collects one list from many brokers, without waiting for those that are down.
 ///

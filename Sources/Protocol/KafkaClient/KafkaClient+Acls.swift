@@ -1,5 +1,4 @@
 import KafkaMessages
-import KafkaProtocol
 package import Security
 
 extension KafkaClient {

@@ -1,5 +1,4 @@
 package import KafkaMessages
-import KafkaProtocol
 
 /// The resource whose settings are read or changed.
 package enum ConfigResource: Equatable, Sendable {

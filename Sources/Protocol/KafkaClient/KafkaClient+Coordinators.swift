@@ -1,5 +1,4 @@
 import KafkaMessages
-import KafkaProtocol
 
 /// What brokers coordinate, numbered as on the wire.
 package enum Coordinated: Int8, Sendable {

@@ -1,5 +1,4 @@
 package import KafkaMessages
-import KafkaProtocol
 
 extension KafkaClient {
     /// A connection of its own to a node; nil if the node does not answer in time.

@@ -1,4 +1,3 @@
-import Bytes
 import KafkaMessages
 package import KafkaProtocol
 package import Syscalls

@@ -1,5 +1,4 @@
 import Encoding
-import Security
 
 /// Keys and certificates as text (RFC 7468).
 enum PEMText {

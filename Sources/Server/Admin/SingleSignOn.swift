@@ -5,7 +5,6 @@ import HttpListener
 import KafkaGateway
 import OAuth
 import Scheduling
-import Security
 import Syscalls
 import Telemetry
 

@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterBroker
 package import ClusterMetadata
 import Configuration

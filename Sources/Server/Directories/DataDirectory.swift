@@ -1,5 +1,4 @@
 import Configuration
-import Encoding
 package import LogEngine
 import Syscalls
 

@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import LogEngine
 import Syscalls
 

@@ -1,7 +1,6 @@
 import Configuration
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import Syscalls
 
 /// Finds mistakes in `--join` before the node contacts the cluster as a member.

@@ -1,10 +1,8 @@
 import Bytes
 import Configuration
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 package import LogEngine
-import Security
 import Syscalls
 import TLS
 

@@ -2,9 +2,7 @@ import ClusterPeers
 package import Configuration
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import OAuth
-import Security
 import Syscalls
 import TLS
 

@@ -1,5 +1,4 @@
 import ClusterBroker
-import ClusterMetadata
 import Configuration
 import GatewayNetwork
 import OAuth

@@ -1,9 +1,7 @@
 import ClusterPeers
 import Configuration
-import KafkaClient
 import KafkaGateway
 import OAuth
-import Security
 import Syscalls
 import TLS
 import Telemetry

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -7,7 +6,6 @@ import KafkaProtocol
 import LakeService
 import Scheduling
 import Security
-import ServiceToolkit
 import Syscalls
 
 /// Answers the requests of Iceberg's REST API that read.

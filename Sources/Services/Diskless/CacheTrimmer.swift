@@ -1,6 +1,5 @@
 import ClusterBroker
 import ClusterReplication
-import Scheduling
 import Syscalls
 
 /// Measures the room of the caches, and drops the segments that the tier has got.

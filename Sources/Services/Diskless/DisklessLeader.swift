@@ -6,7 +6,6 @@ import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import ObjectStorage
 import ServiceToolkit
 import Syscalls
 import Telemetry

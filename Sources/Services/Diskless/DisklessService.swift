@@ -1,9 +1,7 @@
-import Bytes
 package import ClusterBroker
 package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
-import KafkaProtocol
 import LogEngine
 package import LogTier
 package import ObjectStorage

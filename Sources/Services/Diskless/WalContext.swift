@@ -3,7 +3,6 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import LogEngine
 import LogTier
 import ObjectStorage
 import Scheduling

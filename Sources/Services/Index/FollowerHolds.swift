@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
 import ClusterPeers
-import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import Syscalls

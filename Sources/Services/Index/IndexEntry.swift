@@ -1,5 +1,4 @@
 import Bytes
-import KafkaMessages
 import KafkaProtocol
 import ServiceMessages
 

@@ -6,7 +6,6 @@ package import KafkaMessages
 import KafkaProtocol
 package import KeyValueStores
 import LogEngine
-import Scheduling
 import Syscalls
 package import Telemetry
 

@@ -2,7 +2,6 @@ import ClusterBroker
 import KafkaMessages
 import KafkaProtocol
 import Scheduling
-import SchemaRegistry
 import SchemaService
 import ServiceMessages
 import ServiceToolkit

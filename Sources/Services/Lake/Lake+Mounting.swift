@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
 import ObjectStorage
-import ServiceToolkit
 import Telemetry
 
 /// Tells a `file:` store from the empty folder that stands in its place while it is not mounted.

@@ -2,8 +2,6 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterPeers
-import Configuration
-import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import KeyValueStores

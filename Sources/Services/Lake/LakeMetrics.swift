@@ -2,7 +2,6 @@ import Syscalls
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
-import KafkaProtocol
 import LogEngine
 import Telemetry
 

@@ -5,7 +5,6 @@ import Encoding
 package import Iceberg
 package import ObjectStorage
 import ServiceMessages
-import ServiceToolkit
 import Syscalls
 
 /// The store of tables: `strom.lake.store`, or `lake/` in the tier, or `lake/` in the data directory.

@@ -1,4 +1,3 @@
-import Encoding
 import ObjectStorage
 import Syscalls
 

@@ -2,7 +2,6 @@ import Bytes
 import Iceberg
 import ObjectStorage
 import Parquet
-import ServiceToolkit
 
 /// A data file of a table, open for reading.
 struct StoredFile {

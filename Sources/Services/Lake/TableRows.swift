@@ -1,9 +1,7 @@
-import Bytes
 import Iceberg
 import KafkaProtocol
 import ObjectStorage
 import Parquet
-import ServiceToolkit
 
 /// Opens the files of a table's current snapshot as its readers see them: without the rows that other writers have deleted.
 ///

@@ -1,4 +1,3 @@
-import Bytes
 import KafkaClient
 import KafkaProtocol
 import Syscalls

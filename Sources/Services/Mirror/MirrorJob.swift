@@ -1,6 +1,4 @@
-import Bytes
 import ClusterMetadata
-import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import Scheduling

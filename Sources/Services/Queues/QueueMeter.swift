@@ -1,4 +1,3 @@
-import Syscalls
 import Telemetry
 
 /// Counts what becomes of the records of share groups.

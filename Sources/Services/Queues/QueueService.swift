@@ -1,6 +1,5 @@
 package import ClusterBroker
 package import ClusterGroups
-import Bytes
 package import ClusterMetadata
 package import ClusterReplication
 package import ClusterShares

@@ -5,7 +5,6 @@ import KafkaMessages
 import KafkaProtocol
 import SchemaRegistry
 import ServiceToolkit
-import Syscalls
 
 /// Takes the changes of this broker's clients to the leader of `_schemas`, and has the topic created for the first.
 struct ChangeRouter: Sendable {

@@ -2,9 +2,7 @@ import ClusterBroker
 import ClusterMetadata
 import Scheduling
 import SchemaRegistry
-import Security
 import ServiceToolkit
-import Syscalls
 
 /// Answers requests that change nothing, from this broker's copy.
 ///

@@ -8,7 +8,6 @@ import KafkaProtocol
 import LogEngine
 import SchemaRegistry
 import ServiceToolkit
-import Syscalls
 
 /// How far a broker has read `_schemas`, with the facts that detect whether the log has changed since.
 typealias LogPosition = AskRegistryRequest.Position

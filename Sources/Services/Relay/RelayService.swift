@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterBroker
 import ClusterMetadata
 package import ClusterPeers

@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterMetadata
 import LogTier
 package import ObjectStorage

@@ -4,7 +4,6 @@ import ClusterController
 import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import LogEngine
 import LogTier
 import ObjectStorage
 import Syscalls

@@ -1,4 +1,3 @@
-import KafkaProtocol
 import LogEngine
 import ObjectStorage
 import ClusterReplication

@@ -2,7 +2,6 @@ package import ClusterBroker
 package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
-import KafkaProtocol
 import LogEngine
 import LogTier
 package import ObjectStorage

@@ -1,4 +1,3 @@
-import ClusterMetadata
 import KafkaProtocol
 import LogEngine
 import LogTier

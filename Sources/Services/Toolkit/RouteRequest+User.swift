@@ -1,6 +1,5 @@
 package import ClusterBroker
 import Security
-import Syscalls
 
 extension RouteRequest {
     /// Who takes turns and shares budgets with others; without logins, only addresses tell users apart.

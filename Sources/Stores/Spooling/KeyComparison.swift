@@ -1,5 +1,4 @@
 import LogEngine
-import Syscalls
 
 /// What a ``KeyComparison`` collects about a key, and can keep on the disk.
 package protocol SpooledFacts {

@@ -1,4 +1,3 @@
-import Bytes
 import Security
 
 /// The first 128 bits of the SHA-256 of a key's identity, which stand for the key; no producer can find two keys that collide.

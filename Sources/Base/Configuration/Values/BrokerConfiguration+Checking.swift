@@ -1,6 +1,3 @@
-import Encoding
-import Security
-
 extension BrokerConfiguration {
     /// Reads the listeners and what is advertised of them (C-14, C-15).
     mutating func readListeners(_ values: SettingValues, _ errors: inout SettingErrors) {

@@ -2,7 +2,6 @@ package import ClusterController
 package import ClusterMetadata
 package import Configuration
 package import KafkaMessages
-import KafkaProtocol
 package import Syscalls
 
 extension BrokerCore {

@@ -4,7 +4,6 @@ import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
 import Configuration
-import KafkaProtocol
 import Raft
 import Scheduling
 import Syscalls

@@ -1,6 +1,4 @@
 import Bytes
-import ClusterController
-import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
 import KafkaMessages

@@ -4,7 +4,6 @@ import ClusterReplication
 import ClusterTransactions
 import Configuration
 package import EventLoop
-import KafkaProtocol
 import Syscalls
 
 /// Calls back when records of this broker are committed, for those who have no event loop.

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterCoordination
 package import ClusterGroups
 import ClusterMetadata

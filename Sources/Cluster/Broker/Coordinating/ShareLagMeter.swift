@@ -1,4 +1,3 @@
-import ClusterMetadata
 package import ClusterShares
 package import KafkaProtocol
 import Syscalls

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterGroups
 import ClusterMetadata
 import ClusterShares

@@ -1,5 +1,3 @@
-import Bytes
-import ClusterController
 import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata

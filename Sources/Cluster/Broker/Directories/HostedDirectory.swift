@@ -1,6 +1,5 @@
 import Bytes
 import ClusterReplication
-import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry

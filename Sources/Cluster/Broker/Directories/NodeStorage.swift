@@ -2,7 +2,6 @@ import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
 import Configuration
-import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry

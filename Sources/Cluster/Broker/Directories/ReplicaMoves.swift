@@ -1,6 +1,5 @@
 import ClusterMetadata
 import ClusterReplication
-import LogEngine
 
 /// The replicas that move between the data directories of this broker.
 struct ReplicaMoves {

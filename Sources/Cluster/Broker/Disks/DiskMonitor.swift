@@ -1,4 +1,3 @@
-import Bytes
 import ClusterController
 import ClusterMetadata
 import ClusterRaft

@@ -1,6 +1,5 @@
 package import ClusterMetadata
 package import ClusterReplication
-import Configuration
 package import KafkaProtocol
 import LogEngine
 import Telemetry

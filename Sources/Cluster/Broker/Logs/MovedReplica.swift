@@ -1,4 +1,3 @@
-import Bytes
 import ClusterMetadata
 import KafkaProtocol
 import LogEngine

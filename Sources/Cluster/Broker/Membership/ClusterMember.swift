@@ -3,7 +3,6 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
-import Configuration
 import KafkaMessages
 import KafkaProtocol
 import Raft

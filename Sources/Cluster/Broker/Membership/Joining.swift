@@ -3,7 +3,6 @@ package import ClusterMetadata
 import ClusterRaft
 import Configuration
 import KafkaProtocol
-import Raft
 package import Syscalls
 import Telemetry
 

@@ -1,6 +1,5 @@
 import Bytes
 import ClusterMetadata
-import ClusterPeers
 import ClusterRaft
 import Configuration
 import LogEngine

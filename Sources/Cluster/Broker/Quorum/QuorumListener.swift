@@ -1,15 +1,9 @@
-import Bytes
 import ClusterController
 import ClusterMetadata
-import ClusterPeers
 import ClusterRaft
-import ClusterReplication
-import Configuration
 import KafkaProtocol
 import LogEngine
 import Raft
-import Scheduling
-import Syscalls
 import Telemetry
 
 /// Passes the events of the metadata quorum to the controller and to the parts of the broker.

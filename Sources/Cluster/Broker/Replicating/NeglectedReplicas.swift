@@ -1,5 +1,4 @@
 import ClusterReplication
-import LogEngine
 import Syscalls
 import Telemetry
 

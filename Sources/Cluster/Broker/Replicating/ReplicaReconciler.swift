@@ -1,6 +1,5 @@
 import Bytes
 import ClusterMetadata
-import ClusterRaft
 import ClusterReplication
 import Configuration
 import KafkaProtocol

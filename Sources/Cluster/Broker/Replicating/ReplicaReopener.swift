@@ -1,10 +1,8 @@
-import Bytes
 import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
-import Scheduling
 import Syscalls
 import Telemetry
 

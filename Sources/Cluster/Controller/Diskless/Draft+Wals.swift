@@ -2,7 +2,6 @@ import Bytes
 import ClusterMetadata
 import Configuration
 import KafkaMessages
-import KafkaProtocol
 
 /// The leaders of diskless partitions, and their write-ahead logs.
 ///

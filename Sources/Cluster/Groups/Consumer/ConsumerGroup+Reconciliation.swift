@@ -1,4 +1,3 @@
-import Bytes
 import Syscalls
 
 /// Reconciliation: the steps from a member's current assignment to its target (KIP-848).

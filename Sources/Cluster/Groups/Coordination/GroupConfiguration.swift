@@ -1,5 +1,4 @@
 package import Configuration
-import Syscalls
 
 /// What a broker was told about groups and their offsets.
 package struct GroupConfiguration: Sendable {

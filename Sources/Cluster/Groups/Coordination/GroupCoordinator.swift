@@ -1,7 +1,6 @@
 package import ClusterCoordination
 package import ClusterMetadata
 package import ClusterReplication
-import KafkaProtocol
 package import Syscalls
 package import Telemetry
 

@@ -1,5 +1,4 @@
 package import ClusterCoordination
-import KafkaProtocol
 package import Syscalls
 
 /// A group in a list.

@@ -1,5 +1,4 @@
 import ClusterCoordination
-import KafkaProtocol
 import Syscalls
 
 /// A draft of one change to a group: the new group, the records to append and the responses to send.

@@ -1,9 +1,5 @@
-import Bytes
 package import ClusterCoordination
 import ClusterReplication
-import KafkaMessages
-import KafkaProtocol
-import LogEngine
 package import Syscalls
 
 /// Rebuilds the groups and offsets from the log when this broker becomes the partition's leader.

@@ -1,5 +1,4 @@
 package import ClusterCoordination
-import KafkaProtocol
 package import Syscalls
 
 /// What a request of the classic protocol got at once.

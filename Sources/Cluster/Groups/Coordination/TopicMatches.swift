@@ -1,5 +1,4 @@
 package import ClusterMetadata
-import KafkaProtocol
 import Syscalls
 
 /// What regular expressions match, remembered until the topics change: each is matched once for all groups.

@@ -1,4 +1,3 @@
-import Bytes
 import Syscalls
 
 /// A share group (KIP-932): several members may have the same partition, and none waits for another to let go.

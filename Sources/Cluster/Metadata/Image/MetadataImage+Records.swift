@@ -1,5 +1,4 @@
 package import Bytes
-import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -2,7 +2,6 @@ package import Bytes
 package import ClusterMetadata
 package import KafkaProtocol
 package import ObjectStorage
-import Raft
 package import Syscalls
 
 /// The metadata log of a cluster in the object store, which is the disk of its only voter.

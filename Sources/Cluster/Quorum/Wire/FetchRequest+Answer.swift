@@ -2,7 +2,6 @@ import Bytes
 import ClusterMetadata
 package import ClusterPeers
 package import KafkaMessages
-import KafkaProtocol
 package import Raft
 
 /// The leader's response to a fetch of the metadata log.

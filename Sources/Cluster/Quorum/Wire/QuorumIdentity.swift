@@ -1,7 +1,5 @@
 import Bytes
 import ClusterMetadata
-import KafkaMessages
-import KafkaProtocol
 package import Raft
 
 /// What the messages of the quorum contain and ``RaftRequest`` does not.

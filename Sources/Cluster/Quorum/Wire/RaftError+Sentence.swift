@@ -1,5 +1,4 @@
 import Bytes
-import KafkaProtocol
 import Raft
 
 extension RaftError {

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterPeers
 import KafkaMessages
 import KafkaProtocol

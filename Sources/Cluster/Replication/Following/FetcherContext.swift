@@ -1,8 +1,6 @@
 import ClusterMetadata
 import ClusterPeers
 import Configuration
-import EventLoop
-import KafkaProtocol
 import Scheduling
 package import Syscalls
 

@@ -1,9 +1,7 @@
-import Bytes
 import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
 
 /// A follower's side of a fetch session (KIP-227).
 ///

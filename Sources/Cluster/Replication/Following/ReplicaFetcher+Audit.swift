@@ -1,5 +1,4 @@
 import ClusterMetadata
-import ClusterPeers
 import Syscalls
 
 /// A second look at whether every partition is fetched. Only a bug can leave one out, but producers would then wait

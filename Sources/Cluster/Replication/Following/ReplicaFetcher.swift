@@ -1,10 +1,8 @@
-import Bytes
 import ClusterMetadata
 import ClusterPeers
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
 import Syscalls
 
 /// Copies partitions from one leader, over a connection of its own.

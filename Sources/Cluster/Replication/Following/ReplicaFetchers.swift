@@ -2,7 +2,6 @@ import Bytes
 package import ClusterMetadata
 package import ClusterPeers
 package import Configuration
-import EventLoop
 import KafkaProtocol
 import LogEngine
 package import Syscalls

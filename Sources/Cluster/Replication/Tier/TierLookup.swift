@@ -1,7 +1,6 @@
 import Configuration
 import KafkaProtocol
 import LogEngine
-import Syscalls
 
 /// The object store's part of a lookup (ListOffsets): taken under the replica's lock, and used without it.
 struct TierLookup: Sendable {

@@ -2,7 +2,6 @@ package import ClusterCoordination
 package import ClusterMetadata
 package import ClusterReplication
 package import EventLoop
-import KafkaProtocol
 package import Syscalls
 package import Telemetry
 

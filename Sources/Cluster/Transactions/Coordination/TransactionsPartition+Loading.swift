@@ -1,7 +1,5 @@
-import Bytes
 package import ClusterCoordination
 import ClusterReplication
-import KafkaMessages
 import KafkaProtocol
 import LogEngine
 package import Syscalls

@@ -1,5 +1,3 @@
-import Encoding
-
 /// Chooses the branch of a union for a JSON value that does not name one.
 ///
 /// Avro's own JSON wraps a union's value as `{"branch": value}`, which is awkward to read and to query.

@@ -1,5 +1,4 @@
 import SchemaCore
-import Security
 
 /// A subschema of the reader, with the writer's subschemas for the same items or members.
 struct ChildPair {

@@ -1,6 +1,5 @@
 import Encoding
 import SchemaCore
-import Security
 
 /// Validates one JSON value against a `NodeTable`, and stops at the first mismatch.
 ///

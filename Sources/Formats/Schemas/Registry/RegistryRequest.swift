@@ -1,5 +1,4 @@
 import Encoding
-import Security
 
 /// A request of the REST API.
 package struct RegistryRequest: Sendable {

@@ -1,5 +1,4 @@
 import Encoding
-import Security
 
 /// An HTTP response of the registry, which is also thrown as its error type.
 package struct RegistryResponse: Error, Equatable, Sendable {

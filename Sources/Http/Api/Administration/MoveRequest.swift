@@ -3,7 +3,6 @@ import ClusterBroker
 import ClusterMetadata
 import KafkaClient
 import KafkaMessages
-import Security
 
 /// Reads where a call wants partitions to be, and checks that against the cluster.
 struct MoveRequest {

@@ -1,5 +1,4 @@
 import Administration
-import ClusterBroker
 import ClusterMetadata
 import Encoding
 import KafkaClient

@@ -1,5 +1,4 @@
 import Administration
-import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaMessages

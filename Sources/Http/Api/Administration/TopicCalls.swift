@@ -1,11 +1,9 @@
 import Administration
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 import Security
 

@@ -1,5 +1,4 @@
 import KafkaClient
-import Security
 import Syscalls
 
 /// Keeps Kafka clients between calls, so that a call needs no new connections and logins.

@@ -1,5 +1,3 @@
-import ClusterBroker
-
 extension Endpoint {
     /// Reading and producing records, and the produce calls of Confluent's REST Proxy.
     static var records: [Endpoint] {

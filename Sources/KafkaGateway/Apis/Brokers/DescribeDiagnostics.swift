@@ -1,5 +1,4 @@
 import ClusterBroker
-import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import Telemetry

@@ -1,10 +1,8 @@
 import ClusterBroker
 import ClusterReplication
-import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine
-import Syscalls
 
 /// DescribeLogDirs (key 35): the data directories, what is in them, and how much room is left (KIP-113).
 ///

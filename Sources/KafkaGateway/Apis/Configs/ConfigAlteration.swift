@@ -2,7 +2,6 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import Configuration
-import Encoding
 import KafkaProtocol
 import Security
 

@@ -2,7 +2,6 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import KafkaMessages
-import KafkaProtocol
 import Telemetry
 
 /// A broker's logger levels as configs: the resource BROKER_LOGGER (KIP-412).

@@ -1,5 +1,4 @@
 import ClusterGroups
-import KafkaProtocol
 import Syscalls
 
 /// A JoinGroup that waits for the rebalance to end, or a SyncGroup that waits for the leader's assignment.

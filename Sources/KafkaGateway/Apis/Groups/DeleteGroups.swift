@@ -1,4 +1,3 @@
-import ClusterMetadata
 import Syscalls
 import ClusterBroker
 import ClusterCoordination

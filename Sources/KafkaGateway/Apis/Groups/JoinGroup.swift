@@ -3,7 +3,6 @@ import ClusterGroups
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol
-import Syscalls
 
 /// JoinGroup (key 11): becomes a member of a classic group, or takes part in its next generation.
 ///

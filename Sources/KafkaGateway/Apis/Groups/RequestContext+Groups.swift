@@ -4,7 +4,6 @@ import ClusterBroker
 import ClusterGroups
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import Security
 import Syscalls
 

@@ -2,7 +2,6 @@ import ClusterCoordination
 import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
-import Syscalls
 
 /// SyncGroup (key 14): the leader hands out the assignment, everybody gets its share.
 ///

@@ -2,11 +2,9 @@ import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication
-import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine
-import Syscalls
 
 /// TxnOffsetCommit (key 28): a producer notes in its transaction how far a group has read; that counts when
 /// the transaction is committed (KIP-98).

@@ -1,6 +1,5 @@
 import Configuration
 import KafkaMessages
-import KafkaProtocol
 import LogEngine
 
 extension RequestContext {

@@ -2,7 +2,6 @@ import ClusterShares
 import KafkaMessages
 import KafkaProtocol
 import Queues
-import Syscalls
 
 /// Acknowledgements as ShareFetch and ShareAcknowledge carry them.
 protocol AcknowledgementBatch {

@@ -2,7 +2,6 @@ import ClusterBroker
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication
-import ClusterShares
 import Configuration
 import KafkaMessages
 import KafkaProtocol

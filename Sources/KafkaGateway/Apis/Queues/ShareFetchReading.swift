@@ -1,4 +1,3 @@
-import ClusterBroker
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication

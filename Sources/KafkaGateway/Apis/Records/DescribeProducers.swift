@@ -1,5 +1,3 @@
-import Bytes
-import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 package import KafkaMessages

@@ -5,7 +5,6 @@ import Configuration
 import EventLoop
 package import KafkaMessages
 package import KafkaProtocol
-import LogEngine
 import Syscalls
 import Telemetry
 

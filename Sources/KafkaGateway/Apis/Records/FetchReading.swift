@@ -2,7 +2,6 @@ import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import Configuration
-import EventLoop
 import KafkaProtocol
 import LogEngine
 import Scheduling

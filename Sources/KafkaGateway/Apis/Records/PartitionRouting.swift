@@ -1,9 +1,7 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import Configuration
-import KafkaMessages
 import KafkaProtocol
 
 /// The local replica that serves a request for a partition, or the error code if there is none.

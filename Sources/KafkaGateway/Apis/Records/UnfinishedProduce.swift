@@ -1,5 +1,4 @@
 import Bytes
-import ClusterBroker
 import Syscalls
 
 /// A Produce with batches that are not appended yet: they wait for descriptors, and then for the validator.

@@ -3,7 +3,6 @@ import ClusterController
 import ClusterMetadata
 import Configuration
 import KafkaMessages
-import KafkaProtocol
 package import Security
 import Syscalls
 

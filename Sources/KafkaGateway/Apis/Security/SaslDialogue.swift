@@ -1,7 +1,6 @@
 import ClusterMetadata
 import Configuration
 import Encoding
-import KafkaProtocol
 import Kerberos
 import OAuth
 import Security

@@ -1,5 +1,4 @@
 import Bytes
-import ClusterBroker
 import ClusterGroups
 import ClusterMetadata
 import ClusterShares

@@ -1,4 +1,3 @@
-import ClusterShares
 package import KafkaMessages
 package import KafkaProtocol
 

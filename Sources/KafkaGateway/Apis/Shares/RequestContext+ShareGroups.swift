@@ -1,9 +1,6 @@
 import ClusterBroker
 import ClusterGroups
-import ClusterMetadata
 import ClusterShares
-import KafkaMessages
-import KafkaProtocol
 
 extension RequestContext {
     /// As ``namedGroup(_:)``, while the cluster has share groups.

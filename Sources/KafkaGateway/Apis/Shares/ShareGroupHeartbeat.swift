@@ -1,7 +1,5 @@
-import Bytes
 import ClusterBroker
 import ClusterGroups
-import ClusterMetadata
 import ClusterCoordination
 import Configuration
 package import KafkaMessages

@@ -1,11 +1,8 @@
 import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
-import ClusterMetadata
-import ClusterReplication
 import ClusterShares
 import Configuration
-import KafkaMessages
 import KafkaProtocol
 import Security
 import Syscalls

@@ -1,5 +1,4 @@
 import ClusterBroker
-import ClusterGroups
 import ClusterMetadata
 import ClusterTransactions
 package import KafkaMessages

@@ -1,6 +1,5 @@
 internal import Bytes
 internal import KafkaGateway
-internal import KafkaProtocol
 internal import EventLoop
 internal import Syscalls
 internal import Telemetry

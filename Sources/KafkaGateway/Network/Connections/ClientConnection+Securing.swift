@@ -4,7 +4,6 @@ internal import KafkaGateway
 internal import Security
 internal import Syscalls
 internal import TLS
-internal import Telemetry
 
 /// Securing: on a listener with TLS a connection begins with a handshake. Afterwards its session encrypts all that is
 /// written, and decrypts all that is read.

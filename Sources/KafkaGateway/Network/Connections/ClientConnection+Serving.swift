@@ -4,7 +4,6 @@ internal import EventLoop
 internal import KafkaGateway
 internal import KafkaProtocol
 internal import Syscalls
-internal import Telemetry
 
 /// Starts the requests of a connection in the order in which they arrived.
 ///

@@ -1,7 +1,6 @@
 internal import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
-internal import Syscalls
 internal import TLS
 internal import Telemetry
 

@@ -4,7 +4,6 @@ internal import EventLoop
 internal import KafkaGateway
 internal import KafkaProtocol
 internal import Syscalls
-internal import Telemetry
 internal import TLS
 
 /// One client's connection: frames come in, are served in order, and replies leave in order.

@@ -1,5 +1,4 @@
 internal import Bytes
-internal import KafkaGateway
 internal import Syscalls
 internal import TLS
 

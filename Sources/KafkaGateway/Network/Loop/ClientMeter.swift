@@ -1,4 +1,3 @@
-internal import Bytes
 internal import Syscalls
 
 /// The usage statistics of one client, which is a pair of client id and IP address.

@@ -1,6 +1,5 @@
 internal import EventLoop
 internal import KafkaGateway
-internal import KafkaProtocol
 internal import Syscalls
 internal import Telemetry
 

@@ -1,4 +1,3 @@
-internal import Bytes
 internal import KafkaGateway
 package import KafkaProtocol
 internal import Syscalls

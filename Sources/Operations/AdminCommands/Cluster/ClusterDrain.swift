@@ -2,9 +2,6 @@ import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import Commands
-import KafkaClient
-import KafkaMessages
-import LogEngine
 
 /// `strom cluster drain`.
 struct ClusterDrain: ParsableCommand {

@@ -1,7 +1,6 @@
 import Administration
 internal import ArgumentParser
 import Commands
-internal import Encoding
 import KafkaClient
 import Syscalls
 

@@ -1,12 +1,9 @@
 import Commands
 import Configuration
-import Encoding
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import Security
 import Syscalls
-import TLS
 
 /// The checks of `strom doctor`, which follow the steps of a client's connection.
 ///

@@ -4,7 +4,6 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
-import KafkaProtocol
 import Syscalls
 
 /// `strom group reset`.

@@ -1,7 +1,6 @@
 import Administration
 internal import ArgumentParser
 import Commands
-import KafkaClient
 
 /// `strom migrate`.
 struct Migrate: ParsableCommand {

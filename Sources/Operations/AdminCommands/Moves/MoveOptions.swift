@@ -2,9 +2,7 @@ import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import Commands
-internal import Encoding
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 import Syscalls
 

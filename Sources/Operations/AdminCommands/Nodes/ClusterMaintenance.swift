@@ -5,7 +5,6 @@ import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import Syscalls
 
 /// `strom cluster maintenance`.

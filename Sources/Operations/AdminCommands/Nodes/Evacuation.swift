@@ -6,7 +6,6 @@ import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
 import ServiceMessages
 import Syscalls
 

@@ -3,7 +3,6 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
-import KafkaProtocol
 
 /// `strom tier status`.
 struct TierStatus: ParsableCommand {

@@ -1,7 +1,6 @@
 import Administration
 import Bytes
 import Commands
-import Encoding
 import KafkaMessages
 
 extension TopicDescription {

@@ -2,7 +2,6 @@ import Administration
 import Encoding
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 
 /// How much a topic holds, and who reads it.
 struct TopicUsage: Equatable {

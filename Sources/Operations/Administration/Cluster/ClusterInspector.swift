@@ -1,4 +1,3 @@
-import ClusterMetadata
 package import KafkaClient
 import KafkaMessages
 

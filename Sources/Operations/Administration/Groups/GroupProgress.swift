@@ -1,7 +1,6 @@
 package import Encoding
 package import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import Syscalls
 
 /// The backlogs of a group in some partitions, and the verdict on them.

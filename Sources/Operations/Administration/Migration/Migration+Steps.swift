@@ -1,5 +1,3 @@
-import KafkaClient
-
 extension Migration {
     /// The next step on the way to one program on all nodes.
     ///

@@ -1,5 +1,4 @@
 import Configuration
-import Encoding
 package import KafkaClient
 package import KafkaMessages
 import KafkaProtocol

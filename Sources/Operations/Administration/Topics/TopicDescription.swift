@@ -1,4 +1,3 @@
-import Bytes
 import Configuration
 package import Encoding
 package import KafkaClient

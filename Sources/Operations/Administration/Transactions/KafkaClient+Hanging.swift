@@ -1,7 +1,5 @@
 package import KafkaClient
-import KafkaMessages
 import KafkaProtocol
-import Syscalls
 
 extension KafkaClient {
     /// The open transactions that no coordinator knows (KIP-664).

@@ -4,7 +4,6 @@ import ClusterMetadata
 import Configuration
 import Encoding
 import KafkaClient
-import KafkaProtocol
 import RecordText
 import Syscalls
 

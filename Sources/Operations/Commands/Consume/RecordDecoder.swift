@@ -1,5 +1,4 @@
 import ClusterMetadata
-import Configuration
 import Encoding
 import Fields
 import Filtering

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 import Encoding
-import KafkaProtocol
 import RecordText
 
 /// How records become bytes on standard output.

@@ -2,7 +2,6 @@ import Administration
 import Configuration
 import Encoding
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 import KeyedTables
 import RecordScanning

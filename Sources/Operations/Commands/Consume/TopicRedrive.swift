@@ -2,7 +2,6 @@ import Administration
 internal import ArgumentParser
 import Encoding
 import KafkaClient
-import KafkaProtocol
 import RecordScanning
 import RecordText
 import SchemaFormats

@@ -3,7 +3,6 @@ internal import ArgumentParser
 import Configuration
 import Encoding
 import KafkaClient
-import KafkaMessages
 import KeyedTables
 import Syscalls
 

@@ -1,6 +1,5 @@
 import Administration
 internal import ArgumentParser
-import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages

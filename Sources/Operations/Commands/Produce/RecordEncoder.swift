@@ -1,4 +1,3 @@
-import Configuration
 import Encoding
 import RecordText
 import SchemaCore

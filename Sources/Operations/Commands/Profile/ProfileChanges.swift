@@ -1,9 +1,7 @@
 internal import ArgumentParser
 import Configuration
-internal import Encoding
 import KafkaClient
 import SchemaClient
-import Security
 import Syscalls
 
 /// The options with which `strom profile create` and `strom profile set` fill a profile.

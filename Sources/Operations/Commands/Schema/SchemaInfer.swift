@@ -1,6 +1,5 @@
 import Administration
 internal import ArgumentParser
-import Bytes
 internal import Encoding
 import KafkaClient
 import KafkaProtocol

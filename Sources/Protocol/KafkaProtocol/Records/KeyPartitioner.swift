@@ -1,4 +1,3 @@
-import Bytes
 import CZlib
 
 /// How producers choose the partition of a key; the raw values are words of `strom.keys.partitioner`.

@@ -1,7 +1,6 @@
 import ClusterBroker
 import Encoding
 import ObjectStorage
-import Syscalls
 import Telemetry
 
 /// A page of ListObjectsV2.

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
@@ -11,7 +10,6 @@ import SchemaFormats
 import SchemaRegistry
 import ServiceMessages
 import ServiceToolkit
-import Syscalls
 
 /// A LookUpKeys request for partitions that this broker leads, from its first try to its answer.
 struct Lookup {

@@ -1,5 +1,3 @@
-import Bytes
-import ClusterMetadata
 import ClusterReplication
 import Fields
 import KafkaMessages

@@ -1,5 +1,3 @@
-import Bytes
-import KafkaMessages
 import KafkaProtocol
 import KeyValueStores
 import ServiceMessages

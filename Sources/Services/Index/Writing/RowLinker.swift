@@ -1,5 +1,4 @@
 import Fields
-import KafkaMessages
 import KafkaProtocol
 import KeyValueStores
 import ServiceMessages

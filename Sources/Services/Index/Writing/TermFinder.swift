@@ -1,9 +1,7 @@
-import Bytes
 import Configuration
 import Encoding
 import Fields
 import Filtering
-import KafkaMessages
 import KafkaProtocol
 import SchemaFormats
 import ServiceMessages

@@ -5,7 +5,6 @@ import ClusterMetadata
 import ClusterReplication
 import Configuration
 import Fields
-import KafkaMessages
 import KafkaProtocol
 import KeyValueStores
 import KeyedService

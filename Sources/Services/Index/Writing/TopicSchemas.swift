@@ -1,7 +1,6 @@
 import Avro
 import ClusterBroker
 import Configuration
-import Encoding
 import Fields
 import KafkaProtocol
 import SchemaClient

@@ -7,7 +7,6 @@ import KeyedService
 import LakeColumns
 import Parquet
 import ServiceMessages
-import ServiceToolkit
 import Spooling
 
 /// Checks that an upsert table has the last committed record of each key, and no other row of that key.

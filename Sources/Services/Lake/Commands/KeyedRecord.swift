@@ -1,5 +1,4 @@
 import KafkaMessages
-import ServiceMessages
 import Spooling
 
 /// A committed record with a key, as a leader lists it.

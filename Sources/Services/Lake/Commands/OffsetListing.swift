@@ -1,6 +1,4 @@
-import Bytes
 import ClusterBroker
-import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns

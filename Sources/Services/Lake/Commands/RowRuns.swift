@@ -1,5 +1,4 @@
 import Encoding
-import LogEngine
 
 /// Rows of one partition and leader epoch, whose offsets follow each other.
 struct RowRun: Equatable, Sendable {

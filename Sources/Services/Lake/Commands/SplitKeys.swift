@@ -1,4 +1,3 @@
-import Bytes
 import Iceberg
 import KafkaMessages
 import KafkaProtocol

@@ -2,14 +2,12 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Fields
-import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
 import Parquet
 import SchemaFormats
 import ServiceMessages
-import ServiceToolkit
 
 /// Compares the values of some rows with those that their records would get now.
 ///

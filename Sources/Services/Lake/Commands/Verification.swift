@@ -6,8 +6,6 @@ import KafkaMessages
 import KafkaProtocol
 import Parquet
 import ServiceMessages
-import ServiceToolkit
-import Syscalls
 import Telemetry
 
 /// Compares the rows of a table with its pointer, and with the committed records that the log and the tier still have.

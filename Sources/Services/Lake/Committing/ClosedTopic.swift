@@ -4,7 +4,6 @@ import ClusterMetadata
 import Configuration
 import KafkaMessages
 import ServiceToolkit
-import Syscalls
 import Telemetry
 
 /// The committer's part in the deletion of a topic: it brings the last records into the table, and tells the controller.

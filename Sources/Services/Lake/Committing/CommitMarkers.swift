@@ -1,7 +1,6 @@
 import ClusterMetadata
 import Iceberg
 import ObjectStorage
-import ServiceToolkit
 
 /// Empty objects in `commits/` that name the metadata of a successful commit; each replaces the earlier ones.
 ///

@@ -1,10 +1,8 @@
 import Bytes
 import ClusterBroker
 import ClusterMetadata
-import Configuration
 import Encoding
 import KafkaMessages
-import KafkaProtocol
 import Scheduling
 import ServiceToolkit
 import Syscalls

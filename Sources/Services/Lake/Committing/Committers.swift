@@ -3,7 +3,6 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import ServiceToolkit
 import Syscalls
 
 /// A topic whose table this broker commits, as an image shows it.

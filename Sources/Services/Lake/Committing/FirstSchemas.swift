@@ -1,8 +1,6 @@
-import Bytes
 import ClusterBroker
 package import ClusterMetadata
 import Configuration
-import Fields
 import KafkaProtocol
 import LakeColumns
 import SchemaCore

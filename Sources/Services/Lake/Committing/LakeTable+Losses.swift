@@ -1,6 +1,5 @@
 import ClusterMetadata
 import Encoding
-import KafkaProtocol
 import Telemetry
 
 extension LakeTable {

@@ -5,7 +5,6 @@ import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
-import ServiceToolkit
 
 /// What the leaders of a round have written, as one change of the table.
 struct RoundResult: Sendable {

@@ -2,11 +2,9 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
-import Fields
 import Iceberg
 import LakeColumns
 import Parquet
-import ServiceToolkit
 
 extension TableColumns {
     /// The property of a table that stores its columns.

@@ -9,7 +9,6 @@ import LakeColumns
 import ObjectStorage
 import ServiceToolkit
 import Syscalls
-import Telemetry
 
 /// The next version of a table: its metadata as the pointer names it, with the changes of one round.
 struct TableDraft {

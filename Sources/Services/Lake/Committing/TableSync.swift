@@ -9,7 +9,6 @@ import KafkaMessages
 import KafkaProtocol
 import LakeColumns
 import LogEngine
-import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
 import Syscalls

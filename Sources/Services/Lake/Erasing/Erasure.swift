@@ -6,7 +6,6 @@ import KafkaMessages
 import KafkaProtocol
 import ServiceToolkit
 import Syscalls
-import Telemetry
 
 /// One `strom lake delete`: it searches all files, writes those with matching rows again, and ends with the seal of a `Purge`.
 ///

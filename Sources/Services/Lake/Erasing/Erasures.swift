@@ -1,8 +1,6 @@
 import Bytes
 import Iceberg
 import KafkaMessages
-import KafkaProtocol
-import ServiceToolkit
 import Syscalls
 import Telemetry
 

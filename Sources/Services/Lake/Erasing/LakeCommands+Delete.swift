@@ -3,7 +3,6 @@ import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import ServiceToolkit
-import Syscalls
 
 extension LakeCommands {
     /// Hands a deletion to the committer, and waits half of the request's time; a response without reports means that it goes on.

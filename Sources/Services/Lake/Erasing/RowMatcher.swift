@@ -9,7 +9,6 @@ import LakeColumns
 import Parquet
 import RecordText
 import RowFiltering
-import SchemaClient
 import SchemaFormats
 import SchemaRegistry
 import SchemaService

@@ -1,7 +1,6 @@
 import ClusterMetadata
 import Iceberg
 import ObjectStorage
-import ServiceToolkit
 import Syscalls
 import Telemetry
 

@@ -4,7 +4,6 @@ import HttpClient
 import OAuth
 import ObjectStorage
 import Security
-import ServiceToolkit
 import Syscalls
 
 /// A login to an external catalog, with what the catalog has told of its paths; its calls block.

@@ -2,7 +2,6 @@ import Bytes
 import ClusterMetadata
 import Encoding
 import Iceberg
-import ServiceToolkit
 
 /// How a topic's table is found in an external catalog, and gets its name there.
 ///

@@ -5,7 +5,6 @@ import Configuration
 import Encoding
 import Iceberg
 import LakeColumns
-import ServiceToolkit
 import Syscalls
 import Telemetry
 

@@ -2,7 +2,6 @@ import Bytes
 import Configuration
 import Iceberg
 import LakeColumns
-import Syscalls
 
 /// The next version of a history, which is a table of its own.
 ///

@@ -1,6 +1,5 @@
 import Configuration
 import Parquet
-import ServiceToolkit
 
 /// Rows that a history copies one by one; none may be added after the first copy.
 final class HeldRows {

@@ -1,5 +1,4 @@
 import Iceberg
-import ServiceToolkit
 
 /// A table and its histories are the *members* of a draft; nil stands for the table, and a number for a history.
 extension TableDraft {

@@ -1,10 +1,8 @@
-import Bytes
 import Iceberg
 import KafkaProtocol
 import LakeColumns
 import Parquet
 import SchemaFormats
-import ServiceToolkit
 
 /// Gives the rows that are copied from a table's files their ``MissingDefaults``.
 struct DefaultFiller {

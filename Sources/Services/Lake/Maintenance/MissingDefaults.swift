@@ -1,4 +1,3 @@
-import Configuration
 import Encoding
 import Iceberg
 import LakeColumns

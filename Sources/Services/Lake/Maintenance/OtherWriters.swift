@@ -1,7 +1,6 @@
 import Bytes
 import ClusterBroker
 import ClusterMetadata
-import KafkaProtocol
 import ObjectStorage
 import ServiceToolkit
 import Syscalls

@@ -1,6 +1,5 @@
 import Iceberg
 import LakeColumns
-import ServiceToolkit
 
 /// The ``MissingDefaults`` of a table and its histories.
 extension TableDraft {

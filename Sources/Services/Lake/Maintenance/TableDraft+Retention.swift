@@ -1,9 +1,7 @@
-import Bytes
 import Configuration
 import Iceberg
 import KafkaProtocol
 import Parquet
-import ServiceToolkit
 import Syscalls
 
 /// Removes the rows of an append table or of histories that are older than `strom.lake.retention.ms`.

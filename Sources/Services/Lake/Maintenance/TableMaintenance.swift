@@ -1,5 +1,4 @@
 import Bytes
-import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Iceberg

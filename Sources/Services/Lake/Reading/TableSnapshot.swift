@@ -1,4 +1,3 @@
-import Bytes
 import ClusterMetadata
 import Configuration
 import Iceberg

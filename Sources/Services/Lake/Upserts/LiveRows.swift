@@ -1,10 +1,8 @@
-import Bytes
 import Iceberg
 import KafkaProtocol
 import LakeColumns
 import Parquet
 import SchemaFormats
-import ServiceToolkit
 import Spooling
 
 /// Identifies a row in its partition through all merges; it needs the epoch, since an unclean election repeats offsets.

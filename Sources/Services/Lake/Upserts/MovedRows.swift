@@ -2,7 +2,6 @@ import Iceberg
 import KafkaProtocol
 import LakeColumns
 import Parquet
-import ServiceToolkit
 
 /// Finds the rows of a parent whose keys belong in a child after a rescaling, one row group at a time.
 struct MovedRows {

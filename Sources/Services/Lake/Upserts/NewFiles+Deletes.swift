@@ -2,9 +2,7 @@ import ClusterBroker
 import Iceberg
 import ObjectStorage
 import Parquet
-import ServiceToolkit
 import Spooling
-import Syscalls
 
 extension NewFiles {
     /// Uploads a new delete file for a data file, in Iceberg's format and, unless the table is outside, in Delta's.

@@ -1,8 +1,6 @@
 import Encoding
 import Iceberg
-import LogEngine
 import Parquet
-import ServiceToolkit
 
 /// Finds the rows of the table that a batch replaces, one row group at a time.
 ///

@@ -1,7 +1,6 @@
 import Iceberg
 import KeyValueStores
 import LakeColumns
-import ServiceToolkit
 import Spooling
 
 /// Maps the keys of one partition of an upsert table to their rows.

@@ -11,7 +11,6 @@ import KafkaProtocol
 import KeyedService
 import LakeColumns
 import Parquet
-import ServiceToolkit
 
 /// The files that a leader writes for an upsert table in a round.
 ///

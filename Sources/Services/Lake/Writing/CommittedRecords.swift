@@ -7,7 +7,6 @@ import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import ServiceToolkit
-import Syscalls
 
 /// The records of a partition that this broker leads, as a `read_committed` consumer sees them, from the log or the tier.
 ///

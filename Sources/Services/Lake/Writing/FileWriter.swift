@@ -1,5 +1,4 @@
 import Parquet
-import ServiceToolkit
 import Spooling
 
 /// A data file that is being written: rows in memory, and before them row groups in a spool.

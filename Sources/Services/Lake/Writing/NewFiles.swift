@@ -1,9 +1,7 @@
-import Bytes
 import Iceberg
 import LogEngine
 import ObjectStorage
 import Parquet
-import ServiceToolkit
 import Spooling
 import Syscalls
 

@@ -2,7 +2,6 @@ import Iceberg
 import KafkaProtocol
 import LakeColumns
 import Parquet
-import ServiceToolkit
 
 /// The files that a leader writes in a round, one for each partition value.
 ///

@@ -1,7 +1,6 @@
 import Iceberg
 import KafkaProtocol
 import LakeColumns
-import ServiceToolkit
 
 /// What a ``WriteJob`` makes of records: ``RoundFiles`` appends them, and ``UpsertFiles`` replaces rows.
 ///

@@ -1,5 +1,4 @@
 import Parquet
-import ServiceToolkit
 import Spooling
 
 /// Rows that wait for their files, in numbered spill buckets.

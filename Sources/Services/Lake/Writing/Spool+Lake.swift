@@ -1,5 +1,4 @@
 import ObjectStorage
-import ServiceToolkit
 package import Spooling
 
 extension Spool {

@@ -3,11 +3,8 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
-import Fields
 import Iceberg
 package import LakeColumns
-import SchemaClient
-import SchemaCore
 import SchemaFormats
 import SchemaRegistry
 import SchemaService

@@ -6,7 +6,6 @@ import KafkaMessages
 import KafkaProtocol
 import LakeColumns
 import Parquet
-import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
 import Syscalls

@@ -7,7 +7,6 @@ import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import Syscalls
 
 /// Why dead letters cannot be written now.
 struct DeadLetterError: Error {

@@ -1,5 +1,4 @@
 import Encoding
-import LogEngine
 import Syscalls
 
 /// Names the member that holds a lock.

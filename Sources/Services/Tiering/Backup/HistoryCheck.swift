@@ -2,7 +2,6 @@ import Bytes
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
-import Configuration
 import KafkaProtocol
 import LogTier
 import ObjectStorage

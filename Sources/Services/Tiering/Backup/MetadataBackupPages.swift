@@ -1,12 +1,10 @@
 import Bytes
-import ClusterBroker
 import ClusterGroups
 import ClusterMetadata
 import ClusterRaft
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
 import Syscalls
 
 /// The page of a ``LogEngine/MetadataBackup`` that the controller writes: batches as in a snapshot of the metadata.

@@ -1,7 +1,6 @@
 import Bytes
 import ClusterBroker
 import ClusterController
-import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication

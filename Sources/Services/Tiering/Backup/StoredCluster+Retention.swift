@@ -1,6 +1,5 @@
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import LogEngine
 
 /// A restored topic keeps its records as long as the lost cluster did, whatever the new brokers' settings say.

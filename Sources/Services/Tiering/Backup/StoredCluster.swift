@@ -1,7 +1,5 @@
-import Bytes
 package import ClusterGroups
 import ClusterMetadata
-import ClusterReplication
 import Configuration
 package import KafkaProtocol
 package import LogEngine

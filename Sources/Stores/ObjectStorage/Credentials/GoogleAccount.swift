@@ -1,7 +1,6 @@
 import COpenSSL
 import Encoding
 import HttpClient
-import Security
 import Syscalls
 
 /// A JSON file of Google's, with the key of a service account (AIP-4112) or the settings of workload identity

@@ -1,4 +1,3 @@
-import Encoding
 import HttpClient
 package import Syscalls
 

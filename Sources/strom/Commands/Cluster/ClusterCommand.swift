@@ -1,6 +1,5 @@
 import AdminCommands
 internal import ArgumentParser
-import Commands
 
 /// `strom cluster`.
 struct ClusterCommand: ParsableCommand {

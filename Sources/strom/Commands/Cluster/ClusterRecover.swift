@@ -1,12 +1,10 @@
 import Administration
 internal import ArgumentParser
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Commands
 import Configuration
 import KafkaClient
-import KafkaMessages
 import LogEngine
 import Server
 import Syscalls

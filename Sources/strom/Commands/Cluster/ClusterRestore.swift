@@ -4,8 +4,6 @@ import ClusterMetadata
 import Commands
 import Configuration
 import Diskless
-internal import Encoding
-import KafkaProtocol
 import LogEngine
 import ObjectStorage
 import Server

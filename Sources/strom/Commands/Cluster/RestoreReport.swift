@@ -1,12 +1,10 @@
 import AdminCommands
 import Administration
-import ClusterBroker
 import ClusterGroups
 import Commands
 import Encoding
 import KafkaProtocol
 import LogEngine
-import Syscalls
 import Telemetry
 import Tiering
 

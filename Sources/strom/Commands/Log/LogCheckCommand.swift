@@ -1,9 +1,6 @@
 import Administration
 internal import ArgumentParser
 import Commands
-import Configuration
-import Encoding
-import LogEngine
 import Syscalls
 
 /// `strom log check`.

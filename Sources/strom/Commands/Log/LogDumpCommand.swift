@@ -3,7 +3,6 @@ import ClusterGroups
 import ClusterMetadata
 import ClusterShares
 import Commands
-import Encoding
 import LogEngine
 import SegmentDump
 import Syscalls

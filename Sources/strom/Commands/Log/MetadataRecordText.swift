@@ -2,7 +2,6 @@ import Bytes
 import ClusterMetadata
 import Configuration
 import KafkaMessages
-import LogEngine
 
 /// A record of the metadata log as one reads it: `TopicRecord v0 (name: "orders", …)`.
 struct MetadataRecordText {

@@ -1,15 +1,12 @@
 import UserInput
 import Administration
-import ClusterBroker
 import Commands
-import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import Mirroring
 import Security
 import Syscalls
-import TLS
 
 /// How to reach a cluster: each thread makes a client of its own.
 struct ClusterAccess: Sendable {

@@ -1,7 +1,5 @@
 import Bytes
-import ClusterBroker
 import Commands
-import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

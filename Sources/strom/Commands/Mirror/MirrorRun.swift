@@ -2,7 +2,6 @@ import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
-internal import Encoding
 import KafkaClient
 import Scheduling
 import Syscalls

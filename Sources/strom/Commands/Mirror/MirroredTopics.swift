@@ -2,7 +2,6 @@ import Bytes
 import Configuration
 import KafkaClient
 import KafkaMessages
-import KafkaProtocol
 import Syscalls
 
 /// Creates a copy of each topic of the source cluster, and keeps its partition count and settings up to date.

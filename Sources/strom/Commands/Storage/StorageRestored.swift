@@ -1,7 +1,6 @@
 internal import ArgumentParser
 import ClusterBroker
 import LogEngine
-import Server
 import Syscalls
 
 /// `strom storage restored`.

@@ -1,5 +1,4 @@
 internal import ArgumentParser
-import ClusterBroker
 internal import Encoding
 import KafkaProtocol
 import LogTier

@@ -1,4 +1,3 @@
-import ClusterMetadata
 import ClusterRaft
 import ObjectStorage
 import Tiering

@@ -1,7 +1,6 @@
 import AdminCommands
 import Administration
 internal import ArgumentParser
-import ClusterBroker
 import Commands
 internal import Encoding
 import KafkaProtocol

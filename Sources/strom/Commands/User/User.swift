@@ -1,6 +1,5 @@
 import AdminCommands
 internal import ArgumentParser
-import Commands
 
 /// `strom user`.
 struct User: ParsableCommand {

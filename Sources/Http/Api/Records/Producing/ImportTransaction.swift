@@ -1,6 +1,4 @@
-import Bytes
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 
 /// A transaction on one topic that spans several calls.

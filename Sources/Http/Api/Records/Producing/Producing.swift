@@ -4,7 +4,6 @@ import Encoding
 import KafkaClient
 import KafkaProtocol
 import RecordText
-import SchemaClient
 
 /// Produces the records of `POST /api/v1/topics/T/records`.
 ///

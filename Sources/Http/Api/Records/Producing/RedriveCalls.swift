@@ -1,5 +1,4 @@
 import ClusterBroker
-import Configuration
 import Encoding
 import KafkaClient
 import KafkaProtocol

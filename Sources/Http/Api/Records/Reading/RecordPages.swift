@@ -1,5 +1,4 @@
 import KafkaProtocol
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Encoding

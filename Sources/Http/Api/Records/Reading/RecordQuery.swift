@@ -4,7 +4,6 @@ import ClusterMetadata
 import Configuration
 import Filtering
 import KafkaClient
-import KafkaProtocol
 import RecordScanning
 import RecordText
 import SchemaClient

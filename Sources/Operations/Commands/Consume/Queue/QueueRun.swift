@@ -1,6 +1,5 @@
 import UserInput
 import Administration
-import Bytes
 import Encoding
 import KafkaClient
 import KafkaMessages

@@ -1,6 +1,5 @@
 import Encoding
 import SchemaClient
-import Security
 import Syscalls
 
 extension RegistryContents {

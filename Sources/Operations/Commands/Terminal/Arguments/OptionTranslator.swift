@@ -1,4 +1,3 @@
-import Encoding
 import Syscalls
 
 /// Rewrites the options of other tools as a command's own, by the table in ``OptionSpelling``.

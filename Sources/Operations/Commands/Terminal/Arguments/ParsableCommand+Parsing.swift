@@ -1,5 +1,4 @@
 package import ArgumentParser
-import Syscalls
 
 extension ParsableCommand {
     /// Parses a command line with this command as the root, after translating the words of other tools.

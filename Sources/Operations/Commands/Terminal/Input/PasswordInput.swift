@@ -1,5 +1,4 @@
 internal import ArgumentParser
-import KafkaClient
 import KafkaProtocol
 import Syscalls
 

@@ -1,4 +1,3 @@
-import KafkaClient
 import KafkaProtocol
 package import Syscalls
 
