@@ -1,3 +1,4 @@
+import KafkaProtocol
 package import Bytes
 package import KafkaMessages
 
@@ -27,7 +28,7 @@ package struct PeerFrame: Sendable {
             unsafe bytes.span.bytes, budget: ByteReader.budget(forFrameOf: bytes.count))
         reader.skip(4)
         if ApiFacts.of(key: Response.apiKey)?.responseHeaderVersion(version) == 1 {
-            reader.skipTags()
+            reader.skipHeaderTags()
         }
         return try Response(from: &reader, version: version)
     }
@@ -48,17 +49,5 @@ package struct PeerFrame: Sendable {
         precondition(writer.splices.isEmpty, "records are not sent to peers")
         writer.overwrite(at: 0, with: Int32(writer.count - 4))
         return writer.intoBuffer()
-    }
-}
-
-extension ByteReader {
-    /// Leaves out the tagged fields of a header.
-    fileprivate mutating func skipTags() {
-        var count = readUnsignedVarint()
-        while count > 0, !failed {
-            _ = readUnsignedVarint()
-            skip(Int(readUnsignedVarint()))
-            count -= 1
-        }
     }
 }

@@ -295,7 +295,7 @@ package final class BrokerConnection {
         var reader = ByteReader(frame.bytes)
         let correlationID = reader.read(Int32.self)
         if let facts = ApiFacts.of(key: Request.apiKey), facts.responseHeaderVersion(version) == 1 {
-            skipTags(&reader)
+            reader.skipHeaderTags()
         }
         let api = ApiKey(rawValue: Request.apiKey)
         guard !reader.failed, correlationID == lastCorrelationID else {
@@ -307,15 +307,6 @@ package final class BrokerConnection {
             return response
         } catch {
             throw .malformedAnswer(address: address.description, api: api)
-        }
-    }
-
-    private func skipTags(_ reader: inout ByteReader) {
-        var count = reader.readUnsignedVarint()
-        while count > 0, !reader.failed {
-            _ = reader.readUnsignedVarint()
-            reader.skip(Int(reader.readUnsignedVarint()))
-            count -= 1
         }
     }
 

@@ -37,7 +37,7 @@ package struct RequestHeader: Hashable, Sendable {
         correlationID = reader.read()
         clientID = Self.readClientID(from: &reader)
         if apiVersion >= firstFlexibleVersion(apiKey) {
-            Self.skipTaggedFields(in: &reader)
+            reader.skipHeaderTags()
         }
         guard !reader.failed else { throw MalformedMessage() }
     }
@@ -50,12 +50,15 @@ package struct RequestHeader: Hashable, Sendable {
         return unsafe text.withUnsafeBytes { unsafe String(decoding: $0, as: UTF8.self) }
     }
 
-    /// No tagged field of a header is of use to us.
-    private static func skipTaggedFields(in reader: inout ByteReader) {
-        var count = reader.readUnsignedVarint()
-        while count > 0, !reader.failed {
-            _ = reader.readUnsignedVarint()
-            reader.skip(Int(reader.readUnsignedVarint()))
+}
+
+extension ByteReader {
+    /// Skips the tagged fields of a request's or a response's header, because Strom uses none of them.
+    package mutating func skipHeaderTags() {
+        var count: UInt32 = readUnsignedVarint()
+        while count > 0, !failed {
+            _ = readUnsignedVarint()
+            skip(Int(readUnsignedVarint()))
             count -= 1
         }
     }

@@ -1,4 +1,8 @@
 import UserInput
+internal import Encoding
+import Syscalls
+import ServiceMessages
+import KafkaMessages
 import Administration
 import Commands
 import KafkaClient
@@ -18,5 +22,21 @@ extension LakeClient {
         self.init(
             client, timeoutMs: client.answerTimeoutMs,
             lateAdvice: "--timeout DURATION waits longer.")
+    }
+
+    /// Runs an operation on each topic's table, and prints `outcome` for each, or their reports as JSON.
+    func run(
+        _ operation: LakeOperation, on topics: [String], printing outcome: String, asJSON: Bool
+    ) throws {
+        var reports: [JSON] = []
+        try Each.of(topics) { name in
+            guard let report = try ask(operation, about: name)?.tables.first else {
+                throw Failure.noFilledTable(name)
+            }
+            reports.append(report.json)
+            if !asJSON { try Output.print(["\(name): \(outcome)"]) }
+        } end: {
+            if asJSON { try Output.print(.array(reports)) }
+        }
     }
 }

@@ -1,10 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
-internal import Encoding
-import KafkaMessages
 import ServiceMessages
-import Syscalls
 
 /// `strom lake flush`.
 struct LakeFlush: ParsableCommand {
@@ -26,16 +23,7 @@ struct LakeFlush: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let client = try LakeClient(options)
-        var flushed: [JSON] = []
-        try Each.of(topics) { name in
-            guard let report = try client.ask(.flush, about: name)?.tables.first else {
-                throw Failure.noFilledTable(name)
-            }
-            flushed.append(report.json)
-            if !options.json { try Output.print(["\(name): up to date"]) }
-        } end: {
-            if options.json { try Output.print(.array(flushed)) }
-        }
+        try LakeClient(options).run(
+            .flush, on: topics, printing: "up to date", asJSON: options.json)
     }
 }

@@ -1,10 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
-internal import Encoding
-import KafkaMessages
 import ServiceMessages
-import Syscalls
 
 /// `strom lake settle`.
 struct LakeSettle: ParsableCommand {
@@ -28,16 +25,6 @@ struct LakeSettle: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let client = try LakeClient(options)
-        var settled: [JSON] = []
-        try Each.of(topics) { name in
-            guard let report = try client.ask(.settle, about: name)?.tables.first else {
-                throw Failure.noFilledTable(name)
-            }
-            settled.append(report.json)
-            if !options.json { try Output.print(["\(name): settled"]) }
-        } end: {
-            if options.json { try Output.print(.array(settled)) }
-        }
+        try LakeClient(options).run(.settle, on: topics, printing: "settled", asJSON: options.json)
     }
 }
