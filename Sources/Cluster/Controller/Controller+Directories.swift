@@ -58,7 +58,6 @@ extension Controller {
     }
 }
 
-private typealias Wanted = AssignReplicasToDirsRequest.Directories
 private typealias Answer = AssignReplicasToDirsResponse.Directories
 
 extension Draft {

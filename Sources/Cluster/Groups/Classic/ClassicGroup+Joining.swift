@@ -44,7 +44,6 @@ extension ClassicGroup {
     package mutating func join(
         _ request: JoinRequest, ticket: GroupTicket, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> JoinAnswer? {
-        guard state != .dead else { throw .notAvailable }
         guard hasRoom(for: request.memberID) else { throw .groupFull }
         guard supports(type: request.protocolType, protocols: request.protocols.map(\.name)) else {
             throw .inconsistentProtocol

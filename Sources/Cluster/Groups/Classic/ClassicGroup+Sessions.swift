@@ -8,7 +8,6 @@ extension ClassicGroup {
     package mutating func heartbeat(
         memberID: String, instanceID: String?, generation: Int32, now: Instant
     ) throws(GroupError) {
-        guard state != .dead else { throw .notAvailable }
         let place = try validated(memberID, instanceID: instanceID)
         guard generation == self.generation else { throw .illegalGeneration }
         switch state {
@@ -30,7 +29,6 @@ extension ClassicGroup {
         memberID: String, instanceID: String?, generation: Int32, isTransactional: Bool,
         now: Instant
     ) throws(GroupError) {
-        guard state != .dead else { throw .unknownMember }
         if generation < 0, state == .empty { return }
         if generation < 0, memberID.isEmpty, instanceID == nil {
             guard isTransactional else { throw .unknownMember }
@@ -48,7 +46,6 @@ extension ClassicGroup {
         memberID: String, instanceID: String?, reason: String? = nil, now: Instant,
         wallTime: Timestamp
     ) throws(GroupError) {
-        guard state != .dead else { throw .notAvailable }
         if instanceID == nil, pendingMembers.removeValue(forKey: memberID) != nil {
             completeIfAllJoined(now, wallTime)
             return
@@ -86,17 +83,6 @@ extension ClassicGroup {
             next = min(next, member.deadline)
         }
         return pendingMembers.values.reduce(next, min)
-    }
-
-    /// Marks the group as dead, and fails the requests that still wait.
-    package mutating func die() {
-        for member in members {
-            member.join.map { effects.joined.append(($0, .failure(.notAvailable))) }
-            member.sync.map { effects.synced.append(($0, .failure(.notAvailable))) }
-        }
-        members = []
-        pendingMembers = [:]
-        state = .dead
     }
 
     mutating func touch(_ place: Int, _ now: Instant) {

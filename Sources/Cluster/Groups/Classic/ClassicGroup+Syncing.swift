@@ -27,7 +27,6 @@ extension ClassicGroup {
     package mutating func sync(
         _ request: SyncRequest, ticket: GroupTicket, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> SyncAnswer? {
-        guard state != .dead else { throw .notAvailable }
         let place = try validated(request.memberID, instanceID: request.instanceID)
         guard request.generation == generation else { throw .illegalGeneration }
         if let named = request.named {

@@ -70,6 +70,7 @@ package struct ClassicGroup: Sendable {
         case preparingRebalance(Rebalance)
         case completingRebalance
         case stable
+        /// No group is in this state; DescribeGroups reports it for a group that does not exist.
         case dead
 
         /// The name that DescribeGroups and ListGroups tell.

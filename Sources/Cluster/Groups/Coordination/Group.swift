@@ -21,7 +21,7 @@ enum Group: Sendable {
     /// Whether nobody is in it.
     var isEmpty: Bool {
         switch self {
-        case .classic(let group): group.state == .empty || group.state == .dead
+        case .classic(let group): group.state == .empty
         case .consumer(let group): group.members.isEmpty
         case .share(let group): group.roster.members.isEmpty
         case .streams(let group): group.members.isEmpty

@@ -15,17 +15,6 @@ import Testing
         try Transcript(name: name).run { conversation.answer($0) }
     }
 
-    @Test func `whoever waits is told when the group dies`() throws {
-        var conversation = Conversation()
-        _ = conversation.answer(["group"])
-        _ = conversation.answer(["join", "a"])
-        conversation.group.die()
-        #expect(conversation.heard() == "")
-        #expect(throws: GroupError.notAvailable) {
-            try conversation.group.heartbeat(
-                memberID: "a-1", instanceID: nil, generation: 1, now: conversation.now)
-        }
-    }
 }
 
 /// Speaks the words of the transcripts to a group.
