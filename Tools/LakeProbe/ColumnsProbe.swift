@@ -1,6 +1,6 @@
-import Fields
 import Bytes
 import Encoding
+import Fields
 import KafkaProtocol
 import LakeColumns
 import Parquet

@@ -1,6 +1,6 @@
-import KafkaProtocol
 package import Bytes
 package import KafkaMessages
+import KafkaProtocol
 
 /// A frame from another node, without its size.
 package struct PeerFrame: Sendable {

@@ -1,7 +1,7 @@
 import ClusterBroker
 import Configuration
-package import Telemetry
 package import Scheduling
+package import Telemetry
 
 /// The limits that all sockets of the admin listener share: memory, threads, and slots for waiting requests.
 ///

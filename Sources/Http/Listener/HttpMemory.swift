@@ -1,6 +1,6 @@
 import Configuration
-package import Telemetry
 import Syscalls
+package import Telemetry
 
 /// The memory of the admin listener: its account in the ledger, and the limit for bodies and answers.
 ///

@@ -1,7 +1,6 @@
 internal import Scheduling
 package import Syscalls
 
-
 /// Makes logs durable, many at a time: group commit.
 ///
 /// Every append adds its log to the queue. A thread takes the waiting logs, asks each for its dirty files, and starts

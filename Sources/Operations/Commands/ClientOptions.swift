@@ -1,8 +1,8 @@
-package import UserInput
 import Administration
 package import ArgumentParser
 package import KafkaClient
 package import Syscalls
+package import UserInput
 
 /// The options of every command that sends requests to a broker.
 ///

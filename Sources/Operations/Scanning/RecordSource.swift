@@ -1,8 +1,7 @@
-import UserInput
-import Administration
 package import KafkaClient
 package import KafkaProtocol
 package import RecordText
+import UserInput
 
 /// Fetches the records of a topic, and reserves memory before each response is read or decompressed.
 package struct RecordSource {

@@ -1,10 +1,10 @@
-import UserInput
 package import Bytes
 import Encoding
 import KafkaClient
 import KafkaProtocol
 package import RecordText
 import Syscalls
+import UserInput
 
 /// A position between two records in each partition of a topic, from which a scan continues in either direction.
 ///

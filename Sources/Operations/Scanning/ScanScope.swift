@@ -1,8 +1,8 @@
-import UserInput
 package import Filtering
 import KafkaClient
 import KafkaProtocol
 package import RecordText
+import UserInput
 
 /// The partitions that a scan must read, and which of their offsets.
 package struct ScanScope {

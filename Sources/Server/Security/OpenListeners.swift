@@ -1,5 +1,5 @@
-import Configuration
 import Catalog
+import Configuration
 import Security
 import Telemetry
 

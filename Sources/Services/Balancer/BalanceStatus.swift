@@ -1,5 +1,5 @@
-import Configuration
 import ClusterMetadata
+import Configuration
 import KafkaMessages
 import Telemetry
 

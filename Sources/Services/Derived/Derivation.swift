@@ -1,7 +1,7 @@
-import KafkaProtocol
 import Bytes
 import ClusterMetadata
 import Configuration
+import KafkaProtocol
 
 /// The derived partitions of a topic that have their sources on one broker.
 struct SourceLink: Hashable {

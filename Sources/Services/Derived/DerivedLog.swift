@@ -1,4 +1,3 @@
-import Bytes
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol

@@ -2,10 +2,7 @@ import Bytes
 package import ClusterBroker
 package import ClusterController
 package import ClusterMetadata
-import ClusterReplication
-import Configuration
 package import KafkaMessages
-import KafkaProtocol
 import Scheduling
 import ServiceToolkit
 import Syscalls

@@ -1,4 +1,3 @@
-import Bytes
 import KafkaMessages
 import KafkaProtocol
 import ServiceToolkit

@@ -1,13 +1,10 @@
-import Bytes
 import ClusterBroker
-import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import ServiceToolkit
-import Syscalls
 
 /// Answers a ReadSource request with the committed batches of partitions that this broker leads.
 ///

@@ -1,8 +1,8 @@
-import Configuration
 import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
+import Configuration
 import KafkaProtocol
 import KeyValueStores
 import LogEngine

@@ -4,7 +4,6 @@ package import ClusterMetadata
 import Configuration
 package import Fields
 package import KafkaClient
-import KafkaProtocol
 import Scheduling
 package import Security
 package import Syscalls

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration

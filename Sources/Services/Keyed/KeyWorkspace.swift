@@ -1,8 +1,7 @@
-package import KeyedTables
 import ClusterBroker
+package import KeyedTables
 import LogEngine
 package import Spooling
-import Syscalls
 import Telemetry
 
 /// The memory and the disk in which keys are compared.

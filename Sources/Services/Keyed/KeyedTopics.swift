@@ -1,4 +1,3 @@
-import Bytes
 package import ClusterBroker
 package import ClusterMetadata
 package import ClusterReplication
@@ -6,7 +5,6 @@ package import Configuration
 import KafkaProtocol
 package import KeyedTables
 import LogEngine
-import Syscalls
 import Telemetry
 
 /// What a broker keeps for the readers and writers of keyed topics.

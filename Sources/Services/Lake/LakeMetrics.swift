@@ -1,8 +1,8 @@
-import Syscalls
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import LogEngine
+import Syscalls
 import Telemetry
 
 /// What a broker has committed since it started.

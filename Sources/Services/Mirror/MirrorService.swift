@@ -1,10 +1,10 @@
 import Bytes
 package import ClusterBroker
-package import KafkaMessages
-import KafkaProtocol
 package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
+package import KafkaMessages
+import KafkaProtocol
 import Scheduling
 import Syscalls
 package import Telemetry

@@ -1,8 +1,8 @@
-import LogEngine
-import ObjectStorage
 import ClusterReplication
-import Telemetry
+import LogEngine
 import LogTier
+import ObjectStorage
+import Telemetry
 
 /// What the metrics tell of a broker's work with the object store.
 struct TierMetrics {

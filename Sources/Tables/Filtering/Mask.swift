@@ -1,5 +1,5 @@
-import Encoding
 package import Bytes
+import Encoding
 
 /// Hides fields of a record's key, value or headers from a reader.
 ///

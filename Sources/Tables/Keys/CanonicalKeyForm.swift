@@ -1,7 +1,6 @@
 import Encoding
 import Fields
 import KafkaProtocol
-import SchemaCore
 
 /// A family of key encodings, such as plain JSON or the schema registry's wire format.
 ///

@@ -4,7 +4,6 @@ package import KafkaClient
 import KafkaMessages
 package import KafkaProtocol
 package import RecordText
-import SchemaFormats
 import ServiceMessages
 package import Spooling
 import Syscalls

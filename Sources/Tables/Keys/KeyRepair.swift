@@ -1,4 +1,3 @@
-import Bytes
 package import Configuration
 import Encoding
 import Fields

@@ -1,7 +1,5 @@
-import Encoding
 package import Fields
 package import SchemaClient
-import SchemaCore
 package import SchemaFormats
 
 /// The schemas of a topic's keys; the registry is contacted only when a key needs a schema.

@@ -1,7 +1,6 @@
 package import KafkaClient
 package import KafkaMessages
 package import KafkaProtocol
-import ServiceMessages
 
 /// Direct access to the index of the broker in which the client runs; `answer` returns nil for a request that must wait.
 package typealias OwnIndex = (node: Int32, answer: (LookUpKeysRequest) -> LookUpKeysResponse?)

@@ -1,4 +1,3 @@
-import UserInput
 import Configuration
 import Fields
 import KafkaClient
@@ -7,6 +6,7 @@ package import KafkaProtocol
 import SchemaFormats
 package import ServiceMessages
 import Syscalls
+import UserInput
 
 /// Looks up the keys of a topic in the indexes of all its leaders.
 ///

@@ -1,6 +1,5 @@
 import Encoding
 import Fields
-import KafkaMessages
 import SchemaCore
 import ServiceMessages
 import Syscalls

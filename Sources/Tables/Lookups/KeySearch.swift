@@ -1,8 +1,7 @@
-package import UserInput
 import Configuration
-import KafkaMessages
 import RecordText
 import ServiceMessages
+package import UserInput
 
 /// Which current records a page has: those with a prefix or with a field's value, within a range of keys.
 ///

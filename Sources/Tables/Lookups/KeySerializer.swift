@@ -1,14 +1,13 @@
-import UserInput
 package import Configuration
 import Encoding
 import Fields
-import KafkaMessages
 import RecordText
 package import SchemaClient
 import SchemaCore
 import SchemaFormats
 import ServiceMessages
 import Syscalls
+import UserInput
 
 /// How a user gives the keys of a lookup.
 package enum KeyNotation: Equatable, CaseIterable, Sendable {

@@ -1,5 +1,4 @@
 import Arrow
-import Bytes
 import Encoding
 import Fields
 import KafkaClient

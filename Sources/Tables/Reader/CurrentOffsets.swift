@@ -1,10 +1,9 @@
-import LakeColumns
-import ClusterMetadata
 import Encoding
 import Fields
 import KafkaClient
 import KafkaProtocol
 import KeyedTables
+import LakeColumns
 import RecordText
 import SchemaFormats
 import ServiceMessages

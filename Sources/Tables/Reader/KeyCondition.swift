@@ -1,11 +1,10 @@
-import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
 import KafkaMessages
 import KafkaProtocol
-import LakeColumns
 import KeyedTables
+import LakeColumns
 import RowPages
 import SchemaClient
 import SchemaFormats

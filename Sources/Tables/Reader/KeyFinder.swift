@@ -1,15 +1,14 @@
-import KeyLookups
 import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
 import KafkaMessages
 import KafkaProtocol
-import LakeColumns
+import KeyLookups
 import KeyedTables
+import LakeColumns
 import RecordText
 import SchemaClient
-import SchemaCore
 import SchemaFormats
 import ServiceMessages
 import Syscalls

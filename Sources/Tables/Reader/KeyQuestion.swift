@@ -1,8 +1,5 @@
 package import Encoding
-import KafkaMessages
-import LakeColumns
 import RowPages
-import ServiceMessages
 
 /// The keys of a lookup: the names of some columns, and lists with a value for each.
 package struct KeyQuestion {

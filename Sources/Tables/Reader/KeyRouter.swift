@@ -2,7 +2,6 @@ import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
-import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyedTables

@@ -1,9 +1,7 @@
 import Bytes
 import ClusterMetadata
-import Configuration
 import Encoding
 import Fields
-import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyedTables

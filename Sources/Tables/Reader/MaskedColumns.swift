@@ -1,9 +1,8 @@
-import ClusterMetadata
 import Configuration
 import Fields
 import Filtering
-import LakeColumns
 import KeyedTables
+import LakeColumns
 import RecordText
 import SchemaClient
 import SchemaFormats

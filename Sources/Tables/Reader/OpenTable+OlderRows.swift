@@ -2,12 +2,10 @@ import ClusterMetadata
 import Configuration
 import Fields
 import KafkaProtocol
-import KeyedTables
 import LakeColumns
 import Parquet
 import RecordText
 import RowPages
-import SchemaFormats
 import ServiceMessages
 
 /// The rows that retention has deleted from the log, and that the topic's lake table still has.

@@ -1,16 +1,12 @@
 import ClusterMetadata
-import Configuration
 import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedTables
 import LakeColumns
-import Parquet
 import RecordText
 import RowPages
 import SchemaFormats
-import Syscalls
 
 /// The changes of a topic with `strom.changes`, whose key index knows the row that each record has replaced.
 extension PartitionRows {

@@ -1,15 +1,8 @@
-import ClusterMetadata
 import Configuration
-import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedTables
-import LakeColumns
-import Parquet
 import RecordText
-import RowPages
-import SchemaFormats
 import Syscalls
 
 /// Detects that a reader's offset no longer means what it meant, so that it gets an error and not wrong rows.

@@ -1,17 +1,12 @@
-import ServiceMessages
 import ClusterMetadata
-import Configuration
 import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyedTables
-import LakeColumns
-import Parquet
-import RecordText
 import RowPages
 import SchemaFormats
-import Syscalls
+import ServiceMessages
 
 /// A row for each record, from the log or, below the log's start, from the lake table.
 extension PartitionRows {

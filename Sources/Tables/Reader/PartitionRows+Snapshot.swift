@@ -1,12 +1,10 @@
-import RecordText
 import ClusterMetadata
-import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyedTables
 import LakeColumns
-import Parquet
+import RecordText
 import RowPages
 import Spooling
 import Syscalls

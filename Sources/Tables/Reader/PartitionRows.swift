@@ -1,16 +1,8 @@
 import ClusterMetadata
 import Configuration
-import Fields
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
-import KeyedTables
-import LakeColumns
-import Parquet
-import RecordText
 import RowPages
-import SchemaFormats
-import Syscalls
 
 /// Makes one page of a partition's rows, choosing between its log, its key index and its lake table.
 ///

@@ -1,4 +1,3 @@
-import ClusterMetadata
 import KafkaProtocol
 
 /// The offsets of a keyed partition at the time when a reader of its records began.

@@ -1,19 +1,14 @@
-import KeyLookups
 import Avro
 import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
 import KafkaMessages
-import LakeColumns
-import KeyedTables
+import KeyLookups
 import RecordText
 import RowPages
-import SchemaClient
 import SchemaCore
-import SchemaFormats
 import ServiceMessages
-import Syscalls
 
 /// Looks up the current rows for a batch of typed keys, or of values of an indexed column.
 ///

@@ -1,6 +1,6 @@
-import Security
 import Filtering
 import RowPages
+import Security
 
 /// The columns and rows that a request asks for, checked as far as that is possible without the table.
 package struct RowQuery: Equatable {

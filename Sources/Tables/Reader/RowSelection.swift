@@ -1,15 +1,13 @@
-import Security
 import Arrow
 import ClusterMetadata
 import Fields
 import Filtering
-import KafkaClient
 import KafkaProtocol
-import KeyedTables
 import LakeColumns
 import Parquet
 import RowPages
 import SchemaFormats
+import Security
 
 /// The columns and the filter that a call asks for, among those that its table has at the moment.
 ///

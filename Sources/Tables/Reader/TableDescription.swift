@@ -5,7 +5,6 @@ import Fields
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import KeyedTables
 import LakeColumns
 import Parquet
 import RowPages

@@ -1,6 +1,6 @@
 import KafkaProtocol
-import LakeColumns
 import KeyedTables
+import LakeColumns
 import RowPages
 import ServiceMessages
 

@@ -1,10 +1,9 @@
-import RecordText
 import ClusterMetadata
 import Fields
 import KafkaClient
 import KafkaProtocol
-import KeyedTables
 import LakeColumns
+import RecordText
 import RowPages
 import SchemaFormats
 import Syscalls

@@ -1,17 +1,16 @@
-package import KafkaMessages
 package import Bytes
 package import ClusterMetadata
 package import Configuration
 package import Encoding
 package import Fields
 package import KafkaClient
+package import KafkaMessages
 package import KafkaProtocol
 package import KeyedTables
 package import LakeColumns
 package import SchemaClient
 package import SchemaFormats
 package import SchemaRegistry
-import ServiceMessages
 package import Spooling
 package import Syscalls
 

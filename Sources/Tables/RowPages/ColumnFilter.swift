@@ -1,5 +1,4 @@
 package import Arrow
-import Bytes
 package import Filtering
 import KafkaProtocol
 import Parquet

@@ -1,5 +1,4 @@
 package import Arrow
-import Bytes
 import Fields
 package import KafkaProtocol
 package import LakeColumns

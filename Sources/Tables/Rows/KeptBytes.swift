@@ -2,7 +2,6 @@ import Encoding
 import Fields
 import Filtering
 import RecordText
-import SchemaClient
 import SchemaFormats
 
 /// Searches what a row has in `__value` beyond its columns.

@@ -3,7 +3,6 @@ import Filtering
 package import LakeColumns
 package import Parquet
 package import RecordText
-import SchemaClient
 import SchemaFormats
 
 /// Applies a filter to the rows of a table, with the result that it has for their records.

@@ -1,7 +1,6 @@
 import Fields
 import LakeColumns
 import Protobuf
-import SchemaCore
 import SchemaFormats
 
 /// What the schema of a row's value tells a filter that the columns do not.

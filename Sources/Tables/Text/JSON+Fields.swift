@@ -1,6 +1,6 @@
-package import UserInput
 import Configuration
 package import Encoding
+package import UserInput
 
 extension JSON {
     /// The names of an object's members.

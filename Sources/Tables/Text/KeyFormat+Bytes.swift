@@ -1,7 +1,7 @@
-package import UserInput
 package import Configuration
 import KafkaProtocol
 import SchemaCore
+package import UserInput
 
 extension KeyFormat {
     /// The stored bytes of a key that a user has typed.

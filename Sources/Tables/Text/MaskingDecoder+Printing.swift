@@ -1,10 +1,8 @@
-import Configuration
 import Encoding
 import Fields
 import Filtering
 import KafkaClient
 import KafkaProtocol
-import SchemaFormats
 
 extension MaskingDecoder {
     /// Gives a record of the command line its listed fields, or else its decoded parts.

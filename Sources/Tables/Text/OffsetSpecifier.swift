@@ -1,6 +1,6 @@
-package import UserInput
 package import KafkaClient
 package import KafkaProtocol
+package import UserInput
 
 /// A position in a partition, as people type it.
 package enum OffsetSpecifier: Equatable, Sendable {

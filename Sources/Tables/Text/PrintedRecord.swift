@@ -1,4 +1,3 @@
-import Bytes
 package import Encoding
 package import KafkaClient
 package import KafkaProtocol

@@ -1,7 +1,7 @@
-package import UserInput
 package import Configuration
 package import Encoding
 package import SchemaFormats
+package import UserInput
 
 /// A record that is read from a line of JSON, with the fields that `strom consume --json` prints.
 package struct ProducedRecord {

@@ -1,9 +1,9 @@
-import UserInput
 package import Configuration
 package import Encoding
 package import SchemaClient
 import SchemaCore
 import SchemaFormats
+import UserInput
 
 /// Reads records in the JSON of the HTTP API.
 ///

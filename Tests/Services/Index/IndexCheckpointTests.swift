@@ -1,6 +1,6 @@
-import Configuration
 import ClusterMetadata
 import ClusterReplication
+import Configuration
 import KafkaProtocol
 import LogEngine
 import SchemaFormats

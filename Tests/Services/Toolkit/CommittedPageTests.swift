@@ -1,6 +1,6 @@
-import LogEngine
 import ClusterReplication
 import KafkaProtocol
+import LogEngine
 import ServiceToolkit
 import Testing
 

@@ -1,7 +1,7 @@
-import UserInput
 import Configuration
 import RecordText
 import Testing
+import UserInput
 
 struct KeyFormatBytesTests {
     @Test(arguments: [

@@ -1,8 +1,8 @@
-import UserInput
 import Encoding
 import KafkaClient
 import KafkaProtocol
 import Testing
+import UserInput
 
 @testable import RecordText
 

@@ -1,5 +1,5 @@
-package import Configuration
 package import Bytes
+package import Configuration
 package import KafkaMessages
 import KafkaProtocol
 import Telemetry

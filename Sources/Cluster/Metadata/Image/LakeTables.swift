@@ -1,5 +1,5 @@
-import Configuration
 package import Bytes
+import Configuration
 
 /// The tables of a cluster, by their own ids and by those of their topics.
 package struct LakeTables: Sendable {

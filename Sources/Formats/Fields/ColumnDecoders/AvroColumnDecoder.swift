@@ -1,6 +1,4 @@
-import Encoding
 import Avro
-import Parquet
 import SchemaCore
 
 /// Decodes one Avro payload directly into the columns of a row, by following the steps of a `Plan`.

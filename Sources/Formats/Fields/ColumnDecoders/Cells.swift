@@ -1,6 +1,6 @@
-package import Parquet
-import Encoding
 import Bytes
+import Encoding
+package import Parquet
 import SchemaCore
 
 /// The row that is being filled, and the scratch buffers of the column decoders.

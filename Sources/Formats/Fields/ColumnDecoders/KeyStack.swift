@@ -1,5 +1,5 @@
-import Encoding
 import Bytes
+import Encoding
 import SchemaCore
 
 /// The keys of the nested maps and objects that are being decoded.

@@ -1,7 +1,6 @@
-package import SchemaCore
-import Encoding
 import Bytes
-import Parquet
+import Encoding
+package import SchemaCore
 
 /// A column that holds a default in the rows of a schema that is older than its field.
 package struct ColumnDefault {

@@ -1,7 +1,4 @@
-import Encoding
-import KafkaProtocol
 import Bytes
-import Parquet
 import Protobuf
 import SchemaCore
 

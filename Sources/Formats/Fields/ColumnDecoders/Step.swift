@@ -1,4 +1,3 @@
-import Encoding
 import Protobuf
 
 /// What a column decoder does for one value, and which cells it fills.

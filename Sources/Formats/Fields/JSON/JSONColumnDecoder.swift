@@ -1,6 +1,5 @@
 import Bytes
 import Encoding
-import Parquet
 import SchemaCore
 
 /// Decodes one JSON payload directly into the columns of a row, by following the steps of a `Plan`.

@@ -1,4 +1,3 @@
-import Bytes
 package import Encoding
 import KafkaProtocol
 package import SchemaCore

@@ -1,4 +1,3 @@
-import Bytes
 import Encoding
 package import KafkaProtocol
 

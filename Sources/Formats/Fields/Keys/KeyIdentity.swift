@@ -1,6 +1,6 @@
 import Avro
-import KafkaProtocol
 import Encoding
+import KafkaProtocol
 
 package import SchemaCore
 import SchemaFormats

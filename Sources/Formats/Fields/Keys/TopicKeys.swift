@@ -1,6 +1,5 @@
 import Encoding
 package import KafkaProtocol
-import SchemaCore
 import SchemaFormats
 
 /// Decides which keys of a topic are the same, for lookups, tables and readers of rows.

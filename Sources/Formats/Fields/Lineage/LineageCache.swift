@@ -1,5 +1,4 @@
 import Avro
-import Parquet
 import SchemaClient
 import SchemaCore
 

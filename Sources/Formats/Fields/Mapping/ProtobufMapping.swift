@@ -1,4 +1,3 @@
-import Encoding
 import Protobuf
 import SchemaCore
 

@@ -1,6 +1,4 @@
 import Bytes
-import Encoding
-import Parquet
 import SchemaCore
 
 /// Follows paths through the values that a column decoder has noted on its `Tape`.

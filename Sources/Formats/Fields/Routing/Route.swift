@@ -1,5 +1,4 @@
 import Avro
-import Encoding
 import JSONSchemas
 package import SchemaCore
 package import SchemaFormats

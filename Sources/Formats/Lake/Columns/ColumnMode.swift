@@ -1,5 +1,5 @@
-import SchemaFormats
 import Fields
+import SchemaFormats
 
 /// How a key or a value becomes columns: a word of `strom.lake.key` or `strom.lake.value`.
 package enum ColumnMode: String, CaseIterable, Sendable {

@@ -2,7 +2,6 @@ import Encoding
 package import Fields
 package import KafkaProtocol
 package import Parquet
-import SchemaCore
 package import SchemaFormats
 
 /// Where and when a record is in its topic.

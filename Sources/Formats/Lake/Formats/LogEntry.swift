@@ -1,5 +1,4 @@
 import Iceberg
-import Parquet
 
 /// The position of a commit in the log of Delta, Hudi or Paimon.
 ///

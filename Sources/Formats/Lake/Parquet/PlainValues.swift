@@ -1,4 +1,3 @@
-internal import Bytes
 internal import KafkaProtocol
 
 /// Values as a ``ColumnBuffer`` holds them.

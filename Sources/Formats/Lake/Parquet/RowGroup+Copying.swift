@@ -1,5 +1,5 @@
-import KafkaProtocol
 import Bytes
+import KafkaProtocol
 
 /// Where each row of a ``RowGroup`` begins in each leaf, so that its rows can be copied in any order.
 package struct RowStarts {

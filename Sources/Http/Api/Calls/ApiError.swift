@@ -1,15 +1,15 @@
 import Administration
-import TableReading
-import KeyLookups
-import UserInput
 import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import KeyLookups
 import LakeService
 import RowPages
 import SchemaClient
 import Syscalls
+import TableReading
+import UserInput
 
 /// Why a call fails, as an HTTP status with a message and advice.
 ///

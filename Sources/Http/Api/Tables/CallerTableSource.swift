@@ -1,4 +1,3 @@
-import ServiceToolkit
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -16,8 +15,7 @@ import SchemaClient
 import SchemaFormats
 import SchemaRegistry
 import SchemaService
-import Security
-import ServiceMessages
+import ServiceToolkit
 import Spooling
 import Syscalls
 import TableReading

@@ -1,10 +1,10 @@
-import KafkaMessages
-import Encoding
-import ServiceMessages
-import KafkaProtocol
-import KafkaClient
-import TableReading
 import ClusterBroker
+import Encoding
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import ServiceMessages
+import TableReading
 
 extension Endpoint {
     /// Reading topics as tables, for Flink, Spark and Python.

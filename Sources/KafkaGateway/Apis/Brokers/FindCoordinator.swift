@@ -1,9 +1,9 @@
-import ClusterShares
-import ClusterGroups
 import ClusterBroker
 import ClusterController
 import ClusterCoordination
+import ClusterGroups
 import ClusterMetadata
+import ClusterShares
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls

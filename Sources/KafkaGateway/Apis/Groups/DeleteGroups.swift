@@ -1,9 +1,9 @@
-import Syscalls
 import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
+import Syscalls
 
 /// DeleteGroups (key 42): removes empty groups with their offsets (KIP-229).
 ///

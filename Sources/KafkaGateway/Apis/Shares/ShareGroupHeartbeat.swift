@@ -1,6 +1,6 @@
 import ClusterBroker
-import ClusterGroups
 import ClusterCoordination
+import ClusterGroups
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

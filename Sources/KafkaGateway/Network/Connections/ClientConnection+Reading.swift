@@ -1,9 +1,9 @@
 internal import Bytes
-internal import KafkaGateway
 internal import EventLoop
+internal import KafkaGateway
 internal import Syscalls
-internal import Telemetry
 internal import TLS
+internal import Telemetry
 
 /// Reading: bytes come into a buffer that is the loop's, or, of a large frame, the connection's own.
 ///

@@ -1,9 +1,9 @@
-import UserInput
 internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
 import Syscalls
+import UserInput
 
 /// `strom cluster add-voter`.
 struct ClusterAddVoter: ParsableCommand {

@@ -1,4 +1,3 @@
-import Administration
 import Bytes
 import KafkaClient
 import KafkaMessages

@@ -1,5 +1,5 @@
-import UserInput
 import Commands
+import UserInput
 
 extension KeyValue {
     /// The setting as brokers read it: `retention.ms=7d` has its value in milliseconds.

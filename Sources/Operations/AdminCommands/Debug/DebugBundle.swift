@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
@@ -6,6 +5,7 @@ internal import Encoding
 import KafkaClient
 import Syscalls
 import Telemetry
+import UserInput
 
 /// `strom debug bundle`.
 struct DebugBundle: ParsableCommand {

@@ -1,11 +1,11 @@
-import UserInput
-internal import Encoding
-import Syscalls
-import ServiceMessages
-import KafkaMessages
 import Administration
 import Commands
+internal import Encoding
 import KafkaClient
+import KafkaMessages
+import ServiceMessages
+import Syscalls
+import UserInput
 
 extension LakeClient {
     /// A client for a command about topics; nil at the controllers, which do not answer for tables.

@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Bytes
@@ -12,6 +11,7 @@ import KafkaProtocol
 import ServiceMessages
 import Syscalls
 import Telemetry
+import UserInput
 
 /// `strom lake delete`.
 struct LakeDelete: ParsableCommand {

@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
@@ -6,6 +5,7 @@ internal import Encoding
 import KafkaMessages
 import ServiceMessages
 import Syscalls
+import UserInput
 
 /// `strom lake verify`.
 struct LakeVerify: ParsableCommand {

@@ -1,4 +1,3 @@
-import Administration
 import Commands
 internal import Encoding
 import KafkaMessages

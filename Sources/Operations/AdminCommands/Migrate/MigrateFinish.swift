@@ -1,10 +1,10 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
 import Syscalls
+import UserInput
 
 /// `strom migrate finish`.
 struct MigrateFinish: ParsableCommand {

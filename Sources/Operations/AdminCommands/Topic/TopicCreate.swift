@@ -1,11 +1,11 @@
 import Administration
-import UserInput
 internal import ArgumentParser
 import Commands
 import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import UserInput
 
 /// `strom topic create`.
 struct TopicCreate: ParsableCommand {

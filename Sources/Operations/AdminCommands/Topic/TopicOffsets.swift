@@ -1,10 +1,10 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import UserInput
 
 /// `strom topic offsets`.
 struct TopicOffsets: ParsableCommand {

@@ -1,10 +1,10 @@
 import Administration
-import UserInput
 internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import UserInput
 
 /// `strom txn list`.
 struct TxnList: ParsableCommand {

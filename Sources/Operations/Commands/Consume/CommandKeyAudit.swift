@@ -1,4 +1,3 @@
-import Administration
 import Configuration
 import KafkaClient
 import KafkaMessages

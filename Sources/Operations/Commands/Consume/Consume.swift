@@ -1,4 +1,3 @@
-import UserInput
 internal import ArgumentParser
 import ClusterMetadata
 import Configuration
@@ -6,6 +5,7 @@ import Encoding
 import KafkaClient
 import RecordText
 import Syscalls
+import UserInput
 
 /// `strom consume`.
 struct Consume: ParsableCommand {

@@ -1,5 +1,5 @@
-import Filtering
 import Encoding
+import Filtering
 import KafkaClient
 import KafkaProtocol
 import RecordText

@@ -1,6 +1,6 @@
-import UserInput
 internal import ArgumentParser
 package import Filtering
+import UserInput
 
 /// The options of `strom consume` that choose records and their fields.
 package struct FilterOptions: ParsableArguments {

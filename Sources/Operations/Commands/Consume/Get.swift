@@ -1,16 +1,16 @@
-import KeyLookups
-import UserInput
 internal import ArgumentParser
 import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import KeyLookups
 import RecordText
 import SchemaClient
 import SchemaFormats
 import ServiceMessages
 import Syscalls
+import UserInput
 
 /// `strom get`.
 struct Get: ParsableCommand {

@@ -4,7 +4,6 @@ import Encoding
 import KafkaClient
 import KafkaProtocol
 import KeyedTables
-import RecordScanning
 import RecordText
 import Syscalls
 

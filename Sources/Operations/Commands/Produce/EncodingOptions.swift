@@ -1,4 +1,3 @@
-import Administration
 internal import ArgumentParser
 import RecordText
 import SchemaClient

@@ -1,4 +1,3 @@
-import UserInput
 import Configuration
 import Encoding
 import KafkaClient
@@ -8,6 +7,7 @@ import RecordText
 import SchemaClient
 import SchemaFormats
 import Syscalls
+import UserInput
 
 /// Turns lines into records.
 struct LineSender {

@@ -1,6 +1,6 @@
-import UserInput
 import KafkaClient
 import KafkaProtocol
+import UserInput
 
 /// How a line is divided into headers, key and value.
 struct LineSyntax: Equatable {

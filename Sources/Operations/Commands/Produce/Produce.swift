@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Configuration
@@ -7,6 +6,7 @@ import KafkaClient
 import KafkaProtocol
 import RecordText
 import SchemaFormats
+import UserInput
 
 /// `strom produce`.
 struct Produce: ParsableCommand {

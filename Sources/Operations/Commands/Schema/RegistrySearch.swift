@@ -1,10 +1,9 @@
-import UserInput
-import Administration
 import Configuration
 import Encoding
 import KafkaClient
 import SchemaClient
 import Syscalls
+import UserInput
 
 /// Finds the schema registry that a command uses.
 ///

@@ -4,7 +4,6 @@ internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import KeyedTables
-import RecordScanning
 import RecordText
 import SchemaFormats
 import Syscalls

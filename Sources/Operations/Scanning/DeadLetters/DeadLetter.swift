@@ -1,5 +1,4 @@
 import ClusterMetadata
-import KafkaClient
 import KafkaProtocol
 import RecordText
 

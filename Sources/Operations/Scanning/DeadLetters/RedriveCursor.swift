@@ -1,7 +1,7 @@
-import UserInput
 import Bytes
 import KafkaClient
 import KafkaProtocol
+import UserInput
 
 /// The offsets of a dead-letter topic that a ``Redrive`` has yet to read.
 ///

@@ -1,4 +1,3 @@
-import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

@@ -1,5 +1,4 @@
 import Avro
-import Bytes
 import Configuration
 import KafkaProtocol
 import SchemaClient

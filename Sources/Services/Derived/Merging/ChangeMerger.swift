@@ -1,7 +1,5 @@
-import Bytes
 import ClusterBroker
 import ClusterMetadata
-import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine

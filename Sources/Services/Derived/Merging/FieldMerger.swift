@@ -1,6 +1,4 @@
-import Avro
 import Configuration
-import Encoding
 import SchemaClient
 import SchemaCore
 import SchemaFormats

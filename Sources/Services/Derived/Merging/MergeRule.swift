@@ -1,4 +1,3 @@
-import Bytes
 import Configuration
 import Encoding
 import Fields

@@ -1,4 +1,3 @@
-import Bytes
 import ClusterBroker
 import Encoding
 import KafkaMessages

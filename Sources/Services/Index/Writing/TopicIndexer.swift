@@ -1,4 +1,3 @@
-import KeyedTables
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -8,6 +7,7 @@ import Fields
 import KafkaProtocol
 import KeyValueStores
 import KeyedService
+import KeyedTables
 import LogEngine
 import SchemaFormats
 import ServiceMessages

@@ -1,4 +1,3 @@
-import UserInput
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -14,6 +13,7 @@ import SchemaRegistry
 import SchemaService
 import ServiceToolkit
 import Syscalls
+import UserInput
 
 /// Finds the rows of a table and its histories that meet the condition of a deletion.
 struct RowMatcher {

@@ -1,6 +1,5 @@
 import Encoding
 import Iceberg
-import Parquet
 
 /// Finds the rows of the table that a batch replaces, one row group at a time.
 ///

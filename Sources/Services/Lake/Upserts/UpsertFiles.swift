@@ -1,4 +1,3 @@
-import KeyedTables
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -9,6 +8,7 @@ import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import KeyedService
+import KeyedTables
 import LakeColumns
 import Parquet
 

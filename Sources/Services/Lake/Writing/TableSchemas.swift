@@ -1,9 +1,9 @@
-import KeyedTables
 import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Iceberg
+import KeyedTables
 package import LakeColumns
 import SchemaFormats
 import SchemaRegistry

@@ -5,7 +5,6 @@ import Iceberg
 import KafkaMessages
 import KafkaProtocol
 import LakeColumns
-import Parquet
 import ServiceMessages
 import ServiceToolkit
 import Syscalls

@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 import Commands
 import Encoding
@@ -7,6 +6,7 @@ import KafkaMessages
 import Mirroring
 import Security
 import Syscalls
+import UserInput
 
 /// How to reach a cluster: each thread makes a client of its own.
 struct ClusterAccess: Sendable {

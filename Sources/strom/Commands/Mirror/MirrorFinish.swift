@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
@@ -7,6 +6,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
+import UserInput
 
 /// `strom mirror finish`.
 struct MirrorFinish: ParsableCommand {

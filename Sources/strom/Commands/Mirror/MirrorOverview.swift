@@ -1,4 +1,3 @@
-import UserInput
 import Administration
 import Bytes
 import Commands
@@ -7,6 +6,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
+import UserInput
 
 /// The state that the two threads of `strom mirror` share.
 ///

@@ -1,10 +1,10 @@
-import UserInput
 import Administration
 internal import ArgumentParser
 import Commands
 import KafkaClient
 import Scheduling
 import Syscalls
+import UserInput
 
 /// `strom mirror --from`.
 struct MirrorRun: ParsableCommand {

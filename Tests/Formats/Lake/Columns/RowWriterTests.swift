@@ -1,5 +1,5 @@
-import Fields
 import Bytes
+import Fields
 import KafkaProtocol
 import LakeColumns
 import Parquet

@@ -1,10 +1,10 @@
-import UserInput
 import Administration
 import Encoding
 import KafkaClient
 import KafkaProtocol
 import Syscalls
 import Testing
+import UserInput
 
 @testable import AdminCommands
 @testable import Commands

@@ -1,5 +1,5 @@
-import UserInput
 import Testing
+import UserInput
 
 @testable import Administration
 

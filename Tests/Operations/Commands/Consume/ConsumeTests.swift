@@ -1,8 +1,8 @@
-import UserInput
 import Administration
 import KafkaClient
 import RecordText
 import Testing
+import UserInput
 
 @testable import Commands
 

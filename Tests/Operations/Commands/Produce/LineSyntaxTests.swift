@@ -1,6 +1,6 @@
-import UserInput
 import Administration
 import Testing
+import UserInput
 
 @testable import Commands
 

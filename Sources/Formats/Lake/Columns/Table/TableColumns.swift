@@ -1,5 +1,5 @@
-package import Fields
 package import Encoding
+package import Fields
 package import Parquet
 import Protobuf
 package import SchemaCore

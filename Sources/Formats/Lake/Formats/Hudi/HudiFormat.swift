@@ -1,7 +1,6 @@
 import Encoding
 package import Iceberg
 import ObjectStorage
-import Syscalls
 
 /// Hudi: a copy-on-write table of version 6, whose timeline is in `.hoodie`.
 ///

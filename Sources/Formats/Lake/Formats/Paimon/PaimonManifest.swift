@@ -2,7 +2,6 @@ import Avro
 import Bytes
 import Encoding
 import Iceberg
-import Parquet
 import Syscalls
 
 /// A manifest of Paimon that is being written: an Avro file with an entry for each file that comes or goes.

@@ -1,4 +1,3 @@
-import Encoding
 package import Syscalls
 
 /// Says when each snapshot may expire, by "Snapshot Retention Policy" in Iceberg's specification.

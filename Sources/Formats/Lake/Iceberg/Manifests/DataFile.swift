@@ -2,7 +2,6 @@ import Avro
 package import Bytes
 import Encoding
 package import Parquet
-import SchemaCore
 package import Syscalls
 import Telemetry
 

@@ -1,4 +1,3 @@
-import Administration
 import KafkaClient
 import RecordText
 import SchemaClient

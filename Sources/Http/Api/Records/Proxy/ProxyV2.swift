@@ -1,4 +1,3 @@
-import Administration
 import ClusterBroker
 import Encoding
 import KafkaProtocol

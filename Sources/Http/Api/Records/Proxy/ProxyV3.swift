@@ -1,4 +1,3 @@
-import UserInput
 import ClusterBroker
 import Encoding
 import Filtering
@@ -8,6 +7,7 @@ import SchemaClient
 import SchemaFormats
 import Syscalls
 import Telemetry
+import UserInput
 
 /// Serves `POST /v3/clusters/C/topics/T/records` of Confluent's REST Proxy.
 ///

@@ -1,15 +1,12 @@
-import KeyLookups
-import Administration
 import ClusterBroker
 import ClusterMetadata
 import Configuration
 import Encoding
-import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import KeyIndex
+import KeyLookups
 import RecordText
-import SchemaClient
 import SchemaFormats
 import ServiceMessages
 

@@ -1,8 +1,8 @@
-import KafkaProtocol
 import ClusterBroker
 import ClusterMetadata
 import Encoding
 import KafkaClient
+import KafkaProtocol
 import RecordScanning
 import RecordText
 import Syscalls

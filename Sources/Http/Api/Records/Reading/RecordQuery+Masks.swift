@@ -1,5 +1,5 @@
-import KeyLookups
 import Configuration
+import KeyLookups
 import RecordText
 import ServiceMessages
 

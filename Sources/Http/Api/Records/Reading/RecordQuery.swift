@@ -1,4 +1,3 @@
-import UserInput
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -8,6 +7,7 @@ import RecordScanning
 import RecordText
 import SchemaClient
 import SchemaFormats
+import UserInput
 
 /// The validated parameters of a call that reads records.
 ///

@@ -1,11 +1,10 @@
-import UserInput
 import Administration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import RecordText
 import Syscalls
+import UserInput
 
 /// The loop of `strom consume --share`, which accepts each record only after it is written out.
 ///

@@ -1,7 +1,7 @@
-import UserInput
 import KafkaClient
 import RecordText
 import SchemaFormats
+import UserInput
 
 /// How records are printed with the formatter properties of Kafka's console consumer.
 struct KafkaFormat {

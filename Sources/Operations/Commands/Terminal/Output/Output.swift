@@ -1,7 +1,7 @@
-package import UserInput
 package import Encoding
 import Syscalls
 import Telemetry
+package import UserInput
 
 /// Standard output as bytes, written in large pieces.
 package struct ByteOutput {

@@ -1,9 +1,9 @@
-import UserInput
 import Administration
 import KafkaClient
 import KafkaProtocol
 import RecordText
 import Testing
+import UserInput
 
 @testable import Commands
 
