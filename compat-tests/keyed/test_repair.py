@@ -41,7 +41,7 @@ def test_a_repair_keeps_headers_and_removes_every_old_place(api):
     assert "not compacted" in run(api.broker, "topic", "repair-keys", "events", code=1).stderr
 
 
-@pytest.mark.parametrize("name, key, partition", [("spelling", '{"id":1}', 0), ("partition", '{"id": 1}', 1)])
+@pytest.mark.parametrize("name, key, partition", [("encoding", '{"id":1}', 0), ("partition", '{"id": 1}', 1)])
 def test_a_tombstone_in_another_place_stays_until_the_repair(api, name, key, partition):
     topic = Topic(api, name, {"n": "long"}, COMPACT, "delete.retention.ms=0", partitions=partition + 1)
     topic.key = lambda row: row["key"]
