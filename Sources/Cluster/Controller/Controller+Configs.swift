@@ -51,13 +51,10 @@ extension Controller {
         _ change: (Draft, ResourceChange<Change>) throws(ClusterError) -> [(String, String?)]
     ) throws(ClusterError) -> Decision<ConfigResults> {
         try decide(now: now) { draft in
-            var seen: Set<ConfigResource> = []
             var results: ConfigResults = []
-            let twice = Set(resources.map(\.resource).filter { !seen.insert($0).inserted })
-            seen = []
-            for resource in resources where seen.insert(resource.resource).inserted {
+            for (resource, isRepeated) in resources.firstMentions(by: \.resource) {
                 do throws(ClusterError) {
-                    guard !twice.contains(resource.resource) else {
+                    guard !isRepeated else {
                         throw .resourceTwice
                     }
                     let values = try change(draft, resource)

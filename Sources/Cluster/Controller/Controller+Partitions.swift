@@ -26,13 +26,10 @@ extension Controller {
     ) throws(ClusterError) -> Decision<[(name: String, error: ClusterError?)]> {
         try decide(within: allowance, now: now) { draft in
             var trial = draft
-            var seen: Set<String> = []
             var results: [(name: String, error: ClusterError?)] = []
-            let twice = Set(topics.map(\.name).filter { !seen.insert($0).inserted })
-            seen = []
-            for topic in topics where seen.insert(topic.name).inserted {
+            for (topic, isRepeated) in topics.firstMentions(by: \.name) {
                 do throws(ClusterError) {
-                    guard !twice.contains(topic.name) else {
+                    guard !isRepeated else {
                         throw .invalidRequest("Duplicate topic name.")
                     }
                     guard topic.name != TopicName.shareGroupState else {

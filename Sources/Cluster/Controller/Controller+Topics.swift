@@ -51,17 +51,10 @@ extension Controller {
     {
         try decide(within: allowance, now: now) { draft in
             var trial = draft
-            var seen: Set<String> = []
             var results: [(name: String, result: Result<CreatedTopic, ClusterError>)] = []
-            let twice = Set(topics.map(\.name).filter { !seen.insert($0).inserted })
-            seen = []
-            for topic in topics where seen.insert(topic.name).inserted {
-                guard !twice.contains(topic.name) else {
-                    let error = ClusterError.invalidRequest("Duplicate topic name.")
-                    results.append((topic.name, .failure(error)))
-                    continue
-                }
+            for (topic, isRepeated) in topics.firstMentions(by: \.name) {
                 do throws(ClusterError) {
+                    guard !isRepeated else { throw .invalidRequest("Duplicate topic name.") }
                     results.append((topic.name, .success(try trial.create(topic))))
                 } catch {
                     results.append((topic.name, .failure(error)))
@@ -297,7 +290,7 @@ extension Draft {
         let mentions = Mentions(topics, found)
         let tables: [String?] = found.map { $0.flatMap { image.mergedTable(of: $0.name) } }
         let names: Set<String> = Set(found.compactMap { $0?.name })
-        return mentionedOnce(topics).map { position in
+        return Array(topics.indices).firstMentions { topics[$0] }.map { position, _ in
             let topic = topics[position]
             let error =
                 validationError(about: topic, found: found[position], mentions)
@@ -325,12 +318,6 @@ extension Draft {
         } catch {
             return error
         }
-    }
-
-    /// The positions of the first mention of each topic.
-    private func mentionedOnce(_ topics: [Controller.TopicReference]) -> [Int] {
-        var seen: Set<Controller.TopicReference> = []
-        return topics.indices.filter { seen.insert(topics[$0]).inserted }
     }
 
     /// How often topics are mentioned in one request, as they are named and as they are.
