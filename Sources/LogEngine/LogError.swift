@@ -57,13 +57,6 @@ package struct LogDamage: Equatable, Sendable, CustomStringConvertible {
     /// All records below this offset were reported as durable.
     package let promised: Offset
 
-    package init(file: String, position: Int, offset: Offset, promised: Offset) {
-        self.file = file
-        self.position = position
-        self.offset = offset
-        self.promised = promised
-    }
-
     /// A sentence for the operator.
     package var description: String {
         "\(file) is damaged at byte \(position): it has no readable batch for offset \(offset), but the "

@@ -268,12 +268,6 @@ package struct KeepAlive: Equatable, Sendable {
 
     /// A lost machine is noticed after three minutes at most.
     package static let `default` = KeepAlive(idleSeconds: 60, intervalSeconds: 20, probes: 6)
-
-    package init(idleSeconds: Int32, intervalSeconds: Int32, probes: Int32) {
-        self.idleSeconds = idleSeconds
-        self.intervalSeconds = intervalSeconds
-        self.probes = probes
-    }
 }
 
 /// The kernel's buffers of a connection.

@@ -11,16 +11,6 @@ package struct LogLine: Sendable {
     /// Named values that give the message its context.
     package let fields: [(String, String)]
 
-    package init(
-        time: Timestamp, level: String, part: String, message: String, fields: [(String, String)]
-    ) {
-        self.time = time
-        self.level = level
-        self.part = part
-        self.message = message
-        self.fields = fields
-    }
-
     /// Returns the formatted line, with a trailing newline.
     package func rendered(as format: LogFormat) -> String {
         switch format {

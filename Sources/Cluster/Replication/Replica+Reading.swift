@@ -61,11 +61,6 @@ package struct ReadResult: Sendable {
 package struct EpochEnd: Sendable, Equatable {
     package let epoch: LeaderEpoch
     package let endOffset: Offset
-
-    package init(epoch: LeaderEpoch, endOffset: Offset) {
-        self.epoch = epoch
-        self.endOffset = endOffset
-    }
 }
 
 extension Replica {

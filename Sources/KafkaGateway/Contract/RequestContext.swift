@@ -14,12 +14,6 @@ package struct RequestContext {
     /// What is changed in the answer, where the client may not see or do everything.
     var amendment: Amendment?
 
-    package init(loop: LoopContext, header: RequestHeader, connection: ConnectionInfo) {
-        self.loop = loop
-        self.header = header
-        self.connection = connection
-    }
-
     package var version: Int16 {
         header.apiVersion
     }

@@ -14,13 +14,6 @@ package struct FetchTarget: Sendable, Equatable {
     package var highWatermark = Offset(rawValue: .max)
     /// Where its session keeps it; -1 for none.
     var place = -1
-
-    package init(topic: RequestedTopic, partition: Int32, offset: Offset, maxBytes: Int32) {
-        self.topic = topic
-        self.partition = partition
-        self.offset = offset
-        self.maxBytes = maxBytes
-    }
 }
 
 /// The part of a partition's response that a session remembers, so that it can send only changes.

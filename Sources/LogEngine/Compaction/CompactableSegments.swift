@@ -12,14 +12,6 @@ package struct CompactableSegments: Sendable {
     let firstDirty: Offset
     let configuration: TopicConfiguration
 
-    init(
-        segments: ArraySlice<ClosedSegment>, firstDirty: Offset, configuration: TopicConfiguration
-    ) {
-        self.segments = segments
-        self.firstDirty = firstDirty
-        self.configuration = configuration
-    }
-
     /// Those before the first that is younger than `min.compaction.lag.ms`.
     package func oldEnough(now: Timestamp) throws(LogError) -> CompactableSegments {
         guard configuration.minCompactionLagMs > 0 else { return self }

@@ -10,15 +10,6 @@ package struct ProducerBatch: Equatable, Sendable {
     /// The batch's largest timestamp; when it was appended where the topic stamps so.
     package let timestamp: Timestamp
 
-    package init(
-        lastSequence: Int32, lastOffset: Offset, offsetDelta: Int32, timestamp: Timestamp
-    ) {
-        self.lastSequence = lastSequence
-        self.lastOffset = lastOffset
-        self.offsetDelta = offsetDelta
-        self.timestamp = timestamp
-    }
-
     package var firstOffset: Offset { lastOffset.advanced(by: -offsetDelta) }
 
     package var firstSequence: Int32 { Sequence.retreat(lastSequence, by: offsetDelta) }

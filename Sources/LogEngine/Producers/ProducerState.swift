@@ -12,11 +12,6 @@ package struct ProducerState: Equatable, Sendable {
     /// When it last wrote, by the broker's clock.
     package internal(set) var lastWrite: Timestamp
 
-    package init(epoch: ProducerEpoch, lastWrite: Timestamp) {
-        self.epoch = epoch
-        self.lastWrite = lastWrite
-    }
-
     /// The base sequence that the producer's next batch must have.
     var nextSequence: Int32 {
         batches.last.map { Sequence.advance($0.lastSequence, by: 1) } ?? 0

@@ -16,11 +16,6 @@ package struct OpenTransaction: Equatable, Sendable {
 package struct EndedTransaction: Equatable, Sendable {
     package let firstOffset: Offset
     package let markerOffset: Offset
-
-    package init(firstOffset: Offset, markerOffset: Offset) {
-        self.firstOffset = firstOffset
-        self.markerOffset = markerOffset
-    }
 }
 
 extension ProducerStates {

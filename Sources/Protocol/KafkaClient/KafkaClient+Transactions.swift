@@ -26,22 +26,6 @@ package struct TransactionDescription: Equatable, Sendable {
     package let preparedTimeMs: Int64?
     /// The partitions of the open transaction or, while it ends, those that still lack their marker.
     package let partitions: [GroupPartitions]
-
-    package init(
-        id: String, coordinator: Int32, state: String, producerID: ProducerID,
-        producerEpoch: ProducerEpoch, timeoutMs: Int32, startTimeMs: Int64?,
-        preparedTimeMs: Int64?, partitions: [GroupPartitions]
-    ) {
-        self.id = id
-        self.coordinator = coordinator
-        self.state = state
-        self.producerID = producerID
-        self.producerEpoch = producerEpoch
-        self.timeoutMs = timeoutMs
-        self.startTimeMs = startTimeMs
-        self.preparedTimeMs = preparedTimeMs
-        self.partitions = partitions
-    }
 }
 
 /// The filters of a ListTransactions request; one that is empty or nil matches everything.

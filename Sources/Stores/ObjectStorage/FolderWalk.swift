@@ -10,12 +10,6 @@ struct FolderWalk {
     let after: String
     private(set) var found: [StoredObject] = []
 
-    init(folder: String, prefix: String, after: String) {
-        self.folder = folder
-        self.prefix = prefix
-        self.after = after
-    }
-
     /// Visits the folder whose keys begin with `path`, which is empty or ends with a slash.
     mutating func visit(_ path: String) throws(Errno) {
         // The walk starts in the prefix's own folder, because the folders above it may be large.

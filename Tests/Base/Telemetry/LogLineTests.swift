@@ -1,7 +1,8 @@
 import Encoding
 import Syscalls
-import Telemetry
 import Testing
+
+@testable import Telemetry
 
 struct LogLineTests {
     private func line(_ message: String, _ fields: [(String, String)] = []) -> LogLine {

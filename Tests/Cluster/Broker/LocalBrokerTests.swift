@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
-import ClusterReplication
 import Configuration
 import EventLoop
 import KafkaProtocol
@@ -12,6 +11,7 @@ import Syscalls
 import Testing
 
 @testable import ClusterFixtures
+@testable import ClusterReplication
 
 @Suite struct LocalBrokerTests {
     @Test func `a broker on an empty disk takes part, alone, with the features of this build`()

@@ -1,12 +1,12 @@
 import Bytes
 import Configuration
 import KafkaProtocol
-import LogEngine
 import StorageSimulation
 import Syscalls
 import Testing
 
 @testable import LogFixtures
+@testable import LogEngine
 
 /// Where the log ends after a crash, and what is damage: torn tails, flipped bits (ST1,
 /// ST2, ST6, ST9, ST10).

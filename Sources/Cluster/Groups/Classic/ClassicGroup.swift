@@ -46,11 +46,6 @@ package struct ClassicGroup: Sendable {
     var syncDeadline: Instant?
     var effects = Effects()
 
-    package init(id: String, settings: Settings) {
-        self.id = id
-        self.settings = settings
-    }
-
     /// The broker's settings for groups, in milliseconds.
     package struct Settings: Sendable, Equatable {
         package var minSessionTimeoutMs: Int64 = 6_000

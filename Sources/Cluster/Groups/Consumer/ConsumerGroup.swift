@@ -45,11 +45,6 @@ package struct ConsumerGroup: Sendable {
     /// The version of the topics that ``subscriptionHash`` is of; nil if other topics are subscribed to since.
     var topicsVersion: Int64?
 
-    package init(id: String, settings: Settings) {
-        self.id = id
-        self.settings = settings
-    }
-
     /// The settings of the broker, or of this group where it has its own.
     package struct Settings: Sendable, Equatable {
         package var sessionTimeoutMs: Int64 = 45_000
@@ -142,11 +137,6 @@ extension ConsumerGroup {
         package struct ClassicProtocol: Sendable, Equatable {
             package var name: String
             package var metadata: [UInt8]
-
-            package init(name: String, metadata: [UInt8]) {
-                self.name = name
-                self.metadata = metadata
-            }
         }
     }
 

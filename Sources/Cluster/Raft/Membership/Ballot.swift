@@ -4,10 +4,6 @@ package struct Ballot: Equatable, Sendable {
     package private(set) var granted: [NodeID] = []
     package private(set) var rejected: [NodeID] = []
 
-    package init(voters: [NodeID]) {
-        self.voters = voters
-    }
-
     /// Counts a vote.
     ///
     /// Only the first vote of each voter counts.

@@ -14,16 +14,6 @@ package struct MarkerTask: Sendable, Equatable {
     package let marker: TransactionMarker
     /// The `transaction.version` that the transaction keeps to.
     package let transactionVersion: Int8
-
-    package init(
-        partition: TopicPartition, producer: ProducerIdentity, marker: TransactionMarker,
-        transactionVersion: Int8
-    ) {
-        self.partition = partition
-        self.producer = producer
-        self.marker = marker
-        self.transactionVersion = transactionVersion
-    }
 }
 
 /// The outcome of an attempt to deliver a marker.

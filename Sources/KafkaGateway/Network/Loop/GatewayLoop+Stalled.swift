@@ -66,10 +66,6 @@ struct StalledSearch: Sendable {
     /// The worst stall so far, and its loop.
     private(set) var found: (stall: Stall, loop: Int)?
 
-    init(hops: Int) {
-        self.hops = hops
-    }
-
     fileprivate mutating func note(_ stall: Stall?, on loop: Int) {
         guard let stall else { return }
         if let found, found.stall >= stall { return }

@@ -20,12 +20,6 @@ struct ConnectionDiagnosis {
     /// A certificate that expires sooner is worth a warning.
     private static let warningDays: Int64 = 14
 
-    init(security: ClientSecurity, identity: ClientIdentity, timeoutMs: Int32) {
-        self.security = security
-        self.identity = identity
-        self.timeoutMs = timeoutMs
-    }
-
     /// Examines a broker, and the addresses that it tells its clients.
     mutating func examine(_ address: BootstrapAddress) {
         guard resolve(address), reach(address), secure(address),

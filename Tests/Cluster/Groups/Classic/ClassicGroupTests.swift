@@ -1,8 +1,8 @@
-import ClusterGroups
 import Syscalls
 import Testing
 
 @testable import Transcripts
+@testable import ClusterGroups
 
 /// Conversations with a classic group: the statements G-4 … G-19 of docs/internals/kafka-semantics.md.
 @Suite struct ClassicGroupTests {

@@ -1,8 +1,9 @@
 import Bytes
-import ClusterGroups
 import SimulationCore
 import Syscalls
 import Testing
+
+@testable import ClusterGroups
 
 /// The statements N-1 … N-6 of docs/internals/kafka-semantics.md, as far as one group sees them.
 @Suite struct ConsumerGroupTests {

@@ -1,5 +1,6 @@
-import Raft
 import Testing
+
+@testable import Raft
 
 @Suite struct BallotTests {
     private let voters = (1...5).map { NodeID(rawValue: $0) }

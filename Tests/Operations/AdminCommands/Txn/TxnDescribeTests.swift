@@ -1,12 +1,12 @@
 import Administration
 import Encoding
-import KafkaClient
 import KafkaProtocol
 import Syscalls
 import Testing
 
 @testable import AdminCommands
 @testable import Commands
+@testable import KafkaClient
 
 struct TxnDescribeTests {
     @Test func `an open transaction is told with its age and its partitions`() {
