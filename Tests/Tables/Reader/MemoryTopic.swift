@@ -144,7 +144,9 @@ final class MemoryTopic {
         let step = TopicScaling.Step(
             children: Int32(count)..<Int32(2 * count), firstEpoch: 0, timeMs: 0,
             ends: partitions.map(\.range.upperBound))
-        (overrides[TopicScaling.epochName], overrides[step.name]) = ("0", step.text)
+        for change in [TopicState.Change.firstEpoch(0), .step(step)] {
+            overrides[change.override.name] = change.override.value
+        }
         scaling = TopicScaling(overrides: overrides)
         configuration = TopicConfiguration(overrides: overrides)
         partitions += partitions.enumerated().map { parent, own in
