@@ -1,35 +1,26 @@
 import Avro
-import Encoding
-import Fields
-import Filtering
-import Parquet
+package import Encoding
+package import Parquet
 import SchemaCore
 
 /// A row's values as text, in the forms of a printed record.
 extension RowValue {
-    var parts: [RowValue] { if case .group(let parts) = self { parts } else { [] } }
-    var bytes: [UInt8]? { if case .bytes(let bytes) = self { bytes } else { nil } }
-    var integer: Int64? { if case .integer(let number) = self { number } else { nil } }
+    /// The parts of a struct, a list or a map.
+    package var parts: [RowValue] { if case .group(let parts) = self { parts } else { [] } }
+    /// Nil unless it is bytes or a text.
+    package var bytes: [UInt8]? { if case .bytes(let bytes) = self { bytes } else { nil } }
+    /// Nil unless it is a whole number, a boolean or a time.
+    package var integer: Int64? { if case .integer(let number) = self { number } else { nil } }
 
     /// Its JSON, or the characters of a string.
-    func text(in column: Column) -> [UInt8] {
+    package func text(in column: Column) -> [UInt8] {
         if let bytes, column.kind == .string || column.kind == .json { return bytes }
         let json = json(in: column)
         return Array((json.string ?? json.text).utf8)
     }
 
-    func encoding(in column: Column) -> FieldEncoding {
-        if case .floating(let number) = self, number.isInfinite {
-            return .infinity(number < 0 ? -1 : 1)
-        }
-        guard let integer, let unit = column.kind.unit else { return .text }
-        let time = Int128(integer) * Int128(unit)
-        return [.timeMillis, .timeMicros, .timeNanos].contains(column.kind)
-            ? .timeOfDay(time) : .instant(time)
-    }
-
     /// The fields of a struct that are not null.
-    func members(in columns: [Column]) -> [(String, JSON)] {
+    package func members(in columns: [Column]) -> [(String, JSON)] {
         zip(parts, columns).flatMap { value, column -> [(String, JSON)] in
             guard value != .null else { return [] }
             guard column.kind != .extra else {
@@ -41,25 +32,14 @@ extension RowValue {
         }
     }
 
-    /// A struct, list or map without the parts that a printed record may omit or encode otherwise.
-    func verbatim(among columns: [Column]) -> RowValue {
-        guard case .group(let parts) = self, !columns.isEmpty else { return self }
-        let zeros: [RowValue] = [.integer(0), .bytes([]), .group([])]
-        return .group(
-            parts.enumerated().map { index, part in
-                let column = columns[index % columns.count]
-                return column.losesSpelling || column.isProtobuf && zeros.contains(part)
-                    ? .null : part.verbatim(among: column.parts)
-            })
-    }
-
     private static let timeFormats: [Column.Kind: TimeFormat] = [
         .date: .date, .timestamp: .localMicros, .timestamptz: .timestampMicros,
         .timeMillis: .timeMillis,
         .timeMicros: .timeMicros, .timestampNanos: .timestampNanos, .localNanos: .localNanos,
     ]
 
-    private func json(in column: Column) -> JSON {
+    /// Its value as a printed record has it; a nested text in JSON is kept as it is.
+    package func json(in column: Column) -> JSON {
         var writer = JSONWriter()
         switch (self, column.kind) {
         case (.null, _): return .null
