@@ -61,7 +61,7 @@ let table: [Row] = [
     .library("Parquet", in: "Formats/Lake/Parquet", [unchecked], imports: "Bytes KafkaProtocol CZlib"),
     .library("Arrow", in: "Formats/Arrow", [unchecked], imports: "Encoding Bytes KafkaProtocol Parquet"),
     .library("Fields", in: "Formats/Fields", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf JSONSchemas SchemaFormats KafkaProtocol Parquet SchemaClient"),
-    .library("LakeColumns", in: "Formats/Lake/Columns", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf SchemaFormats KafkaProtocol Parquet Fields"),
+    .library("LakeColumns", in: "Formats/Lake/Columns", [unchecked], imports: "Bytes Encoding SchemaCore Avro Protobuf JSONSchemas SchemaFormats KafkaProtocol Parquet Fields"),
     .library("KafkaMessages", in: "Protocol/KafkaMessages", without: "Schema", imports: "Encoding Bytes"),
     .library("ServiceMessages", in: "Protocol/ServiceMessages", imports: "Security KafkaProtocol KafkaMessages"),
     .library("EventLoop", in: "Base/EventLoop", [optimized, unchecked], imports: "Syscalls"),

@@ -9,6 +9,7 @@ import LakeColumns
 import Parquet
 import RecordText
 import RowPages
+import SchemaClient
 import SchemaFormats
 import SchemaRegistry
 
@@ -109,6 +110,20 @@ final class OpenTable {
 
     func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? plan.keys : plan.values }
 
+    /// The newest version of a part's subject; nil if it has none, or if the topic's mode uses no schema.
+    func newestSchema(of part: RecordPart) throws -> CompiledSchema? {
+        guard modes[part].usesSchemas else { return nil }
+        do { return try supplier(of: part).schemas.get().latest() } catch let error as RegistryError
+        {
+            guard error.isMissing || error.isUnusable else { throw error }
+            return nil
+        }
+    }
+
+    func isPlainJSON(_ part: RecordPart) throws -> Bool {
+        try modes[part] == .latest && newestSchema(of: part)?.type == .json
+    }
+
     /// Nil if the topic has no lake table.
     func snapshot() throws -> (any LakeSnapshot)? {
         if loadedSnapshot == nil, let lakeTable {
@@ -154,7 +169,8 @@ final class OpenTable {
         for (part, mode) in [(RecordPart.value, modes.value), (.key, modes.key)]
         where mode.usesSchemas {
             try columns.evolve(
-                forVersionsOf: part, by: supplier(of: part), taken: takenNames, widens: widens)
+                forVersionsOf: part, in: mode, by: supplier(of: part), taken: takenNames,
+                widens: widens)
         }
         for use in learned.schemas {
             try columns.evolve(

@@ -26,7 +26,9 @@ final class RowSelection {
             let byID: [Int: Column] = known.byID
             for placed in fields.reversed() {
                 guard let column = byID[placed.field.id] else { continue }
-                for name in column.sourceNames { members[ExactName(name)] = (placed, column.parts) }
+                for name in column.aliases + column.sourceNames {
+                    members[ExactName(name)] = (placed, column.parts)
+                }
             }
             // These come last, so a column's own name wins over another one's name in a schema.
             for placed in fields {
@@ -162,7 +164,10 @@ final class RowSelection {
         let chosen: [LeveledField] = try names.flatMap { name in
             name.isStar ? table.columns[.value].map { ColumnName(steps: [$0.name]) } : [name]
         }.map(column)
-        guard Set(chosen.map(\.field.id)).count == chosen.count else { throw RowQuery.repetition }
+        // A query from the time when a field had two columns names it twice.
+        let aliases: Set<String> = Set(table.columns[.value].flatMap(\.aliases))
+        let ids: [Int] = chosen.filter { !aliases.contains($0.field.name) }.map(\.field.id)
+        guard Set(ids).count == ids.count else { throw RowQuery.repetition }
         return chosen
     }
 

@@ -125,6 +125,11 @@ struct TableDescription {
             else { continue }
             if !all.contains(reason) { all.append(reason) }
         }
+        if try table.isPlainJSON(.value) {
+            all += table.columns.splitFields.map {
+                "the lake table of \(table.topic.name) cannot change the type of \($0.columns[0]), so its values lie in several columns; read \(SplitField.expression(joining: $0.columns))"
+            }
+        }
         guard !hasAllColumns else { return all }
         return all + [
             "only the records of topic \(table.topic.name) tell its columns, and this broker has not read them all yet, so some may be missing"
@@ -190,7 +195,10 @@ struct TableDescription {
         var members: [(String, JSON)] = [
             ("name", .string(field.name)), ("type", .string(field.type.name)),
             ("kind", JSON(column?.kind.rawValue)),
-            ("sourceNames", .array((column?.sourceNames ?? []).map(JSON.string))),
+            (
+                "sourceNames",
+                .array((column.map { $0.aliases + $0.sourceNames } ?? []).map(JSON.string))
+            ),
             (
                 "fields",
                 .array(

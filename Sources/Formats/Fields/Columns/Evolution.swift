@@ -137,6 +137,38 @@ package struct Evolution {
         return found
     }
 
+    /// Leaves each placed field only its own column, which takes the name and the position of the field's first column.
+    ///
+    /// That is right if these fields read all records, because the columns of their earlier types are then always null.
+    /// Columns with an id up to `storedID` stay, since a lake table has rows in them.
+    package static func join(
+        _ columns: inout [Column], for fields: [SourceField], keepingUpTo storedID: Int
+    ) {
+        var unused: Set<Int> = []
+        let filled: Set<Int> = Set(fields.map(\.column))
+        let byKey: [[UInt8]?: [Int]] = Dictionary(grouping: columns.indices) {
+            columns[$0].keys.first
+        }
+        for field in fields {
+            let own: Int = field.column
+            if field.kind.isNested {
+                join(&columns[own].parts, for: field.parts, keepingUpTo: storedID)
+            }
+            let others: [Int] = (byKey[field.key] ?? []).filter {
+                !filled.contains($0) && columns[$0].id > storedID
+            }
+            unused.formUnion(others)
+            guard let first = others.first, first < own else { continue }
+            columns[own].aliases = (others.dropFirst() + [own]).map { columns[$0].name }
+            columns[own].name = columns[first].name
+            columns[own].origin = columns[first].origin
+            columns.swapAt(first, own)
+            unused.remove(first)
+            unused.insert(own)
+        }
+        columns = columns.indices.filter { !unused.contains($0) }.map { columns[$0] }
+    }
+
     /// Gives a suffix to each column that has one of the `taken` names; `others` are the names of the columns beside them.
     package static func rename(
         _ columns: inout [Column], from taken: [String], beside others: Set<String>

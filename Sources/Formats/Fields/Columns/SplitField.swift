@@ -5,6 +5,11 @@ package struct SplitField: Equatable, Sendable {
     /// Whether one column could have been widened to hold them all.
     package let isWidening: Bool
 
+    /// Returns the SQL that gives the values of a field with these columns.
+    package static func expression(joining columns: [String]) -> String {
+        "coalesce(\(columns.reversed().joined(separator: ", ")))"
+    }
+
     /// The split fields among these columns, at any depth.
     package static func all(in columns: [Column], under prefix: String = "") -> [SplitField] {
         var groups: [[Column]] = []

@@ -1,5 +1,7 @@
 import Fields
-import SchemaFormats
+import JSONSchemas
+package import SchemaCore
+package import SchemaFormats
 
 /// How a key or a value becomes columns: a word of `strom.lake.key` or `strom.lake.value`.
 package enum ColumnMode: String, CaseIterable, Sendable {
@@ -20,6 +22,11 @@ package enum ColumnMode: String, CaseIterable, Sendable {
 
     /// Whether it decodes by schemas.
     package var usesSchemas: Bool { self == .auto || self == .schema || self == .latest }
+
+    /// Whether the records are plain JSON, all of which are read by this newest version of their subject.
+    package func isPlainJSON(newest schema: (any Schema)?) -> Bool {
+        self == .latest && schema is JSONSchema
+    }
 }
 
 /// The modes of a topic.
@@ -31,6 +38,8 @@ package struct ColumnModes: Equatable, Sendable {
         self.key = key
         self.value = value
     }
+
+    package subscript(part: RecordPart) -> ColumnMode { part == .key ? key : value }
 }
 
 extension Source {

@@ -154,7 +154,8 @@ extension TableStatus.SplitFields {
         columns = field.columns
         reason =
             switch (field.isWidening, mapping) {
-            case (false, _): "it has had types that cannot share a column"
+            case (false, _):
+                "it has had types that cannot share a column; read \(SplitField.expression(joining: columns))"
             case (true, 1): "a table with version 1 of the mapping widens no column"
             case (true, _): "it grew wider while the table was also Delta, Hudi or Paimon"
             }

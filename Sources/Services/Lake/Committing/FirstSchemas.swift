@@ -26,7 +26,10 @@ struct FirstSchemas {
                     return []
                 }
             }
-            let followed: Int = lake.broker.image.clusterVersion >= 3 ? all.count : 1
+            let modes = try ColumnModes(key: led.settings.key, value: led.settings.value)
+            let followsAll: Bool =
+                lake.broker.image.clusterVersion >= 3 && !modes[part].isPlainJSON(newest: all.last)
+            let followed: Int = followsAll ? all.count : 1
             if !all.isEmpty { versions.append((part, all.suffix(followed))) }
         }
     }

@@ -272,12 +272,14 @@ final class TableSync {
     private func addColumns(for uses: [SchemaUse], to draft: inout TableDraft) async throws {
         let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
         let taken = draft.takenNames
+        let modes: ColumnModes = draft.modes
         var columns = draft.columns
         func evolve(_ use: SchemaUse) throws {
             if lake.broker.image.clusterVersion >= 3, columns[use.part].isEmpty,
                 let identifier = use.identifier,
                 let lineage = try schemas.supplier(of: use.part).lineage(
-                    of: identifier, recordName: nil)
+                    of: identifier, recordName: nil),
+                !modes[use.part].isPlainJSON(newest: lineage.versions.last)
             {
                 columns.follow(
                     lineage.versions, of: use.part, beginningWith: lineage.own, taken: taken,

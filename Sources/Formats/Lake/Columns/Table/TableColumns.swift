@@ -156,16 +156,26 @@ package struct TableColumns: Equatable, Sendable {
     }
 
     /// Adds the columns of all versions of a part's subject, except Protobuf schemas with several messages.
+    ///
+    /// In plain JSON, the newest version decides the type of each column that the table did not have before.
     package mutating func evolve(
-        forVersionsOf part: RecordPart, by supplier: any TableSupplier, taken: [String],
-        widens: Bool
+        forVersionsOf part: RecordPart, in mode: ColumnMode, by supplier: any TableSupplier,
+        taken: [String], widens: Bool
     ) throws {
+        let storedID: Int = lastFieldID
         let versions: [SubjectVersion]
         do { versions = try supplier.versions() } catch is SchemaError { return }
         for version in versions where Self.hasOneRoot(version.schema) {
             try evolve(
                 for: SchemaUse(part, .id(version.id)), by: supplier, taken: taken, widens: widens)
         }
+        guard let newest = versions.last?.schema, mode.isPlainJSON(newest: newest),
+            var source = try? source(newest, for: SchemaUse(part, nil), lineage: nil),
+            (try? placing(&source.root, of: part)) == self
+        else { return }
+        var joined: [Column] = self[part]
+        Evolution.join(&joined, for: source.root.parts, keepingUpTo: storedID)
+        if part == .key { key = joined } else { value = joined }
     }
 
     /// Creates the first columns of the key or value as readers of rows have seen them, if version `first` would give others.
