@@ -11,17 +11,20 @@ package final class PartEncoder {
     package let choice: SchemaChoice?
     private let subject: String
     private let usesHeader: Bool
+    /// Whether the topic's readers expect no schema id before the payload.
+    private let isPlain: Bool
     private let catalog: SchemaCatalog
     /// The schema that the options select; it is fetched once, so it stays the same when versions are added.
     private var chosen: CompiledSchema?
 
     package init(
-        _ part: RecordPart, of topic: String, _ choice: SchemaChoice?, usesHeader: Bool,
+        _ part: RecordPart, of formats: TopicFormats, _ choice: SchemaChoice?, usesHeader: Bool,
         _ catalog: SchemaCatalog
     ) {
         self.part = part
         self.choice = choice
-        subject = choice?.subject ?? part.subject(of: topic)
+        subject = choice?.subject ?? part.subject(of: formats.topic)
+        isPlain = formats.plainParts.contains(part)
         self.usesHeader = usesHeader
         self.catalog = catalog
     }
@@ -45,7 +48,7 @@ package final class PartEncoder {
         var inHeader = usesHeader
         if case .guid? = own { inHeader = true }
         let frame = try frame(of: schema, printed: printed, inHeader: inHeader)
-        var bytes = inHeader ? [] : frame.bytes
+        var bytes = inHeader || isPlain ? [] : frame.bytes
         do throws(DataError) {
             try schema.encode(value, isStandard: isStandard, message: frame.message, into: &bytes)
         } catch {

@@ -10,7 +10,7 @@ import UserInput
 /// It accepts the output of ``RecordWriter`` and of `strom consume --json`, also with fields left out. If a record
 /// carries its original bytes and its JSON was not edited, those bytes are produced unchanged.
 package final class RecordReader {
-    private let topic: String
+    private let formats: TopicFormats
     /// The format of keys that name neither an encoding nor a schema.
     private let keyFormat: KeyFormat?
     private let findCatalog: () throws -> SchemaCatalog
@@ -24,10 +24,10 @@ package final class RecordReader {
 
     /// Creates a reader; `catalog` is evaluated only when a record has a schema.
     package init(
-        topic: String, keyFormat: KeyFormat?,
+        of formats: TopicFormats, keyFormat: KeyFormat?,
         _ catalog: @escaping @autoclosure () throws -> SchemaCatalog
     ) {
-        self.topic = topic
+        self.formats = formats
         self.keyFormat = keyFormat
         findCatalog = catalog
     }
@@ -125,7 +125,8 @@ package final class RecordReader {
         by frame: SchemaFrame
     ) -> Bool {
         guard (try? SchemaFrame.identifier(of: original, header: header)) == frame.identifier,
-            let schema = try? catalog().schema(frame.identifier, near: part.subject(of: topic)),
+            let schema = try? catalog().schema(
+                frame.identifier, near: part.subject(of: formats.topic)),
             let read = try? SchemaFrame.read(header ?? original, frame.identifier, schema.type),
             read.frame == frame
         else { return false }
@@ -157,7 +158,7 @@ package final class RecordReader {
         } catch {
             throw InputError("in \(part.schemaField), \(error)")
         }
-        let encoder = PartEncoder(part, of: topic, choice, usesHeader: false, try catalog())
+        let encoder = PartEncoder(part, of: formats, choice, usesHeader: false, try catalog())
         encoders[key] = encoder
         return encoder
     }

@@ -8,7 +8,7 @@ package import SchemaFormats
 package struct TopicFormats {
     /// Whether the broker has refused to tell the settings.
     package private(set) var isRefused: Bool = false
-    private let topic: String
+    package let topic: String
     private let settings: [String: String]
 
     package init(of topic: String, settings: [String: String]) {
@@ -18,7 +18,12 @@ package struct TopicFormats {
 
     /// Asks a broker; a user who may not describe the settings gets the defaults.
     package init(of topic: String, by client: KafkaClient) throws(ClientError) {
-        let names = [KeyFormat.setting] + RecordPart.allCases.map(Self.strategySetting)
+        let names: [String] =
+            [
+                KeyFormat.setting, IndexedField.setting, TopicSettings.changesName,
+                "cleanup.policy",
+                "strom.lake.mode", "strom.lake.key", "strom.lake.value",
+            ] + RecordPart.allCases.map(Self.strategySetting)
         var settings: [String: String] = [:]
         var isRefused = false
         do throws(ClientError) {
@@ -35,6 +40,21 @@ package struct TopicFormats {
 
     /// The format of keys without a schema; nil if the topic names none.
     package var keyFormat: KeyFormat? { settings[KeyFormat.setting].flatMap(KeyFormat.init) }
+
+    /// The parts that carry no schema id, because readers decode them by their subject's newest version.
+    package var plainParts: [RecordPart] {
+        RecordPart.allCases.filter { settings["strom.lake.\($0.rawValue)"] == "latest" }
+    }
+
+    /// Whether a record replaces the row of its key.
+    package var isKeyed: Bool {
+        TopicDefinition(settings).isKeyed(
+            ifCompacted: settings["cleanup.policy"]?.split(whereSeparator: ", ".contains).contains(
+                "compact") == true)
+    }
+
+    /// Whether the brokers keep an index of its keys.
+    package var hasIndex: Bool { TopicDefinition(settings).index != nil }
 
     /// The schemas of its keys or its values, by its subject name strategy.
     package func schemas(of part: RecordPart, _ catalog: SchemaCatalog) -> PartSchemas {

@@ -35,6 +35,7 @@ struct PartDecoder: ~Copyable {
     private var error: DataError?
     /// Whether the Avro schema was guessed; data of another schema can decode without an error, into the wrong fields.
     private var isGuess: Bool = false
+    private var isJSON: Bool = false
     /// The number of bytes before and after the payload of the prepared record.
     private var margins: (front: Int, back: Int) = (0, 0)
     /// The schema prefix of the prepared record; a record without headers that has the same prefix needs no new schema lookup.
@@ -120,6 +121,8 @@ struct PartDecoder: ~Copyable {
         } else if let versions {
             take(try versions.route(of: bytes, at: timestamp))
             if route == nil { error = versions.problem }
+            // No JSON begins with a zero, so that is the schema id of a producer that uses a registry.
+            margins.front = isJSON && bytes.byteCount > 5 && bytes[at: 0] == 0 ? 5 : 0
         }
     }
 
@@ -129,6 +132,7 @@ struct PartDecoder: ~Copyable {
         plan = found?.plan
         error = found?.error
         isGuess = mode == .latest && plan?.format == .avro
+        isJSON = found?.isJSON ?? false
         schemaID = found?.id
         hasSchemaName = found?.name != nil
         schemaName.removeAll()

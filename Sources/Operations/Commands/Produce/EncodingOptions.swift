@@ -68,11 +68,11 @@ struct EncodingOptions: ParsableArguments {
     }
 
     /// Nil if nothing is to be encoded.
-    func encoder(for topic: String, _ options: ClientOptions) throws -> RecordEncoder? {
+    func encoder(for formats: TopicFormats, _ options: ClientOptions) throws -> RecordEncoder? {
         guard !choices.isEmpty else { return nil }
         let catalog = SchemaCatalog(try registry.client(options))
         let encoders = RecordPart.allCases.map {
-            PartEncoder($0, of: topic, choice(for: $0), usesHeader: guidHeader, catalog)
+            PartEncoder($0, of: formats, choice(for: $0), usesHeader: guidHeader, catalog)
         }
         return RecordEncoder(key: encoders[0], value: encoders[1])
     }

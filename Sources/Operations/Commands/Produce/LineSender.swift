@@ -28,7 +28,7 @@ struct LineSender {
     private(set) var uncommitted: Int = 0
 
     init(
-        _ command: Produce, _ syntax: LineSyntax, _ keyFormat: KeyFormat?,
+        _ command: Produce, _ syntax: LineSyntax, _ formats: TopicFormats, _ keyFormat: KeyFormat?,
         _ encoder: RecordEncoder?, _ client: KafkaClient,
         _ producer: RecordProducer
     ) {
@@ -39,7 +39,7 @@ struct LineSender {
         self.client = client
         self.producer = producer
         reader = RecordReader(
-            topic: command.topic, keyFormat: keyFormat,
+            of: formats, keyFormat: keyFormat,
             SchemaCatalog(try command.encoding.registry.client(command.options)))
         headers = command.header.map { ($0.key, Arguments.bytes(of: $0.value)) }
         key = command.key.map(Arguments.bytes)

@@ -132,7 +132,11 @@ struct Produce: ParsableCommand {
         let properties = try options.properties()
         let codec = try properties.value(of: "compression.type") ?? codec
         let isJSON = options.json || records
-        let encoder = try encoding.encoder(for: topic, options)
+        let hasOnlyValues: Bool = try key == nil && !isJSON && !syntax().hasKey
+        let formats: TopicFormats =
+            hasOnlyValues && encoding.choices.isEmpty
+            ? TopicFormats(of: topic, settings: [:]) : try TopicFormats(of: topic, by: client)
+        let encoder = try encoding.encoder(for: formats, options)
         try encoder?.prepare(forRecords: isJSON)
         let producer = try RecordProducer(
             client, topic: topic, compression: Compression(codec.codec),
@@ -145,7 +149,7 @@ struct Produce: ParsableCommand {
             max(minLimit, client.maxLineBytes(of: topic, codec: codec, isJSON: isJSON))
         }
         var sender = LineSender(
-            self, try syntax(), try format(by: client), encoder, client, producer)
+            self, try syntax(), formats, try format(among: formats), encoder, client, producer)
         do {
             var lines = try LineReader(file, limit: lineLimit)
             while true {
@@ -167,11 +171,11 @@ struct Produce: ParsableCommand {
     }
 
     /// The format of the keys in the input; nil if they are stored as they are, or by a schema.
-    private func format(by client: KafkaClient) throws -> KeyFormat? {
+    private func format(among formats: TopicFormats) throws -> KeyFormat? {
         guard encoding.choice(for: .key) == nil, try key != nil || records || syntax().hasKey else {
             return nil
         }
-        let format = try keyFormat ?? TopicFormats(of: topic, by: client).keyFormat
+        let format = keyFormat ?? formats.keyFormat
         return format == .text ? nil : format
     }
 

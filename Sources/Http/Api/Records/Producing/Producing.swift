@@ -26,8 +26,9 @@ enum Producing {
         }
         let leaders = try TopicLeaders(forWritingTo: topic, by: call.client)
         let delivery = Delivery(to: leaders, call)
+        let formats: TopicFormats = call.formats(of: topic)
         let reader = RecordReader(
-            topic: topic, keyFormat: call.formats(of: topic).keyFormat, OwnRegistry(call).catalog)
+            of: formats, keyFormat: formats.keyFormat, OwnRegistry(call).catalog)
         for (index, json) in records.enumerated() {
             do { try delivery.add(try reader.record(json)) } catch {
                 throw refusal(error, of: index)

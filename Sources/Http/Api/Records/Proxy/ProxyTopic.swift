@@ -10,6 +10,7 @@ struct ProxyTopic {
     let delivery: Delivery
     let catalog: SchemaCatalog
     private let registry: RegistryClient
+    private let formats: TopicFormats
 
     /// Finds the topic; if it is missing, requests its automatic creation and polls for about a second.
     init(_ name: String, _ call: ApiCall) throws {
@@ -23,6 +24,7 @@ struct ProxyTopic {
             }
         }
         self.name = name
+        formats = call.formats(of: name)
         delivery = Delivery(
             to: try leaders ?? TopicLeaders(forWritingTo: name, by: call.client), call)
         let own = OwnRegistry(call)
@@ -57,6 +59,6 @@ struct ProxyTopic {
     }
 
     func encoder(of part: RecordPart, _ choice: SchemaChoice) -> PartEncoder {
-        PartEncoder(part, of: name, choice, usesHeader: false, catalog)
+        PartEncoder(part, of: formats, choice, usesHeader: false, catalog)
     }
 }
