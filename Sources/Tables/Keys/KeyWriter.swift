@@ -1,6 +1,6 @@
 package import Encoding
 import Fields
-import SchemaClient
+package import SchemaClient
 import SchemaCore
 import SchemaFormats
 
@@ -38,6 +38,11 @@ package struct KeyWriter {
                 KeyConverter($0.schema, message: message.isEmpty ? [0] : message, like: form.sample)
             }
             ?? form.connect.map { KeyConverter($0.schema, like: $0.sample) }
+    }
+
+    /// Creates a writer of keys that do not name their schema.
+    package init(plain schema: CompiledSchema) {
+        self.init(.bytes, schema, message: schema.type == .protobuf ? [0] : [], escapesText: false)
     }
 
     /// Serializes a key; dates, times and decimals may be given as logical values instead of their stored representation.

@@ -115,15 +115,16 @@ struct KeyFinder {
         let columns: [Column] = table.keyColumns(named: names)
         var schemaID: Int32?
         if case .schema(let id) = encoding { schemaID = id }
+        let isPlainJSON: Bool = try table.isPlainJSON(.key)
         let hasSchema: Bool =
-            try encoding != .plain && table.modes.key.usesSchemas
+            try encoding != .plain && table.modes.key.usesSchemas && !isPlainJSON
             && !table.supplier(of: .key).schemas.get().versions().isEmpty
         // Each key repeats the names of its fields, as text and in each of its encodings.
         try table.memory.need(
             4 * wanted.count * columns.flatMap(\.sourceNames).joined().utf8.count, for: .key)
         let keys: [(Int, String)] = wanted.map { index, values in
             let key: JSON = table.key(values, of: columns)
-            return (index, hasSchema ? key.text : key.plainText)
+            return (index, hasSchema || isPlainJSON ? key.text : key.plainText)
         }
         // A column is wider than Avro's `int` or an enum, so such a value can have its type and still be no key.
         let mayMisfit: Bool = wanted.allSatisfy { _, values in

@@ -23,13 +23,17 @@ final class TypedKeySerializer {
         self.table = table
         columns = table.keyColumns(named: names)
         guard !columns.isEmpty, table.modes.key.usesSchemas else { return }
-        guard table.modes.key != .latest else {
-            throw TableReadError(
-                .conflict,
-                "the keys of topic \(table.topic.name) name no schema, so they cannot be encoded",
-                advice: "Give them by __key.")
-        }
         let schemas: KeySchemas = KeySchemas { try table.supplier(of: .key).schemas.get() }
+        guard table.modes.key != .latest else {
+            writers = try forms.commonest.compactMap { use in
+                guard let form = use.form, form.frame.isEmpty else { return nil }
+                return try schemas.writer(of: form, escapesText: use.escapesText)
+            }
+            if let newest = try table.newestSchema(of: .key) {
+                writers.append(KeyWriter(plain: newest))
+            }
+            return
+        }
         let versions: [CompiledSchema] = try table.supplier(of: .key).schemas.get().versions()
         // An empty topic gets the first version, as it has from the connectors of 0.3.0.
         let registered: [KeyForm] =
