@@ -90,7 +90,7 @@ package final class LakeService: Service {
     ///
     /// A table gets at most one such commit a second. `done` is called at most once, on any thread, and must not
     /// wait. If it gets nil, this broker's image has the pointer. It may not come if the broker stops. With
-    /// `awaitsDefaults`, it also waits while maintenance gives older rows the default of a new field.
+    /// `awaitsDefaults`, it also waits while maintenance gives older rows the values of a new column.
     package func flush(
         _ topic: String, on broker: BrokerCore, withinMs milliseconds: Int32,
         awaitsDefaults: Bool = false,

@@ -1,5 +1,6 @@
 package import LakeColumns
 package import Parquet
+package import SchemaCore
 package import SchemaFormats
 package import ServiceMessages
 
@@ -23,4 +24,6 @@ package protocol LakeSnapshot: AnyObject {
         of rows: inout RowGroup, as evolved: TableColumns,
         _ supplier: (RecordPart) -> any TableSupplier
     ) throws
+    func fillColumns(
+        of rows: inout RowGroup, as evolved: TableColumns, by schema: any Schema, id: Int32)
 }

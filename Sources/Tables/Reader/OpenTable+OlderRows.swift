@@ -6,6 +6,8 @@ import LakeColumns
 import Parquet
 import RecordText
 import RowPages
+import SchemaClient
+import SchemaFormats
 import ServiceMessages
 
 /// The rows that retention has deleted from the log, and that the topic's lake table still has.
@@ -130,11 +132,23 @@ extension OpenTable {
         found: [(lookup: Int, positions: [RowPage.Position])]? = nil,
         read: (inout RowGroup) throws -> Void
     ) throws {
+        try page.add(stored: storedRows(of: snapshot, read: read), found: found)
+    }
+
+    /// Returns the rows that `read` takes from the table, with the values that their records would give today's columns.
+    func storedRows(of snapshot: any LakeSnapshot, read: (inout RowGroup) throws -> Void) throws
+        -> RowGroup
+    {
         try memory.need(RowGroup.fullByteCount, for: .fetched)
         var rows: RowGroup = RowGroup(fields: columns.fields)
         try read(&rows)
         call.charge(read: rows.byteCount)
         try snapshot.fillDefaults(of: &rows, as: columns, supplier)
-        try page.add(stored: rows, found: found)
+        if try isPlainJSON(.value), let newest = try newestSchema(of: .value),
+            let id = newest.registered.id
+        {
+            snapshot.fillColumns(of: &rows, as: columns, by: newest.schema, id: id)
+        }
+        return rows
     }
 }

@@ -10,6 +10,7 @@ import KeyedTables
 import LakeColumns
 import Parquet
 import SchemaClient
+import SchemaCore
 import SchemaFormats
 import SchemaRegistry
 import ServiceMessages
@@ -215,6 +216,7 @@ private final class MemorySnapshot: LakeSnapshot {
     }
 
     func fillDefaults(of: inout RowGroup, as: TableColumns, _: (RecordPart) -> any TableSupplier) {}
+    func fillColumns(of: inout RowGroup, as: TableColumns, by: any Schema, id: Int32) {}
 }
 
 extension FetchedRecords {

@@ -96,7 +96,7 @@ def test_evolution_fills_defaults_into_older_files(shop) -> None:
     shop.commit("keyed", order("keyed", 2, 5), order("keyed", 3, 6), (order("keyed", 1, 0)[0], None))
     shop.commit("parted", (None, shop.framed("parted-value", record("Sale", id="long", region=("string", "EU")), {"id": 2, "region": "US"})))
     assert status(broker, "orders")["filesWithoutDefaults"] > 0 and shop.offsets("orders", "region = 'EU'") == [6]
-    assert "orders: the default of a new field is still missing in " in run(broker, "lake", "status", "orders", code=0).stdout
+    assert "orders: the values of a new column are still missing in " in run(broker, "lake", "status", "orders", code=0).stdout
     strom(broker, "config", "delete", "--topic", "orders", "strom.lake.maintenance")
     until(lambda: strom(broker, "lake", "flush", "orders") and status(broker, "orders")["filesWithoutDefaults"] == 0, "maintenance runs", 60)
     shop.await_defaults("orders", "parted", "keyed", "keyed__changelog", "keyed__binlog")

@@ -231,10 +231,7 @@ package struct RowWriter: ~Copyable {
             if part == .key ? key.hasPlan : value.hasPlan { return }
             return reasons.append("\(part.rawValue): it is only bytes")
         }
-        if let unfit {
-            let name: String = cells.rows.leaves[unfit].path.joined(separator: ".")
-            reasons.append("column \(name): its value is malformed or does not fit, and is null")
-        }
+        if let unfit { reasons.append(cells.rows.leaves[unfit].unfitReason) }
         if let rival = part == .key ? key.rivalID : value.rivalID {
             reasons.append(
                 "version: the \(part.rawValue) also fits schema \(rival), which reads it differently"

@@ -64,6 +64,7 @@ struct LakeVerify: ParsableCommand {
                 )
             }
             notes += found.splitKeyLines(of: name)
+            notes += (try? client.status(of: name))?.columnWarnings ?? []
             results.append(json(of: name, found).with(found.splitKeyMembers))
         } end: {
             guard !options.json else { return try Output.print(.array(results)) }

@@ -21,18 +21,24 @@ extension TableReport {
 
     /// What an operator should know, a line for each.
     var warnings: [String] {
-        var lines: [String] = splitFields.map {
-            "one field is split over \($0.columns.joined(separator: ", ")): \($0.reason)"
-        }
-        if filesWithoutDefaults > 0 {
-            let files: String = Count.of(Int(filesWithoutDefaults), "file")
-            lines.append("the default of a new field is still missing in \(files)")
-        }
+        var lines: [String] = []
         if lostOffsets > 0 {
             lines.append("\(lostOffsets) offsets were deleted before the table had them")
         }
         lines += remarks
         if let lastError { lines.append(lastError) }
+        return columnWarnings + lines.map { "\(name): \($0)" }
+    }
+
+    /// Why a query of one column may miss values, a line for each reason.
+    var columnWarnings: [String] {
+        var lines: [String] = splitFields.map {
+            "one field is split over \($0.columns.joined(separator: ", ")): \($0.reason)"
+        }
+        if filesWithoutDefaults > 0 {
+            let files: String = Count.of(Int(filesWithoutDefaults), "file")
+            lines.append("the values of a new column are still missing in \(files)")
+        }
         return lines.map { "\(name): \($0)" }
     }
 

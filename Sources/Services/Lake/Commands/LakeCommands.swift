@@ -100,7 +100,7 @@ struct LakeCommands: Sendable {
                 let next: Instant = runner.next(Self.rewriteMs).upperBound
                 guard next < time.upperBound else {
                     throw LakeError(
-                        .requestTimedOut, "older rows are still getting the default of a new field")
+                        .requestTimedOut, "older rows are still getting the values of a new column")
                 }
                 try await runner.sleep(until: next)
                 continue

@@ -9,6 +9,8 @@ import KafkaMessages
 import KafkaProtocol
 import LakeColumns
 import LogEngine
+import SchemaCore
+import SchemaFormats
 import ServiceMessages
 import ServiceToolkit
 import Syscalls
@@ -132,6 +134,7 @@ final class TableSync {
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
             && known.clusterVersion == led.clusterVersion
+            && !(isUrgent && led.followsNewestSchema)
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
         if led.table == nil || led.table?.outsideName != nil { try lake.checkMounted() }
@@ -171,6 +174,7 @@ final class TableSync {
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
         if !goals.isEmpty { try checkRoom(for: draft) }
+        try await addColumnsOfPlainJSON(to: &draft)
         if draft.external != nil { try lake.store.markShared(draft.dataLocation) }
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
@@ -268,6 +272,25 @@ final class TableSync {
         }
     }
 
+    /// Adds the columns of the newest JSON Schema at once, since it also describes the rows that the table has already.
+    private func addColumnsOfPlainJSON(to draft: inout TableDraft) async throws {
+        guard draft.led.followsNewestSchema else { return }
+        let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
+        let newest: SubjectVersion? = try await schemas.use {
+            do { return try schemas.supplier(of: .value).versions().last } catch is SchemaError {
+                return nil
+            }
+        }
+        guard let newest, draft.modes.value.isPlainJSON(newest: newest.schema),
+            newest.id != draft.jsonSchemaID
+        else { return }
+        try await addColumns(for: [SchemaUse(.value, .id(newest.id))], to: &draft)
+        guard JSONValueDecoder(newest.schema, id: newest.id, in: draft.columns) != nil else {
+            return
+        }
+        try draft.noteColumns(ofJSONSchema: newest.id)
+    }
+
     /// Adds the columns of schemas at which leaders have stopped, so that the next round can go on there.
     private func addColumns(for uses: [SchemaUse], to draft: inout TableDraft) async throws {
         let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
@@ -354,5 +377,12 @@ final class TableSync {
         if let fault = outcome.fault { throw fault }
         let isPlanDue = result.counts.commits.isMultiple(of: TableMaintenance.commitsPerPlan)
         return draft.led.shape.isUpsert && !goals.isEmpty && isPlanDue ? .maintenance : .round
+    }
+}
+
+extension LedTable {
+    /// Whether a new version of the values' subject may give columns to older rows; an older broker would not fill them.
+    fileprivate var followsNewestSchema: Bool {
+        clusterVersion >= 4 && settings.value == ColumnMode.latest.rawValue && !settings.unwraps
     }
 }

@@ -1,15 +1,16 @@
 import Encoding
 import Iceberg
 import LakeColumns
+import Parquet
 import SchemaFormats
 import Syscalls
 
-/// The defaults of new Avro fields that rows in a table's older files still lack.
+/// What the rows in a table's older files still lack: the defaults of new Avro fields, and the new columns of plain JSON.
 ///
 /// Iceberg has `initial-default` only from version 3 on, and it would also apply to tombstones and to other event types.
 /// So the files are rewritten. The commit that gives a schema's rows a default notes it in a property of the table, with
-/// the round's instant. Every later file has it, because all copies of old rows pass a ``DefaultFiller``. Merges
-/// rewrite the earlier files, and the property is removed when none is left. Each history has a property of its own.
+/// the round's instant. Every later file has it, because all copies of old rows pass a ``DefaultFiller`` and a
+/// ``ColumnFiller``. Merges rewrite the earlier files, and the property is removed when none is left. Each history has a property of its own.
 struct MissingDefaults {
     /// A column's default, and the schemas whose rows get it.
     struct Entry {
@@ -20,6 +21,8 @@ struct MissingDefaults {
     static let propertyName: String = "strom.missing.defaults"
 
     private(set) var entries: [Entry] = []
+    /// The JSON Schema by which their values are to be decoded again.
+    private(set) var jsonSchemaID: Int32?
     /// The last round whose files may lack one of them.
     private(set) var instant: Timestamp = Timestamp(rawValue: 0)
 
@@ -37,14 +40,17 @@ struct MissingDefaults {
             entries.count == items.count
         else { throw .unreadable("the property \(Self.propertyName) is damaged") }
         instant = Timestamp(rawValue: time)
+        jsonSchemaID = json?["jsonSchema"]?.integer.flatMap { Int32(exactly: $0) }
     }
 
-    /// Notes in a table that the files up to this round lack these defaults.
-    static func add(_ gains: [DefaultGain], at instant: Timestamp, to table: inout TableMetadata)
-        throws(TableError)
-    {
-        guard !gains.isEmpty else { return }
-        var entries: [Entry] = try MissingDefaults(of: table).entries
+    /// Notes in a table that the files up to this round lack these defaults, or the columns of a JSON Schema.
+    static func add(
+        _ gains: [DefaultGain], jsonSchemaID: Int32? = nil, at instant: Timestamp,
+        to table: inout TableMetadata
+    ) throws(TableError) {
+        guard !gains.isEmpty || jsonSchemaID != nil else { return }
+        let known: MissingDefaults = try MissingDefaults(of: table)
+        var entries: [Entry] = known.entries
         for (schema, value) in gains {
             if !entries.contains(where: { $0.value == value }) {
                 entries.append(Entry(value: value, schemas: []))
@@ -58,18 +64,37 @@ struct MissingDefaults {
             let schemas: [JSON] = entry.schemas.map { .string($0.text) }
             return .object([("value", entry.value.json), ("schemas", .array(schemas))])
         }
-        table.properties[propertyName] =
-            JSON.object([("instant", .int(instant.rawValue)), ("defaults", .array(items))]).text
+        var members: [(String, JSON)] = [
+            ("instant", .int(instant.rawValue)), ("defaults", .array(items)),
+        ]
+        if let id = jsonSchemaID ?? known.jsonSchemaID { members.append(("jsonSchema", JSON(id))) }
+        table.properties[propertyName] = JSON.object(members).text
     }
 
-    /// Returns a merge for each file that may lack a default, judging by its age and its bounds of `__schema_id`.
+    /// Returns a merge for each file that may lack something, judging by its age and the statistics of its columns.
     func rewrites(of table: TableMetadata, in folder: TableFolder) throws(TableError) -> [FileMerge]
     {
-        guard !entries.isEmpty else { return [] }
+        guard !entries.isEmpty || jsonSchemaID != nil else { return [] }
         let copies: [FieldNumbering] = FieldNumbering.all(in: table)
+        let undecoded: Set<Int> = Set(
+            Leaf.all(of: table.fields).filter {
+                $0.path.last == "__value" || $0.path.last?.hasPrefix("__extra") == true
+            }.map(\.id))
+        let schemaIDs: [Int] = copies.map { $0.id(RecordColumn.schemaID.id) }
+        func mayLackColumns(_ file: DataFile) -> Bool {
+            jsonSchemaID != nil && file.isOwn
+                && file.columns.contains {
+                    undecoded.contains($0.id)
+                        ? $0.nullCount == nil || $0.nullCount != $0.valueCount
+                        : schemaIDs.contains($0.id) && $0.nullCount != 0
+                }
+        }
         return try folder.rewrites(in: table) { file in
             !file.isWritten(after: instant)
-                && copies.contains { copy in entries.contains { $0.mayBeMissing(in: file, copy) } }
+                && (mayLackColumns(file)
+                    || copies.contains { copy in
+                        entries.contains { $0.mayBeMissing(in: file, copy) }
+                    })
         }
     }
 }

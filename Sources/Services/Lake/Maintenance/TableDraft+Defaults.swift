@@ -5,6 +5,7 @@ import LakeColumns
 extension TableDraft {
     /// A plan rewrites at most so many files for their defaults, so that a flush never waits for many.
     private static let maxRewrites: Int = 32
+    private static let jsonSchemaName: String = "strom.json.schema"
 
     var lacksDefaults: Bool {
         members.contains { self[$0].properties[MissingDefaults.propertyName] != nil }
@@ -13,6 +14,21 @@ extension TableDraft {
     mutating func noteMissing(_ gains: [DefaultGain]) throws(LakeError) {
         do throws(TableError) {
             for member in members { try MissingDefaults.add(gains, at: instant, to: &self[member]) }
+        } catch {
+            throw LakeError(error)
+        }
+    }
+
+    /// The newest JSON Schema whose columns the table has, and whose values its rows have or will get.
+    var jsonSchemaID: Int32? { metadata.properties[Self.jsonSchemaName].flatMap { Int32($0) } }
+
+    /// Notes that the table has got the columns of this schema, which the rows that it has so far may lack.
+    mutating func noteColumns(ofJSONSchema id: Int32) throws(LakeError) {
+        metadata.properties[Self.jsonSchemaName] = "\(id)"
+        do throws(TableError) {
+            for member in members where self[member].currentSnapshot?.rowCount ?? 0 > 0 {
+                try MissingDefaults.add([], jsonSchemaID: id, at: instant, to: &self[member])
+            }
         } catch {
             throw LakeError(error)
         }

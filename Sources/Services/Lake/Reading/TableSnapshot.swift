@@ -4,6 +4,7 @@ import Iceberg
 import KafkaProtocol
 package import LakeColumns
 package import Parquet
+package import SchemaCore
 package import SchemaFormats
 package import ServiceMessages
 import Syscalls
@@ -161,6 +162,13 @@ package final class TableSnapshot {
         try DefaultFiller(
             of: metadata, fields: evolved.fields, keys: KeyVersions(of: evolved, supplier(.key))
         ).fill(&rows)
+    }
+
+    /// Gives stored rows the values that their plain JSON has for the columns of a schema, which `evolved` has.
+    package func fillColumns(
+        of rows: inout RowGroup, as evolved: TableColumns, by schema: any Schema, id: Int32
+    ) {
+        ColumnFiller(of: metadata, evolved, by: schema, id: id)?.fill(&rows, of: evolved.fields)
     }
 
     /// Sorts rows and keeps the first that fit; returns the offset of the first that does not.

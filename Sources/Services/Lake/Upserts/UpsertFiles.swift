@@ -29,6 +29,7 @@ final class UpsertFiles: RoundOutput {
     private let tableBytes: Int
     private let keys: PrimaryKeyResolver
     private var keyVersions: KeyVersions?
+    private var columnFiller: ColumnFiller?
     /// Nil unless the table unwraps.
     private var unavailable: UnavailableValues?
     private var layouts: SourceLayouts = SourceLayouts()
@@ -93,8 +94,15 @@ final class UpsertFiles: RoundOutput {
     }
 
     /// Must be called before the first record.
-    func fetchKeyVersions(from schemas: TableSchemas) async throws {
+    func prepareFilling(from schemas: TableSchemas) async throws {
         keyVersions = try await schemas.keyVersions(for: table)
+        columnFiller = try await schemas.columnFiller(for: table)
+    }
+
+    /// Gives rows that are copied from older files what those lack.
+    private func fill(_ rows: inout RowGroup) throws(LakeError) {
+        columnFiller?.fill(&rows, of: fields)
+        try DefaultFiller(of: table, fields: fields, keys: keyVersions).fill(&rows)
     }
 
     var fault: LakeError? { nil }
@@ -218,7 +226,7 @@ final class UpsertFiles: RoundOutput {
         }
         var rows: RowGroup = RowGroup(fields: fields)
         if let (old, deleted) = try moved.proceed(into: &rows) { try delete(deleted, in: old) }
-        try DefaultFiller(of: table, fields: fields, keys: keyVersions).fill(&rows)
+        try fill(&rows)
         file.rows.append(rows: Array(0..<rows.rowCount), of: rows)
         if file.rows.byteCount >= destination.rowBytes { try file.endRowGroup(keepingMemory: true) }
         return true
@@ -241,7 +249,7 @@ final class UpsertFiles: RoundOutput {
         destination.memory.byteCount += 3 * live.byteCount
         let old = HeldRows(fields: fields)
         try live.copy(rows, into: &old.rows)
-        try DefaultFiller(of: table, fields: fields, keys: keyVersions).fill(&old.rows)
+        try fill(&old.rows)
         for (row, record) in records.enumerated() { try apply(from: record, replacing: (old, row)) }
     }
 

@@ -2,13 +2,14 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Fields
 import Iceberg
 import KeyedTables
-package import LakeColumns
 import SchemaFormats
 import SchemaRegistry
 import SchemaService
 import ServiceToolkit
+package import LakeColumns
 
 /// The schemas of a topic for one job; it turns to the registry only when a record names a schema.
 ///
@@ -51,6 +52,17 @@ struct TableSchemas {
             return nil
         }
         return try await use { try KeyVersions(of: columns, key) }
+    }
+
+    /// Returns the filler of a table or a history; nil unless its rows lack columns of a schema that still exists.
+    func columnFiller(for table: TableMetadata) async throws -> ColumnFiller? {
+        guard let id = (try? MissingDefaults(of: table))?.jsonSchemaID else { return nil }
+        return try await use {
+            guard case .found(let schema, _) = try value.schema(.id(id), mustBelong: false) else {
+                return nil
+            }
+            return ColumnFiller(of: table, columns, by: schema, id: id)
+        }
     }
 
     /// Calls `body`, and again if it had to wait for the registry.

@@ -93,7 +93,7 @@ final class WriteJob {
     }
 
     private func run() async throws -> AskLakeResponse {
-        try await (files as? UpsertFiles)?.fetchKeyVersions(from: schemas)
+        try await (files as? UpsertFiles)?.prepareFilling(from: schemas)
         for partition in request.partitions {
             response.partitions.append(
                 try await partition.takesOverRows ? takeOverRows(of: partition) : write(partition))

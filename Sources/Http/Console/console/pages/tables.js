@@ -34,7 +34,7 @@ function one(view, t) {
             notice("info", `One field is split over ${columns.join(", ")}`, prose(sentence(reason)))
         ),
         t.filesWithoutDefaults
-            ? notice("info", `Files that still lack the default of a new field: ${count(t.filesWithoutDefaults)}`)
+            ? notice("info", `Files that still lack the values of a new column: ${count(t.filesWithoutDefaults)}`)
             : null,
         facts({
             Rows: count(t.rows),
