@@ -2,9 +2,10 @@ package import ClusterBroker
 import Configuration
 import KafkaClient
 import KafkaProtocol
-package import Security
 import ServiceToolkit
 import Syscalls
+import TableReading
+package import Security
 package import Telemetry
 
 /// The HTTP API and the console of a broker.
@@ -26,6 +27,7 @@ package final class ApiRouter: Sendable {
     private let endpoints: EndpointTable
     private let memory: ApiMemory
     private let workers: ApiWorkers
+    private let columns: ColumnsCache = ColumnsCache()
     private let clients: ClientPool = ClientPool()
     private let pauses: QuotaPauses = QuotaPauses()
 
@@ -113,7 +115,8 @@ package final class ApiRouter: Sendable {
     ) throws(ApiError) -> HttpAnswer? {
         let lease = client(of: Caller(principal: request.principal, address: request.address))
         defer { clients.takeBack(lease) }
-        let call = ApiCall(request, parameters, lease.client, broker, access, memory, workers, log)
+        let call = ApiCall(
+            request, parameters, lease.client, broker, access, memory, workers, columns, log)
         call.mayWait = false
         let result = Result { try endpoint.run(call) }
         guard !call.needsThread else { return nil }
@@ -136,7 +139,8 @@ package final class ApiRouter: Sendable {
             return done(.failure(error))
         }
         let lease = client(of: caller)
-        let call = ApiCall(request, parameters, lease.client, broker, access, memory, workers, log)
+        let call = ApiCall(
+            request, parameters, lease.client, broker, access, memory, workers, columns, log)
         call.beginPoll = beginPoll
         // A change that has begun is finished.
         if !endpoint.changes { lease.client.isAbandoned = request.hasLeft }

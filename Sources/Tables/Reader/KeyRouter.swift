@@ -9,43 +9,39 @@ import LakeColumns
 import RecordText
 import RowPages
 import ServiceMessages
+import TableWriting
 
-/// Tells a writer the bytes and the partition of each key, so that its record replaces the one of any other producer.
+/// Runs a `KeyPlacer` with what the broker knows of a topic's keys, and with its index and its lake table.
 ///
-/// A key is serialized as most keys of the topic are, and partitioned by the declared hash, or else by the commonest one.
-/// Unless all keys are known to follow these two, the index is asked, and a key that it has keeps its bytes and partition.
+/// Unless all keys are known to have one encoding and one hash, the index is asked for each key.
 struct KeyRouter {
-    private struct Destination: Equatable {
-        let partition: Int32
-        let key: SerializedKey
-
-        var json: JSON {
-            .object([
-                ("partition", JSON(partition)), ("key", .string(Base64.text(key.bytes))),
-                ("header", JSON(key.header.map { Base64.text($0) })),
-            ])
-        }
-    }
-
     private let table: OpenTable
-    private let question: KeyQuestion
-    private let partitioning: TopicDefinition.Partitioning
+    private let forms: KeyForms
+    private let placer: KeyPlacer
+    private let asksIndex: Bool
+    /// Why a record may not replace the row of its key.
+    let warning: String?
 
-    init(_ table: OpenTable, _ question: KeyQuestion) {
+    /// The table's columns must be loaded.
+    init(_ table: OpenTable) throws {
         self.table = table
-        self.question = question
-        partitioning = table.configuration.definition.partitioning
-    }
-
-    private var declared: KeyPartitioner? { KeyPartitioner(rawValue: partitioning.rawValue) }
-
-    func json() throws -> JSON {
-        try table.loadColumns()
         // The index would reveal whether a masked key exists.
         let mayLookUp: Bool =
             try table.hasIndex && !MaskedColumns(of: table).ids.contains(RecordColumn.key.id)
         // A sample of the log says nothing about the rows that only the lake still has.
         let (forms, isComplete) = try table.keyForms(needsAudit: mayLookUp || table.mayRetireRows)
+        self.forms = forms
+        placer = KeyPlacer(
+            partitionCount: table.topic.partitions.count,
+            declared: KeyPartitioner(
+                rawValue: table.configuration.definition.partitioning.rawValue),
+            forms)
+        asksIndex = mayLookUp && !(isComplete && placer.isUniform)
+        warning = mayLookUp || placer.isUniform ? nil : KeyPlacer.warning(about: table.topic.name)
+    }
+
+    /// Returns the answer of POST /places.
+    func json(for question: KeyQuestion) throws -> JSON {
         let names: [String] = try question.names(in: table, mayBeMasked: true)
         guard table.isWholeKey(names) else {
             throw TableReadError(
@@ -53,10 +49,26 @@ struct KeyRouter {
                 "by must name the whole key of topic \(table.topic.name): \(table.keyNames.joined(separator: ", "))"
             )
         }
+        let places: [JSON] = try destinations(of: question.values, by: names).map { all in
+            .array(
+                all.map {
+                    .object([
+                        ("partition", JSON($0.partition)),
+                        ("key", .string(Base64.text($0.key.bytes))),
+                        ("header", JSON($0.key.header.map { Base64.text($0) })),
+                    ])
+                })
+        }
+        return .object([
+            ("places", .array(places)), ("warnings", .array(warning.map { [.string($0)] } ?? [])),
+        ])
+    }
+
+    /// Returns the destinations of keys that are given as the values of the columns `names`.
+    func destinations(of keys: [[JSON]], by names: [String]) throws -> [[KeyPlacer.Destination]] {
         let serializer: TypedKeySerializer = try TypedKeySerializer(of: names, in: table, forms)
-        let partitioner: KeyPartitioner = declared ?? forms.partitioner
         var byteCount: Int = 0
-        var destinations: [[Destination]] = try question.values.map { values in
+        let usual: [KeyPlacer.Destination] = try keys.map { values in
             guard let key = try serializer.encoding(of: values) else {
                 throw TableReadError(
                     .badData,
@@ -66,67 +78,76 @@ struct KeyRouter {
             // A key in Connect's JSON has its whole schema, and the answer has each key in several copies.
             byteCount += 8 * key.bytes.count
             try table.memory.need(byteCount, for: .page)
-            return [
-                Destination(
-                    partition: partitioner.partition(
-                        of: key.bytes, count: table.topic.partitions.count), key: key)
-            ]
+            return placer.destination(of: key)
         }
-        var afterWriting: KeyForms = forms
-        afterWriting.note(nil, KeyTraits(placedBy: partitioner))
-        let isUniform: Bool = afterWriting.isUniform()
-        if mayLookUp, !isComplete || !isUniform { try lookUp(&destinations, by: names) }
-        let guess: String =
-            "the keys of topic \(table.topic.name) are encoded or partitioned in several ways, so a write may not replace "
-            + "the row of its key; `strom topic repair-keys \(table.topic.name)` gives them one"
-        let isGuess: Bool = !mayLookUp && !isUniform
-        return .object([
-            ("places", .array(destinations.map { .array($0.map(\.json)) })),
-            ("warnings", .array(isGuess ? [.string(guess)] : [])),
-        ])
+        return try destinations(like: usual, of: keys, by: names)
+    }
+
+    /// Returns the destinations of the keys of records.
+    func destinations(ofKeysIn records: [ProducedRecord]) throws -> [[KeyPlacer.Destination]] {
+        let usual: [KeyPlacer.Destination] = records.map(placer.destination)
+        return try destinations(like: usual, of: usual.map(\.question), by: ["__key"])
     }
 
     /// For each key that has rows already, replaces the computed bytes and partition by those of its rows.
-    private func lookUp(_ destinations: inout [[Destination]], by names: [String]) throws {
-        let keys: [[JSON]] = destinations.map { [.string(Base64.text($0[0].key.bytes))] }
-        var missed: [LakeOnlyRows.Wanted] = []
-        try KeyFinder(in: table).findAtLeaders(Array(keys.enumerated()), by: ["__key"]) {
+    private func destinations(
+        like usual: [KeyPlacer.Destination], of keys: [[JSON]], by names: [String]
+    )
+        throws -> [[KeyPlacer.Destination]]
+    {
+        var all: [[KeyPlacer.Destination]] = usual.map { [$0] }
+        guard asksIndex else { return all }
+        let retired: [LakeOnlyRows.Found] = try find(usual, of: keys, by: names) { index, found in
+            all[index] = placer.destinations(of: found, like: usual[index])
+        }
+        for (index, positions) in retired {
+            all[index] = placer.ordered(
+                positions.map {
+                    KeyPlacer.Destination(partition: Int32($0.partition), key: usual[index].key)
+                }, orElse: usual[index])
+        }
+        return all
+    }
+
+    /// Returns where the current rows of some keys are; the topic must have an index.
+    func positions(of keys: [[JSON]]) throws -> [[RowPage.Position]] {
+        var all: [[RowPage.Position]] = keys.map { _ in [] }
+        let usual: [KeyPlacer.Destination] = try destinations(of: keys, by: table.keyNames).map {
+            $0[0]
+        }
+        let retired: [LakeOnlyRows.Found] = try find(usual, of: keys, by: table.keyNames) {
             index, found in
-            if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
-            let usual: Destination = destinations[index][0]
-            destinations[index] = ordered(live(in: found, like: usual), orElse: usual)
-        }
-        guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return }
-        for (index, positions) in try lakeOnly.find(missed, among: question.values, by: names) {
-            let usual: Destination = destinations[index][0]
-            destinations[index] = ordered(
-                positions.map { Destination(partition: Int32($0.partition), key: usual.key) },
-                orElse: usual)
-        }
-    }
-
-    private func live(in found: FoundKey, like usual: Destination) -> [Destination] {
-        found.hits.compactMap { hit in
-            let bytes: [UInt8] = hit.key ?? usual.key.bytes
-            // Of a long key in another encoding, the index has only a part.
-            guard !hit.body.isEmpty, hit.key == nil || bytes.count <= WantedKey.maxWholeBytes else {
-                return nil
+            all[index] = found.hits.filter { !$0.body.isEmpty }.map {
+                RowPage.Position(partition: Int64($0.partition), offset: $0.offset)
             }
-            let hasFrame: Bool = hit.key != nil && bytes.first == 0
-            return Destination(
-                partition: hit.partition,
-                key: SerializedKey(bytes, header: hasFrame ? nil : usual.key.header))
         }
+        for (index, positions) in retired { all[index] = positions }
+        return all
     }
 
-    /// Puts first the bytes and the partition that the key's next record should have.
-    private func ordered(_ known: [Destination], orElse usual: Destination) -> [Destination] {
-        guard let first = known.first,
-            declared?.partition(of: first.key.bytes, count: table.topic.partitions.count)
-                ?? first.partition == first.partition
-        else { return [usual] + known.filter { $0 != usual } }
-        return known
+    /// Shows what the index has of each key, and returns where the lake table has the keys that the log lacks.
+    private func find(
+        _ usual: [KeyPlacer.Destination], of keys: [[JSON]], by names: [String],
+        _ show: (Int, FoundKey) -> Void
+    ) throws -> [LakeOnlyRows.Found] {
+        var missed: [LakeOnlyRows.Wanted] = []
+        for start in stride(from: 0, to: usual.count, by: LookUpKeysRequest.maxKeys) {
+            let wanted = usual.enumerated().dropFirst(start).prefix(LookUpKeysRequest.maxKeys).map {
+                (offset: $0.offset, element: $0.element.question)
+            }
+            try KeyFinder(in: table).findAtLeaders(wanted, by: ["__key"]) { index, found in
+                if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
+                show(index, found)
+            }
+        }
+        guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return [] }
+        return try lakeOnly.find(missed, among: keys, by: names)
     }
+}
+
+extension KeyPlacer.Destination {
+    /// Its key as the values of the column `__key`.
+    fileprivate var question: [JSON] { [.string(Base64.text(key.bytes))] }
 }
 
 extension OpenTable {

@@ -1,4 +1,6 @@
 package import Encoding
+package import RecordText
+package import TableWriting
 
 /// Reads a topic as a table of typed rows, for one request of one caller.
 ///
@@ -36,7 +38,17 @@ package struct TableReader {
 
     /// Returns the bytes and the partition with which a writer replaces the row of each key.
     package func locate(_ question: KeyQuestion) throws -> JSON {
-        try KeyRouter(table, question).json()
+        try table.loadColumns()
+        return try KeyRouter(table).json(for: question)
+    }
+
+    /// Returns the same for the keys of records, with a warning if that is only a guess.
+    package func destinations(ofKeysIn records: [ProducedRecord]) throws -> (
+        all: [[KeyPlacer.Destination]], warning: String?
+    ) {
+        try table.loadColumns()
+        let router: KeyRouter = try KeyRouter(table)
+        return (try router.destinations(ofKeysIn: records), router.warning)
     }
 }
 

@@ -7,6 +7,7 @@ import KafkaProtocol
 import SchemaService
 import Security
 import Syscalls
+import TableReading
 import Telemetry
 
 /// One request while an endpoint works on it: its input, its Kafka client and its memory.
@@ -24,6 +25,8 @@ final class ApiCall {
     private let access: ApiTransport
     private let memory: ApiMemory
     let workers: ApiWorkers
+    /// The columns of topics, which all calls share.
+    let columns: ColumnsCache
     private var heldBytes: Int = 0
     private var wasAbandoned: Bool = false
     private var nextCheck: Instant = .now()
@@ -50,7 +53,7 @@ final class ApiCall {
     init(
         _ request: RouteRequest, _ parameters: [String], _ client: KafkaClient,
         _ broker: BrokerCore, _ access: ApiTransport, _ memory: ApiMemory, _ workers: ApiWorkers,
-        _ log: Log
+        _ columns: ColumnsCache, _ log: Log
     ) {
         self.request = request
         self.parameters = parameters
@@ -59,6 +62,7 @@ final class ApiCall {
         self.access = access
         self.memory = memory
         self.workers = workers
+        self.columns = columns
         self.log = log
     }
 

@@ -22,17 +22,15 @@ import TableReading
 
 /// Lets a `TableReader` read a topic through the Kafka client of a call, and through this broker's services.
 private final class CallerTableSource: TableSource {
-    let columns: ColumnsCache
     private let call: ApiCall
     private let topic: TopicImage
     private let keyed: KeyedTopics
 
-    init(of topic: TopicImage, for call: ApiCall, _ columns: ColumnsCache) throws {
+    init(of topic: TopicImage, for call: ApiCall) throws {
         guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
         self.keyed = keyed
         self.topic = topic
         self.call = call
-        self.columns = columns
     }
 
     var caller: any TableCaller { call }
@@ -40,6 +38,7 @@ private final class CallerTableSource: TableSource {
     var clusterVersion: Int { Int(call.broker.image.clusterVersion) }
     var wallTime: Timestamp { call.broker.wallTime }
     var inputName: String? { call.broker.image.input(of: topic.name)?.name }
+    var columns: ColumnsCache { call.columns }
     var plans: PlanPool { keyed.plans }
     var scans: ScanCache { keyed.workspace.scans }
     var comparisonBytes: Int { keyed.workspace.comparisonBytes }
@@ -200,15 +199,21 @@ private final class CallerTableSource: TableSource {
 }
 
 extension TableReader {
-    /// Opens the topic that a call names; READ on the topic suffices, as it does for its lake table.
-    init(for call: ApiCall, _ cache: ColumnsCache) throws {
-        let name: String = call.parameters[0]
-        try call.requireRead(of: name)
+    /// Opens the topic that a call's path names, with the parameters of its query.
+    init(for call: ApiCall) throws {
         let given: QueryParameters = call.query
         let query: RowQuery = try RowQuery(
             columns: given.text("columns"), filter: given.text("filter"),
             badRecords: given.choice("badRecords", of: RowQuery.BadRecords.allCases, \.rawValue),
             twins: given.text("twins"))
+        try self.init(
+            of: call.parameters[0], query, readsPartition: call.parameters.count > 1, for: call)
+    }
+
+    /// Opens a topic; READ on the topic suffices, as it does for its lake table.
+    init(of name: String, _ query: RowQuery, readsPartition: Bool = false, for call: ApiCall) throws
+    {
+        try call.requireRead(of: name)
         let image: MetadataImage = call.broker.image
         guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         let overrides: [String: String] = image.overrides(of: .topic(name))
@@ -220,8 +225,8 @@ extension TableReader {
             of: (
                 topic, overrides, call.broker.configuration(of: topic),
                 ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset
-            ), query, topicID: given.text("topicId"), readsPartition: call.parameters.count > 1,
-            from: CallerTableSource(of: topic, for: call, cache))
+            ), query, topicID: call.query.text("topicId"), readsPartition: readsPartition,
+            from: CallerTableSource(of: topic, for: call))
     }
 }
 

@@ -9,7 +9,6 @@ import TableReading
 extension Endpoint {
     /// Reading topics as tables, for Flink, Spark and Python.
     static var tables: [Endpoint] {
-        let cache: ColumnsCache = ColumnsCache()
         let read: [String] = ["topicId", "columns", "filter", "badRecords", "twins"]
         let paged: [String] =
             read + [
@@ -22,14 +21,14 @@ extension Endpoint {
                 pool: .rows
             ) {
                 .json(
-                    try TableReader(for: $0, cache).describe(
+                    try TableReader(for: $0).describe(
                         at: $0.query.integer("time", in: 0...Int64.max),
                         withStatistics: $0.query.flag("statistics")))
             },
             Endpoint(
                 "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, pool: .rows
             ) {
-                HttpAnswer(try TableReader(for: $0, cache).read(PageRequest(of: $0)))
+                HttpAnswer(try TableReader(for: $0).read(PageRequest(of: $0)))
             },
             Endpoint(
                 "POST", "/topics/{topic}/lookups", query: read, pool: .lookups, changes: false,
@@ -37,12 +36,12 @@ extension Endpoint {
             ) {
                 // A larger call is not tried on the listener's thread.
                 if $0.request.body.count > 256 { try $0.requireThread() }
-                return HttpAnswer(try TableReader(for: $0, cache).lookUp(KeyQuestion(of: $0)))
+                return HttpAnswer(try TableReader(for: $0).lookUp(KeyQuestion(of: $0)))
             },
             Endpoint(
                 "POST", "/topics/{topic}/places", query: ["topicId"], pool: .lookups, changes: false
             ) {
-                .json(try TableReader(for: $0, cache).locate(KeyQuestion(of: $0)))
+                .json(try TableReader(for: $0).locate(KeyQuestion(of: $0)))
             },
         ]
     }

@@ -6,7 +6,9 @@ import KafkaProtocol
 import RecordText
 import SchemaClient
 import SchemaFormats
+import ServiceMessages
 import Syscalls
+import TableWriting
 import UserInput
 
 /// Turns lines into records.
@@ -20,6 +22,12 @@ struct LineSender {
     private let key: [UInt8]?
     private let client: KafkaClient
     private let producer: RecordProducer
+    /// Nil unless the topic's rows may lie elsewhere than the producer's own hash would put their keys.
+    private let placer: ClientKeyPlacer?
+    /// The records that wait for the placer, which looks up many keys at once.
+    private var waiting: [(record: ProducedRecord, number: Int)] = []
+    private var waitingBytes: Int = 0
+    private var hasWarnedOfKeys: Bool = false
     /// The partitions of the topics that JSON lines come from.
     private var partitionCounts: [String: Int] = [:]
     /// Whether the user was told of a line that is not stored as it may have been meant.
@@ -31,7 +39,16 @@ struct LineSender {
         _ command: Produce, _ syntax: LineSyntax, _ formats: TopicFormats, _ keyFormat: KeyFormat?,
         _ encoder: RecordEncoder?, _ client: KafkaClient,
         _ producer: RecordProducer
-    ) {
+    ) throws {
+        let hasKeys: Bool =
+            command.key != nil || syntax.hasKey || command.records || command.options.json
+        placer =
+            !hasKeys || command.partition != nil
+            ? nil
+            : try ClientKeyPlacer(of: formats, by: client) {
+                formats.schemas(
+                    of: .key, SchemaCatalog(try command.encoding.registry.client(command.options)))
+            }
         self.command = command
         self.syntax = syntax
         self.keyFormat = keyFormat
@@ -80,7 +97,7 @@ struct LineSender {
     private mutating func send(divided line: RawSpan, number: Int) throws {
         let parts = try syntax.parts(of: line)
         let own = parts.headers.map { (name: $0.name, value: $0.value) }
-        if encoder != nil || keyFormat != nil {
+        if encoder != nil || keyFormat != nil || placer != nil {
             guard !line.isEmpty || parts.value == nil || encoder?.value.choice == nil else {
                 guard !hasWarned else { return }
                 return warn(
@@ -138,13 +155,47 @@ struct LineSender {
     }
 
     private mutating func send(_ record: ProducedRecord, number: Int) throws {
+        var record: ProducedRecord = record
+        record.partition = command.partition ?? partition(of: record)
+        record.headers += headers
+        guard placer != nil else { return try produce(record, number: number) }
+        waiting.append((record, number))
+        waitingBytes += record.value?.count ?? 0
+        if waiting.count == LookUpKeysRequest.maxKeys || waitingBytes > 1 << 20 {
+            try placeWaiting()
+        }
+    }
+
+    /// Hands the records that wait for the placer to the producer.
+    mutating func placeWaiting() throws {
+        guard let placer, !waiting.isEmpty else { return }
+        let all = exchange(&waiting, with: [])
+        waitingBytes = 0
+        func needsPlace(_ record: ProducedRecord) -> Bool {
+            record.key != nil && record.partition == nil
+        }
+        var destinations = placer.destinations(ofKeysIn: all.map(\.record).filter(needsPlace))[...]
+        if let warning = placer.warning, !destinations.isEmpty,
+            !exchange(&hasWarnedOfKeys, with: true)
+        {
+            Notice.print("warning: \(warning)")
+        }
+        for (record, number) in all {
+            for copy in needsPlace(record)
+                ? record.copies(for: destinations.removeFirst()) : [record]
+            {
+                try produce(copy, number: number)
+            }
+        }
+    }
+
+    private func produce(_ record: ProducedRecord, number: Int) throws {
         let key = record.key ?? []
         let value = record.value ?? []
         try producer.send(
             key: record.key == nil ? nil : unsafe key.span.bytes,
             value: record.value == nil ? nil : unsafe value.span.bytes,
-            headers: record.headers + headers,
-            partition: command.partition ?? partition(of: record),
+            headers: record.headers, partition: record.partition,
             timestamp: record.timestamp.map { Timestamp(rawValue: $0) } ?? .now(), number: number)
     }
 

@@ -13,10 +13,11 @@ struct Produce: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Write records to a topic, one for each line of input.",
         discussion: """
-            Records with the same key go to the same partition, the one that Java's
-            producer chooses, and stay in order. Records without a key are spread over all
-            partitions. If the topic does not exist, the broker creates it if its settings
-            allow that.
+            Records with the same key go to the same partition, and stay in order. That is
+            the one that Java's producer chooses, unless the topic is compacted and other
+            producers have put its keys elsewhere: a record then follows its key's row.
+            Records without a key are spread over all partitions. If the topic does not
+            exist, the broker creates it if its settings allow that.
 
             A line ends with LF or CRLF. Input in UTF-16 is read if it has a byte-order
             mark. With --json, lines that `strom consume --json` has printed become the
@@ -148,18 +149,23 @@ struct Produce: ParsableCommand {
         let lineLimit = {
             max(minLimit, client.maxLineBytes(of: topic, codec: codec, isJSON: isJSON))
         }
-        var sender = LineSender(
+        var sender = try LineSender(
             self, try syntax(), formats, try format(among: formats), encoder, client, producer)
         do {
             var lines = try LineReader(file, limit: lineLimit)
             while true {
                 // Records do not wait for a line that is still to be written.
-                if try !lines.hasNext() { try producer.flush() }
+                if try !lines.hasNext() {
+                    try sender.placeWaiting()
+                    try producer.flush()
+                }
                 guard try lines.advance() else { break }
                 try sender.send(lines.line, number: lines.number)
             }
+            try sender.placeWaiting()
             try producer.flush()
         } catch {
+            try? sender.placeWaiting()
             throw producer.failure(after: error, topic: topic)
         }
         if sender.uncommitted > 0 {

@@ -43,7 +43,9 @@ struct SchemaInfer: ParsableCommand {
         let part: RecordPart = key ? .key : .value
         var shape: JSONShape = JSONShape()
         var counts: (json: Int, other: Int) = (0, 0)
-        try forEachSampled(part) { bytes in
+        let client: KafkaClient = try options.client()
+        try TopicLeaders(of: topic, by: client).sample(sample) { _, record in
+            guard let bytes = record.bytes(of: part)?.array else { return }
             guard let value = try? JSON.read(bytes, numbers: .exact) else {
                 return counts.other += 1
             }
@@ -71,30 +73,6 @@ struct SchemaInfer: ParsableCommand {
             "to make it the topic's, save it as FILE, run `\(commandLine("schema add", "\(topic)-\(part.rawValue)")) FILE --type json`, "
                 + "and then `\(commandLine("config set --topic", topic)) strom.lake.\(part.rawValue)=latest`"
         )
-    }
-
-    private func forEachSampled(_ part: RecordPart, _ take: ([UInt8]) -> Void) throws {
-        let leaders: TopicLeaders = try TopicLeaders(of: topic, by: options.client())
-        let filled = zip(leaders.partitions, try leaders.stableRanges()).filter { !$1.isEmpty }
-        let half: Int = (sample - 1) / max(1, 2 * filled.count) + 1
-        for (partition, log) in filled {
-            let tail: Offset = max(log.lowerBound, log.upperBound.advanced(by: -half))
-            for range in [log.lowerBound..<tail, tail..<log.upperBound] {
-                var next: Offset = range.lowerBound
-                var left: Int = half
-                while next < range.upperBound, left > 0 {
-                    next = try leaders.client.fetch(
-                        topic: topic, partition: partition, from: next, maxWaitMs: 500,
-                        maxBytes: 1 << 20, isolation: .readCommitted
-                    ).read(next..<range.upperBound, reserving: ReservedMemory { _ in }) {
-                        _, record in
-                        if let bytes = record.bytes(of: part)?.array { take(bytes) }
-                        left -= 1
-                        return left > 0
-                    }
-                }
-            }
-        }
     }
 
     /// Each column stands on a line of its own, where it is easy to edit.

@@ -1,8 +1,13 @@
 import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
 import KafkaClient
 import KafkaProtocol
 import RecordText
 import Syscalls
+import TableReading
+import TableWriting
 
 /// Writes the records of one call with acks=all, and reports the outcome of each.
 ///
@@ -32,8 +37,8 @@ final class Delivery {
 
     /// A record to write, with its outcome so far.
     struct Entry {
-        let record: ProducedRecord
-        let partition: Int32
+        var record: ProducedRecord
+        var partition: Int32
         let timestamp: Int64
         let byteCount: Int
         var outcome: Outcome = .refused(
@@ -47,6 +52,10 @@ final class Delivery {
 
     private(set) var entries: [Entry] = []
     var transaction: ImportTransaction?
+    /// Why a record may not have replaced the row of its key.
+    private(set) var warning: String?
+    /// For each of the last entries, which are further copies of a tombstone, the entry that it is a copy of.
+    private var originals: [Int] = []
     private let call: ApiCall
     private let leaders: TopicLeaders
     /// The partition for all records without a key; using one keeps their order.
@@ -87,7 +96,48 @@ final class Delivery {
                 timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size))
     }
 
+    /// Moves each record of a keyed topic to the partition that has its key's row, unless it names a partition.
+    ///
+    /// A caller who may not read the topic gets the hash that the topic declares, or else Java's.
+    func placeKeys() {
+        let chosen: [Int] = entries.indices.filter {
+            entries[$0].record.key != nil && entries[$0].record.partition == nil
+        }
+        guard !chosen.isEmpty, leaders.partitions.count > 1,
+            let topic = call.broker.image.topics[leaders.name],
+            !topic.definition.partitioning.isHash, call.broker.configuration(of: topic).isKeyed,
+            (try? call.requireRead(of: topic.name)) != nil
+        else { return }
+        do {
+            let placed = try TableReader(of: topic.name, RowQuery(), for: call).destinations(
+                ofKeysIn: chosen.map { entries[$0].record })
+            warning = placed.warning
+            for (index, destinations) in zip(chosen, placed.all)
+            where destinations.allSatisfy({ leaders.partitions ~= $0.partition }) {
+                let copies: [ProducedRecord] = entries[index].record.copies(for: destinations)
+                entries[index].record = copies[0]
+                entries[index].partition = destinations[0].partition
+                for copy in copies.dropFirst() {
+                    try add(copy)
+                    originals.append(index)
+                }
+            }
+        } catch {
+            warning = ClientKeyPlacer.warning(about: topic.name, because: ApiError(error).message)
+        }
+    }
+
+    /// Sends all records; afterwards a tombstone counts as written only if all its copies are.
     func send() {
+        sendAll()
+        for (copy, index) in zip(entries.suffix(originals.count), originals)
+        where copy.outcome.offset == nil {
+            entries[index].outcome = copy.outcome
+        }
+        entries.removeLast(exchange(&originals, with: []).count)
+    }
+
+    private func sendAll() {
         let groups = Dictionary(grouping: entries.indices) { entries[$0].partition }
         // Check first that each leader answers: a batch sent to a dead one would have an unknown outcome.
         let ranges = leaders.ranges(of: Array(groups.keys), .readUncommitted)

@@ -34,8 +34,25 @@ enum Producing {
                 throw refusal(error, of: index)
             }
         }
-        if body["records"] != nil, let text = try body.field("transaction", "text", \.string) {
-            try ImportTransaction(text, for: call).send(delivery, to: leaders)
+        delivery.placeKeys()
+        let uncommitted: Int = records.count(where: RecordReader.isUncommitted)
+        let warning: String? =
+            uncommitted == 0
+            ? delivery.warning
+            : "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
+                + "now count as committed. To copy a topic, read it with isolation=read_committed."
+        let transaction: String? =
+            body["records"] == nil ? nil : try body.field("transaction", "text", \.string)
+        return try send(delivery, to: leaders, in: transaction, warning: warning, call)
+    }
+
+    /// Sends records, within an import if there is the text of one, and answers with the outcome of each.
+    static func send(
+        _ delivery: Delivery, to leaders: TopicLeaders, in transaction: String?, warning: String?,
+        _ call: ApiCall
+    ) throws -> HttpAnswer {
+        if let transaction {
+            try ImportTransaction(transaction, for: call).send(delivery, to: leaders)
         } else {
             delivery.send()
         }
@@ -48,17 +65,7 @@ enum Producing {
         let written = delivery.entries.count { $0.outcome.offset != nil }
         var members: [(String, JSON)] = [("written", JSON(written)), ("records", .array(results))]
         if let text = delivery.transaction?.text { members.append(("transaction", .string(text))) }
-        let uncommitted: Int = records.count(where: RecordReader.isUncommitted)
-        if uncommitted > 0 {
-            members.append(
-                (
-                    "warning",
-                    .string(
-                        "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
-                            + "now count as committed. To copy a topic, read it with isolation=read_committed."
-                    )
-                ))
-        }
+        if let warning { members.append(("warning", .string(warning))) }
         return .json(.object(members), status: written == results.count ? 200 : 207)
     }
 

@@ -44,6 +44,7 @@ enum ProxyV2 {
                     ProxyError(error).code, "records[\(index)]: \(ProxyError(error).message)")
             }
         }
+        topic.delivery.placeKeys()
         topic.delivery.send()
         let offsets = topic.delivery.entries.map(json)
         return (

@@ -61,6 +61,7 @@ final class ProxyV3 {
             return Array(repeating: refusal(error), count: places.count)
         }
         let added = places.map { place in Result { try proxy.add(Array(body[place])) } }
+        proxy.topic.delivery.placeKeys()
         proxy.topic.delivery.send()
         return added.map { result in
             do {
