@@ -10,16 +10,15 @@ package struct ProducerTransaction {
     /// The next sequence number of each partition that has records.
     package private(set) var sequences: [Int32: Int32] = [:]
 
-    /// If it is abandoned, it holds up the readers of committed records for this long.
-    private static let timeoutMs: Int32 = 300_000
-
     /// Begins a transaction with a random id.
-    package init(prefix: String, by client: KafkaClient) throws {
+    ///
+    /// If it is abandoned, it holds up the readers of committed records for `timeoutMs`, which is five minutes by default.
+    package init(prefix: String, timeoutMs: Int32? = nil, by client: KafkaClient) throws {
         var generator = SystemRandomNumberGenerator()
         let id: String = prefix + Uuid.random(using: &generator).description
         var request: InitProducerIdRequest = InitProducerIdRequest()
         request.transactionalId = id
-        request.transactionTimeoutMs = Self.timeoutMs
+        request.transactionTimeoutMs = timeoutMs ?? 300_000
         let response = try Self.ask(request, about: id, client) { $0.errorCode }
         self.init(id: id, producerID: response.producerId, epoch: response.producerEpoch)
     }

@@ -76,7 +76,7 @@ package struct KeyWriter {
 
 extension JSON {
     /// Leaves out the members that are null, unless a JSON Schema requires them.
-    fileprivate func withoutNulls(by schema: JSON) -> JSON {
+    package func withoutNulls(by schema: JSON) -> JSON {
         guard let members else { return self }
         let required: [JSON] = schema["required"]?.items ?? []
         return .object(

@@ -12,6 +12,7 @@ import RowPages
 import SchemaClient
 import SchemaFormats
 import SchemaRegistry
+import TableWriting
 
 /// The state that all parts of a ``TableReader`` share during one request: the topic, its columns and the reserved memory.
 ///
@@ -119,6 +120,26 @@ final class OpenTable {
             return nil
         }
     }
+
+    /// The schema that defines the table; nil if it belongs to the topic's producers.
+    var tableSchema: TableSchema? {
+        if let known = plan.tableSchema { return known }
+        let found: TableSchema? =
+            columns.unwraps ? nil : TableSchema(try? newestSchema(of: .value), in: modes.value)
+        plan.tableSchema = .some(found)
+        return found
+    }
+
+    /// The columns of the value, without those that were dropped.
+    var valueColumns: [Column] {
+        guard let schema = tableSchema, schema.droppedNames?.isEmpty == false else {
+            return columns[.value]
+        }
+        return columns[.value].filter { !schema.hasDropped($0) }
+    }
+
+    /// The ids of the columns that were dropped.
+    var droppedIDs: Set<Int> { Set(columns[.value].map(\.id)).subtracting(valueColumns.map(\.id)) }
 
     func isPlainJSON(_ part: RecordPart) throws -> Bool {
         try modes[part] == .latest && newestSchema(of: part)?.type == .json

@@ -49,8 +49,11 @@ final class RowSelection {
     /// Only a call that shows no rows may ignore masks.
     init(of table: OpenTable, ignoringMasks: Bool = false) throws {
         self.table = table
+        let dropped: Set<Int> = table.droppedIDs
         top = Level(
-            LeveledField.all(of: table.columns.fields + RowPage.ownFields),
+            LeveledField.all(of: table.columns.fields + RowPage.ownFields).filter {
+                !dropped.contains($0.field.id)
+            },
             table.columns[.value] + table.columns[.key])
         masked = ignoringMasks ? [] : try MaskedColumns(of: table).ids
     }
@@ -157,12 +160,13 @@ final class RowSelection {
     }
 
     private func chosen(extra: [String]) throws -> [LeveledField] {
+        let hidden: Set<Int> = masked.union(table.droppedIDs)
         let names: [ColumnName] =
             table.query.columns
-            ?? (table.columns.fields.filter { !masked.contains($0.id) }.map(\.name) + extra)
+            ?? (table.columns.fields.filter { !hidden.contains($0.id) }.map(\.name) + extra)
             .map { ColumnName(steps: [$0]) }
         let chosen: [LeveledField] = try names.flatMap { name in
-            name.isStar ? table.columns[.value].map { ColumnName(steps: [$0.name]) } : [name]
+            name.isStar ? table.valueColumns.map { ColumnName(steps: [$0.name]) } : [name]
         }.map(column)
         // A query from the time when a field had two columns names it twice.
         let aliases: Set<String> = Set(table.columns[.value].flatMap(\.aliases))

@@ -9,6 +9,7 @@ import LakeColumns
 import Parquet
 import RowPages
 import SchemaFormats
+import TableWriting
 
 /// All that an engine needs for planning a query on a topic: its columns, its key, its offsets and its size.
 struct TableDescription {
@@ -60,16 +61,22 @@ struct TableDescription {
                 field.columns.dropFirst().map { ($0, field.columns[0]) }
             }
         ) { first, _ in first }
-        let columns: [JSON] = (table.columns.fields + RowPage.ownFields).map { field in
+        let schema: TableSchema? = table.tableSchema
+        let declared: DeclaredColumn? = schema?.isGenerated == true ? schema?.root : nil
+        func column(_ field: Field) -> JSON {
             let part: RecordPart? =
                 values[field.id] != nil ? .value : keys[field.id] != nil ? .key : nil
             let shown: JSON = Self.json(
-                of: field, values[field.id] ?? keys[field.id], at: "", twins, origins)
+                of: field, values[field.id] ?? keys[field.id],
+                part == .value ? declared?.field(of: values[field.id]) : declared, at: "", twins,
+                origins)
             return .object(
                 (shown.members ?? []) + [
                     ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
                 ])
         }
+        let dropped: Set<Int> = table.droppedIDs
+        let fields: [Field] = table.columns.fields + RowPage.ownFields
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
             table.configuration.definition.deletes == .ignore
@@ -78,7 +85,13 @@ struct TableDescription {
         let rowCount: Int64 = estimatedRows(of: partitions)
         return .object([
             ("topic", .string(table.topic.name)), ("topicId", .string(table.planID)),
-            ("columns", .array(columns)),
+            ("columns", .array(fields.filter { !dropped.contains($0.id) }.map(column))),
+            (
+                "droppedColumns",
+                schema?.droppedNames == nil
+                    ? .null : .array(fields.filter { dropped.contains($0.id) }.map(column))
+            ),
+            ("format", JSON(declared == nil ? nil : schema?.generator.rawValue)),
             ("key", table.isKeyed ? key : .array([])),
             (
                 "indexes",
@@ -185,9 +198,10 @@ struct TableDescription {
     /// A field with its type; `kind` tells more where several meanings share a type.
     ///
     /// `origins` has the first column of each split field by the names of its others, in which `prefix` stands for the
-    /// structs around this field.
+    /// structs around this field. `declared` is the column of a table that a statement has created.
     private static func json(
-        of field: Field, _ column: Column?, at prefix: String, _ twins: [Int: String],
+        of field: Field, _ column: Column?, _ declared: DeclaredColumn?, at prefix: String,
+        _ twins: [Int: String],
         _ origins: [String: String]
     ) -> JSON {
         let inner: String = column?.name.isEmpty == false ? "\(prefix)\(field.name)." : prefix
@@ -202,11 +216,17 @@ struct TableDescription {
             (
                 "fields",
                 .array(
-                    field.type.children.map {
-                        json(of: $0, parts[$0.id], at: inner, twins, origins)
+                    field.type.children.enumerated().map { position, child in
+                        let own: DeclaredColumn? =
+                            declared?.kind == .struct
+                            ? declared?.field(of: parts[child.id])
+                            : declared?.fields.dropFirst(position).first
+                        return json(of: child, parts[child.id], own, at: inner, twins, origins)
                     })
             ),
             ("twin", JSON(twins[field.id])),
+            ("declaredType", JSON(column == nil ? nil : declared?.kind.rawValue)),
+            ("required", .bool(column != nil && declared?.isRequired == true)),
             (
                 "splitFrom",
                 JSON(origins[prefix + field.name].map { String($0.dropFirst(prefix.count)) })
@@ -228,5 +248,13 @@ extension ColumnType {
         case .map: "map"
         default: "\(self)"
         }
+    }
+}
+
+extension DeclaredColumn {
+    /// The field of a struct that a column stands for.
+    fileprivate func field(of column: Column?) -> DeclaredColumn? {
+        guard let name = column?.sourceNames.last else { return nil }
+        return fields.first { $0.name == name }
     }
 }

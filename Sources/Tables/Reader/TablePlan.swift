@@ -3,6 +3,7 @@ import KeyedTables
 import LakeColumns
 import RowPages
 import ServiceMessages
+import TableWriting
 
 /// The compiled schemas, the resolved query and the buffers of a request, which later requests on the table can reuse.
 ///
@@ -21,6 +22,8 @@ final class TablePlan {
     let query: RowQuery
     /// What that query selects, with the page that it was last answered from.
     var reading: (selection: SelectedColumns, page: RowPage)?
+    /// The schema that defines the table, once it was looked for.
+    var tableSchema: TableSchema??
     /// The column names of the last lookup, as its caller gave them and as the table has them.
     var lookedUpBy: (given: [ColumnName], columns: TableColumns, names: [String])?
     /// The encoding and the partitioner that all keys had at the last lookup; the leaders confirm them at the next.

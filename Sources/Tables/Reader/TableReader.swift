@@ -50,6 +50,9 @@ package struct TableReader {
         let router: KeyRouter = try KeyRouter(table)
         return (try router.destinations(ofKeysIn: records), router.warning)
     }
+
+    /// Returns the table as a writer of its rows or of its definition needs it.
+    package func forWriting() throws -> any WritableTable { try TableForWriting(table) }
 }
 
 /// The rows of an answer.

@@ -59,6 +59,13 @@ package struct ProducedRecord {
         try self.init(json, keyFormat)
     }
 
+    /// The size of its key, its value and its headers.
+    package var byteCount: Int {
+        headers.reduce((key?.count ?? 0) + (value?.count ?? 0)) {
+            $0 + $1.name.utf8.count + ($1.value?.count ?? 0)
+        }
+    }
+
     package subscript(part: RecordPart) -> [UInt8]? {
         get { part == .key ? key : value }
         set { if part == .key { key = newValue } else { value = newValue } }

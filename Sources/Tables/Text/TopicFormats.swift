@@ -22,7 +22,7 @@ package struct TopicFormats {
             [
                 KeyFormat.setting, IndexedField.setting, TopicSettings.changesName,
                 "cleanup.policy",
-                "strom.lake.mode", "strom.lake.key", "strom.lake.value",
+                "strom.lake", "strom.lake.mode", "strom.lake.key", "strom.lake.value",
             ] + RecordPart.allCases.map(Self.strategySetting)
         var settings: [String: String] = [:]
         var isRefused = false
@@ -52,6 +52,9 @@ package struct TopicFormats {
             ifCompacted: settings["cleanup.policy"]?.split(whereSeparator: ", ".contains).contains(
                 "compact") == true)
     }
+
+    /// Whether the brokers write a lake table of it.
+    package var hasLakeTable: Bool { TopicDefinition(settings).lake != nil }
 
     /// Whether the brokers keep an index of its keys.
     package var hasIndex: Bool { TopicDefinition(settings).index != nil }

@@ -7,7 +7,7 @@ import SchemaCore
 /// Protobuf and JSON name their fields, so the newest version reads them. Avro can only be read by the writer's schema.
 /// The best guess is the version that was the newest at the record's time. Producers are upgraded earlier or later than
 /// that, so a payload that does not fit it exactly gets the newest version that it fits.
-final class VersionChoice {
+package final class VersionChoice {
     /// Why the subject has no version.
     private(set) var problem: DataError?
     /// The id of an older version that the last payload also fits, and that would give its fields other values.
@@ -23,6 +23,12 @@ final class VersionChoice {
     init(_ supplier: any TableSupplier, compile: @escaping (Route) throws -> Plan?) {
         self.supplier = supplier
         self.compile = compile
+    }
+
+    /// Creates a choice that only tells ids; it throws what the supplier throws.
+    package convenience init(among supplier: any TableSupplier) throws {
+        self.init(supplier) { _ in nil }
+        try load()
     }
 
     /// Returns the compiled route of a payload; nil if there is a ``problem``.
@@ -43,7 +49,7 @@ final class VersionChoice {
     }
 
     /// The id of the loaded version that reads a payload.
-    func id(of payload: RawSpan, at timestamp: Int64) -> Int32? {
+    package func id(of payload: RawSpan, at timestamp: Int64) -> Int32? {
         versions.isEmpty ? nil : versions[choose(for: payload, at: timestamp)].route.id
     }
 

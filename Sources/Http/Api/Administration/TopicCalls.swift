@@ -28,14 +28,21 @@ enum TopicCalls {
 
     private static let maxPartitions: Int64 = 100_000
 
+    /// Reads the members `partitions` and `replicas`; -1 stands for the broker's default.
+    static func size(in body: BodyValue) throws -> (partitions: Int32, replicas: Int16) {
+        (
+            Int32(try body["partitions"].given?.integer(from: 1, to: maxPartitions) ?? -1),
+            Int16(try body["replicas"].given?.integer(from: 1, to: Int64(Int16.max)) ?? -1)
+        )
+    }
+
     private static func create(_ call: ApiCall) throws -> JSON {
         let body = try call.object("topic", "partitions", "replicas", "configs", "dryRun")
         let name = try body["topic"].name()
-        let partitions = try body["partitions"].given?.integer(from: 1, to: maxPartitions) ?? -1
-        let replicas = try body["replicas"].given?.integer(from: 1, to: Int64(Int16.max)) ?? -1
+        let (partitions, replicas) = try size(in: body)
         let configs = try body["configs"].given?.entries().map { (key: $0, value: try $1.text()) }
         let id = try call.client.createTopic(
-            name, partitions: Int32(partitions), replicas: Int16(replicas), configs: configs ?? [],
+            name, partitions: partitions, replicas: replicas, configs: configs ?? [],
             onlyValidating: body["dryRun"].given?.flag() ?? false)
         return .object([("topic", .string(name)), ("id", .string("\(id)"))])
     }

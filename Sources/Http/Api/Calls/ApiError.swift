@@ -9,6 +9,7 @@ import RowPages
 import SchemaClient
 import Syscalls
 import TableReading
+import TableWriting
 import UserInput
 
 /// Why a call fails, as an HTTP status with a message and advice.
@@ -37,6 +38,10 @@ struct ApiError: Error {
         switch error {
         case let own as ApiError: self = own
         case let error as TableReadError: self.init(refusing: error)
+        case let error as TableWriteError:
+            let status: Int =
+                error.kind == .invalidRequest ? 400 : error.kind == .conflict ? 409 : 422
+            self.init(status, error.message, advice: error.advice)
         case let failure as Failure: self.init(400, because: failure)
         case let mistake as InputError: self.init(400, mistake.description)
         case let costly as ColumnFilter.TooCostly:

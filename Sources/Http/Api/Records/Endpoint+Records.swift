@@ -11,7 +11,9 @@ extension Endpoint {
             },
             Endpoint("GET", one + "/{part}", pool: .scans) { try OneRecord($0).attachment() },
             Endpoint("POST", "/topics/{topic}/records", pool: .writes) { try Producing.answer($0) },
-            Endpoint("POST", "/imports", pool: .writes) { try Producing.beginImport($0) },
+            Endpoint("POST", "/imports", query: ["timeoutMs"], pool: .writes) {
+                try Producing.beginImport($0)
+            },
             Endpoint("POST", "/imports/end", pool: .writes) { try Producing.endImport($0) },
             Endpoint(
                 "POST", "/topics/{topic}/redrive/preview", query: RedriveCalls.names, pool: .scans,

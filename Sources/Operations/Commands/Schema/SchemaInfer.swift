@@ -1,12 +1,14 @@
 import Administration
-internal import ArgumentParser
-internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import KeyedTables
 import RecordText
+import SchemaClient
 import SchemaFormats
 import Syscalls
+import TableWriting
+internal import ArgumentParser
+internal import Encoding
 
 /// `strom schema infer`.
 struct SchemaInfer: ParsableCommand {
@@ -17,7 +19,8 @@ struct SchemaInfer: ParsableCommand {
             The command reads the oldest and the newest records of each partition, and
             changes nothing. It prints the schema, and on standard error the commands that
             make it the topic's. Python, Flink, Spark and the lake then get columns, while
-            producers go on writing plain JSON.
+            producers go on writing plain JSON. If the topic has a JSON Schema already, the
+            proposal is its next version, with new members and wider types.
 
             EXAMPLES
               strom schema infer clicks > clicks.json
@@ -33,6 +36,7 @@ struct SchemaInfer: ParsableCommand {
     @Option(help: ArgumentHelp("About how many records to read.", valueName: "count"))
     var sample: Int = 10_000
 
+    @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -60,19 +64,43 @@ struct SchemaInfer: ParsableCommand {
                     : "If they have a schema already, `\(commandLine("consume", topic)) --decode` shows them."
             )
         }
-        try Output.print(verbatim: Self.lines(of: shape.schema))
+        let subject: String = part.subject(of: topic)
+        let schema: JSON = shape.schema(extending: newestSchema(of: subject))
+        try Output.print(verbatim: Self.lines(of: schema))
         if counts.other > 0 {
             Notice.print(
                 "warning: of \(counts.json + counts.other) \(part.rawValue)s, \(counts.other) are not JSON, and would be bad records"
             )
         }
+        let integers: [String] = JSONShape.memberTypes(in: schema).filter { $0.type == "long" }.map
+        {
+            JSON.string($0.name).text
+        }
         Notice.print(
-            "this fits \(Count.of(counts.json, part.rawValue)); change integer to number wherever a fraction may come later"
-        )
-        Notice.print(
-            "to make it the topic's, save it as FILE, run `\(commandLine("schema add", "\(topic)-\(part.rawValue)")) FILE --type json`, "
-                + "and then `\(commandLine("config set --topic", topic)) strom.lake.\(part.rawValue)=latest`"
-        )
+            "this fits \(Count.of(counts.json, part.rawValue))"
+                + (integers.isEmpty
+                    ? ""
+                    : "; change integer to number wherever a fraction may come later, because a lake table cannot change the type: "
+                        + integers.prefix(20).joined(separator: ", ")
+                        + (integers.count > 20 ? ", ..." : "")))
+        var steps: [String] = [
+            "\(commandLine("schema config", subject)) --compatibility none",
+            "\(commandLine("schema add", subject)) FILE --type json",
+            "\(commandLine("config set --topic", topic)) strom.lake.\(part.rawValue)=latest",
+        ]
+        if !key, try TopicFormats(of: topic, by: client).hasLakeTable {
+            steps.append(commandLine("lake flush", topic))
+        }
+        Notice.print("to make it the topic's, save it as FILE, and run these commands:")
+        for step in steps { Notice.print("  `\(step)`") }
+    }
+
+    /// The subject's newest version if that is a JSON Schema; the command also works without a registry.
+    private func newestSchema(of subject: String) -> JSON? {
+        guard let newest = try? registry.client(options).schema(of: subject, version: nil),
+            newest.type == SchemaType.json.rawValue, newest.references.isEmpty
+        else { return nil }
+        return try? JSON.read(Array(newest.text.utf8), numbers: .exact)
     }
 
     /// Each column stands on a line of its own, where it is easy to edit.
@@ -82,6 +110,10 @@ struct SchemaInfer: ParsableCommand {
             "    \(JSON.string(property.0).text): \(property.1.text)"
                 + (index + 1 < properties.count ? "," : "")
         }
-        return ["{", #"  "type": "object","#, #"  "properties": {"#] + entries + ["  }", "}"]
+        let others: [String] = (schema.members ?? []).filter { $0.0 != "properties" }.map {
+            name, value in
+            "  \(JSON.string(name).text): \(name == "type" ? #""object""# : value.text),"
+        }
+        return ["{"] + others + [#"  "properties": {"#] + entries + ["  }", "}"]
     }
 }

@@ -87,8 +87,7 @@ final class Delivery {
         let partition =
             record.partition ?? record.key.map(leaders.partition(ofKey:)) ?? partitionWithoutKey
         try leaders.check(partition)
-        var size = (record.key?.count ?? 0) + (record.value?.count ?? 0)
-        for header in record.headers { size += header.name.utf8.count + (header.value?.count ?? 0) }
+        let size: Int = record.byteCount
         try call.hold(4 * size)
         entries.append(
             Entry(

@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaProtocol
+import Syscalls
 
 /// A transaction on one topic that spans several calls.
 ///
@@ -11,9 +12,13 @@ extension ImportTransaction {
     private static let prefix: String = "strom-import-"
     /// The memory that each word of ``text`` takes while it is read.
     private static let wordBytes: Int = 96
+    /// How long a commit waits for its markers.
+    private static let markersMs: Int64 = 5000
 
     /// Begins a transaction.
-    init(by client: KafkaClient) throws { try self.init(prefix: Self.prefix, by: client) }
+    init(timeoutMs: Int32?, by client: KafkaClient) throws {
+        try self.init(prefix: Self.prefix, timeoutMs: timeoutMs, by: client)
+    }
 
     /// Reads ``text``, which can be as long as a body.
     init(_ text: String, for call: ApiCall) throws {
@@ -70,5 +75,12 @@ extension ImportTransaction {
         // The coordinator refuses to commit a transaction without records.
         guard known.state != "Empty" || known.producerEpoch.rawValue != epoch else { return }
         try commit(by: client)
+        // The caller's next query must see the records, which needs the markers in all partitions.
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.markersMs)
+        while Instant.now() < deadline,
+            (try? client.describeTransaction(id))?.state == "PrepareCommit"
+        {
+            Thread.sleep(milliseconds: 5)
+        }
     }
 }

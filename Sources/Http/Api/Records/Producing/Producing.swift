@@ -90,7 +90,16 @@ enum Producing {
     }
 
     static func beginImport(_ call: ApiCall) throws -> HttpAnswer {
-        .json(.object([("transaction", .string(try ImportTransaction(by: call.client).text))]))
+        let timeoutMs: Int32? = try call.query.integer("timeoutMs", in: 1...Int64(Int32.max)).map {
+            Int32($0)
+        }
+        return .json(
+            .object([
+                (
+                    "transaction",
+                    .string(try ImportTransaction(timeoutMs: timeoutMs, by: call.client).text)
+                )
+            ]))
     }
 
     static func endImport(_ call: ApiCall) throws -> HttpAnswer {

@@ -1,7 +1,8 @@
-import Encoding
+package import Encoding
+import Fields
 
 /// What the JSON values at one place in some records have in common, as the proposal for their JSON Schema.
-struct JSONShape {
+package struct JSONShape {
     /// The types of JSON Schema that were seen, without null.
     private var types: Set<String> = []
     /// The formats of the strings; an empty one stands for any other text.
@@ -18,7 +19,10 @@ struct JSONShape {
     /// A table has no more columns.
     private static let maxNames: Int = 2000
 
-    mutating func add(_ value: JSON) { merge(JSONShape(value), maxNames: Self.maxNames) }
+    package init() {}
+
+    /// Takes one more value, whose numbers were read exactly.
+    package mutating func add(_ value: JSON) { merge(JSONShape(value), maxNames: Self.maxNames) }
 
     private mutating func merge(_ other: JSONShape, maxNames: Int = maxInnerNames) {
         types.formUnion(other.types)
@@ -39,18 +43,66 @@ struct JSONShape {
         element[0].merge(other)
     }
 
-    /// Only the spellings of RFC 3339 count, because any other becomes null in a column of dates.
+    /// A text counts as a date or a time exactly if readers can decode it as one.
     private static func format(of text: String) -> String {
-        let outline: String = String(
-            decoding: text.utf8.prefix(40).map { 0x30...0x39 ~= $0 ? 0x30 : $0 }, as: UTF8.self)
-        if outline == "0000-00-00" { return "date" }
-        guard outline.hasPrefix("0000-00-00T00:00:00") else { return "" }
-        let zone: Substring = outline.dropFirst(19).drop { $0 == "." || $0 == "0" }
-        return ["Z", "+00:00", "-00:00"].contains(zone) ? "date-time" : ""
+        let bytes: [UInt8] = Array(text.utf8.prefix(64))
+        guard bytes.count < 64, unsafe TimeText.instant(bytes.span.bytes) != nil else { return "" }
+        return bytes.count == 10
+            ? "date" : bytes.count > 15 && bytes[13] == UInt8(ascii: ":") ? "date-time" : ""
+    }
+
+    /// Returns the next version of a schema, which keeps all its members and widens their types where the values need that.
+    package func schema(extending old: JSON?) -> JSON {
+        guard let old else { return schema }
+        let given: [String] = (old["type"]?.items ?? [old["type"] ?? .null]).compactMap(\.string)
+        let known: [String] = given.filter { $0 != "null" }
+        guard known.count == 1, !types.isEmpty else { return old }
+        guard types.union(known) != ["integer", "number"] else {
+            let widened: [JSON] = given.map { .string($0 == "integer" ? "number" : $0) }
+            return known == ["number"]
+                ? old : old.setting("type", to: .array(widened)).setting("format", to: nil)
+        }
+        guard types == Set(known) else { return .object([]) }
+        if let format = old["format"]?.string, ["date", "date-time"].contains(format),
+            !formats.isSubset(of: [format, "date"])
+        {
+            return old.setting("format", to: formats.contains("") ? nil : "date-time")
+        }
+        if let items = old["items"], let each = element.first {
+            return old.setting("items", to: each.schema(extending: items))
+        }
+        guard types == ["object"] else { return old }
+        guard var properties = old["properties"] else {
+            guard let values = old["additionalProperties"], values.members != nil else {
+                return old
+            }
+            var all: JSONShape = element.first ?? JSONShape()
+            for member in members.values { all.merge(member) }
+            return old.setting("additionalProperties", to: all.schema(extending: values))
+        }
+        for name in names {
+            properties = properties.setting(
+                name, to: members[name]?.schema(extending: properties[name]))
+        }
+        let isClosed: Bool = old["additionalProperties"]?.boolean == false
+        return (isClosed ? old.setting("additionalProperties", to: nil) : old).setting(
+            "properties", to: properties)
+    }
+
+    /// Returns the type of each member that a schema declares, with dots in the names of inner ones.
+    package static func memberTypes(in schema: JSON, under prefix: String = "") -> [(
+        name: String, type: String
+    )] {
+        (schema["properties"]?.members ?? []).flatMap { name, property in
+            let kind: DeclaredColumn.Kind = SchemaGenerator.plainJSON.column(name, ofType: property)
+                .kind
+            return [(name: prefix + name, type: (kind == .int ? .long : kind).rawValue)]
+                + memberTypes(in: property, under: "\(prefix)\(name).")
+        }
     }
 
     /// The schema, which leaves mixed types open and lets every value be null or missing, since a sample cannot rule that out.
-    var schema: JSON {
+    private var schema: JSON {
         let found: Set<String> = types == ["integer", "number"] ? ["number"] : types
         guard found.count == 1, let type = found.first else { return .object([]) }
         var keywords: [(String, JSON)] = [("type", .array(["null", .string(type)]))]

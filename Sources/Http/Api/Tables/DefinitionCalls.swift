@@ -1,0 +1,158 @@
+import Administration
+import ClusterBroker
+import ClusterMetadata
+import Encoding
+import KafkaClient
+import KafkaMessages
+import LakeColumns
+import SchemaClient
+import SchemaFormats
+import TableReading
+import TableWriting
+
+/// CREATE TABLE and ALTER TABLE, which turn columns into a topic's schemas and settings with the caller's permissions.
+enum DefinitionCalls {
+    static var endpoints: [Endpoint] {
+        [
+            Endpoint("PUT", "/topics/{topic}/table") { try create($0) },
+            Endpoint("PATCH", "/topics/{topic}/table", query: ["topicId"]) { .json(try alter($0)) },
+        ]
+    }
+
+    private static func columns(_ name: String, in body: JSON) throws -> [DeclaredColumn] {
+        _ = try BodyValue(body)[name].given?.items()
+        return try (body[name]?.items ?? []).map(DeclaredColumn.init)
+    }
+
+    /// Reads a list of names, which may be empty.
+    private static func names(_ name: String, in body: JSON) throws -> [String]? {
+        body[name]?.items?.isEmpty == true
+            ? [] : try BodyValue(body)[name].given?.items().map { try $0.name() }
+    }
+
+    private static func create(_ call: ApiCall) throws -> HttpAnswer {
+        let topic: String = try call.subject()
+        let json: JSON = try call.body()
+        let body: BodyValue = try BodyValue(json).object([
+            "columns", "key", "index", "format", "partitions", "replicas", "configs", "dryRun",
+        ])
+        _ = try body["columns"].items()
+        let table: NewTable = try NewTable(
+            columns: columns("columns", in: json), key: names("key", in: json) ?? [],
+            index: names("index", in: json) ?? [],
+            by: body["format"].given?.choice(of: SchemaGenerator.allCases, \.rawValue) ?? .avro)
+        var settings: [String: String] = table.settings
+        for (name, value) in try body["configs"].given?.entries() ?? [] {
+            settings[name] = try value.text()
+        }
+        let (partitions, replicas) = try TopicCalls.size(in: body)
+        let isDryRun: Bool = try body["dryRun"].given?.flag() ?? false
+        let registry: RegistryClient = RegistryClient(OwnRegistry(call))
+        // A dry run also serves the replacement of a table, whose subjects still exist.
+        for part in RecordPart.allCases where !isDryRun && call.broker.image.topics[topic] == nil {
+            try requireNoSubject(part.subject(of: topic), in: registry)
+        }
+        if !isDryRun {
+            _ = try call.client.createTopic(
+                topic, partitions: partitions, replicas: replicas,
+                configs: settings.sorted { $0.key < $1.key }.map { (key: $0, value: $1) },
+                onlyValidating: false)
+        }
+        let warning: String? = isDryRun ? nil : try register(table, of: topic, in: registry, call)
+        return .json(
+            .object([("topic", .string(topic)), ("warning", JSON(warning))]),
+            status: isDryRun ? 200 : 201)
+    }
+
+    private static func requireNoSubject(_ subject: String, in registry: RegistryClient) throws {
+        do throws(RegistryError) { _ = try registry.versions(of: subject, deleted: false) } catch {
+            guard error.isMissing else { throw error }
+            return
+        }
+        throw ApiError(
+            422, "the subject \(subject) exists without its topic",
+            advice: "Delete it, or create the topic with `strom topic create`.")
+    }
+
+    /// Registers the schemas of a new topic, which it deletes again if that fails; returns a warning.
+    private static func register(
+        _ table: NewTable, of topic: String, in registry: RegistryClient, _ call: ApiCall
+    ) throws -> String? {
+        var registered: [String] = []
+        do throws(RegistryError) {
+            for (part, schema) in table.schemas {
+                _ = try registry.register(schema, under: part.subject(of: topic), normalize: false)
+                registered.append(part.subject(of: topic))
+            }
+        } catch {
+            for subject in registered { try? registry.delete(subject, only: nil, permanent: false) }
+            try? call.client.deleteTopic(topic)
+            throw ApiError(error.status, "cannot register the schemas of \(topic): \(error)")
+        }
+        let subject: String = RecordPart.value.subject(of: topic)
+        // The registry lets no version give a type to a member that an open object has allowed.
+        guard table.generator == .plainJSON,
+            (try? registry.set(.compatibility, to: "NONE", for: subject)) == nil
+        else { return nil }
+        return
+            "the table cannot get further columns before somebody runs `\(command(freeing: subject))`"
+    }
+
+    private static func command(freeing subject: String) -> String {
+        "strom schema config \(subject) --compatibility none"
+    }
+
+    /// Changes columns and settings; if one of the two is refused, neither happens.
+    private static func alter(_ call: ApiCall) throws -> JSON {
+        let topic: String = try call.subject()
+        let json: JSON = try call.body()
+        let body: BodyValue = try BodyValue(json).object([
+            "add", "modify", "drop", "index", "configs",
+        ])
+        let table: any WritableTable = try TableReader(for: call).forWriting()
+        var alteration: TableAlteration = try TableAlteration(of: table)
+        for column in try columns("modify", in: json) { try alteration.modify(column) }
+        for column in try columns("add", in: json) { try alteration.add(column) }
+        for name in try names("drop", in: json) ?? [] {
+            guard call.broker.image.clusterVersion >= 4 else {
+                throw ApiError(
+                    409, "an older broker would still show a dropped column",
+                    advice: "Run `strom cluster upgrade`.")
+            }
+            try alteration.drop(name)
+        }
+        var changes: [(key: String, value: String?)] = try (body["configs"].given?.entries() ?? [])
+            .map {
+                (key: $0, value: try $1.unlessNull?.text())
+            }
+        if let index = try names("index", in: json),
+            !changes.contains(where: { $0.key == "strom.index" })
+        {
+            changes.append(("strom.index", try alteration.indexSetting(for: index)))
+        }
+        func applySettings(onlyValidating: Bool) throws {
+            guard !changes.isEmpty else { return }
+            try ApiError.failing(with: 400) {
+                try SettingChanges(changes, of: .topic(topic), checkedBy: call.client).apply(
+                    onlyValidating: onlyValidating)
+            }
+        }
+        if let schema = alteration.newSchema {
+            // A version of a schema cannot be taken back, since a producer may use it at once.
+            try applySettings(onlyValidating: true)
+            let subject: String = RecordPart.value.subject(of: topic)
+            do throws(RegistryError) {
+                _ = try RegistryClient(OwnRegistry(call)).register(
+                    schema, under: subject, normalize: false)
+            } catch .refused(_, 409, _, let message) where table.modes.value == .latest {
+                throw ApiError(
+                    409, message,
+                    advice:
+                        "No producer relies on the schema of plain JSON, so run `\(command(freeing: subject))`."
+                )
+            }
+        }
+        try applySettings(onlyValidating: false)
+        return .object([("topic", .string(topic))])
+    }
+}

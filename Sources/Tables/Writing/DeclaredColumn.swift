@@ -1,0 +1,98 @@
+package import Encoding
+
+/// A column as a statement declares it, or a part of one.
+package struct DeclaredColumn: Equatable {
+    /// The types that a statement can give a column.
+    package enum Kind: String, CaseIterable {
+        case boolean, int, long, float, double, decimal, string, binary
+        case date, timestamp, timestamptz, timeMillis, timestampNanos, localNanos
+        case `struct`, list, map
+        /// Any other type, which no schema is generated for.
+        case variant
+    }
+
+    package var name: String
+    package let kind: Kind
+    package var isRequired: Bool = false
+    var precision: Int64 = 0
+    var scale: Int64 = 0
+    /// The fields of a struct, the element of a list, or the key and the value of a map.
+    package var fields: [DeclaredColumn] = []
+
+    /// A broker gives a wider schema no columns at all.
+    private static let maxLeaves: Int = 2000
+
+    private var leafCount: Int { max(1, fields.reduce(0) { $0 + $1.leafCount }) }
+
+    /// Throws if a table cannot have all these columns.
+    static func checkCount(of columns: [DeclaredColumn]) throws(TableWriteError) {
+        guard columns.reduce(0, { $0 + $1.leafCount }) > maxLeaves else { return }
+        throw TableWriteError(
+            .invalidRequest, "a table can have \(maxLeaves) columns, with the fields inside them")
+    }
+
+    /// Its type in a message.
+    var typeName: String { kind == .decimal ? "decimal(\(precision), \(scale))" : kind.rawValue }
+
+    /// Whether it can hold every value of an earlier declaration in the same column; `widensIntegers` lets a double do so.
+    func holds(_ old: DeclaredColumn, widensIntegers: Bool) -> Bool {
+        switch (old.kind, kind) {
+        case (.int, .long), (.float, .double): true
+        case (.int, .double), (.long, .double): widensIntegers
+        case (.struct, .struct):
+            old.fields.allSatisfy { field in
+                !field.isRequired
+                    && fields.contains {
+                        $0.name == field.name && $0.holds(field, widensIntegers: widensIntegers)
+                    }
+            }
+        default:
+            kind == old.kind && kind != .variant && scale == old.scale && precision >= old.precision
+                && zip(fields, old.fields).allSatisfy {
+                    $0.holds($1, widensIntegers: widensIntegers)
+                }
+        }
+    }
+}
+
+extension DeclaredColumn {
+    /// Reads an object with `name` and `type`, and with `required`, `precision`, `scale` and `fields` where they apply.
+    package init(_ json: JSON) throws(TableWriteError) {
+        let name: String = json["name"]?.string ?? ""
+        func invalid(_ reason: String) -> TableWriteError {
+            TableWriteError(.invalidRequest, "the column \(name.prefix(200)) \(reason)")
+        }
+        let known: [String] = ["name", "type", "required", "precision", "scale", "fields"]
+        guard !name.isEmpty else {
+            throw TableWriteError(.invalidRequest, "each column must be an object with a name")
+        }
+        if let (other, _) = json.members?.first(where: { !known.contains($0.0) }) {
+            throw invalid("has the member \(other.prefix(200)), which is not known")
+        }
+        guard let kind = json["type"]?.string.flatMap(Kind.init), kind != .variant else {
+            throw invalid(
+                "needs one of the types "
+                    + Kind.allCases.dropLast().map(\.rawValue).joined(separator: ", "))
+        }
+        self.init(name: name, kind: kind, isRequired: json["required"]?.boolean ?? false)
+        // Every open object has this column for its other members.
+        fields = try (json["fields"]?.items ?? []).map(DeclaredColumn.init).filter {
+            kind != .struct || $0.name != "__extra"
+        }
+        for index in fields.indices { fields[index].isRequired = false }
+        let counts: ClosedRange<Int> =
+            kind == .struct ? 1...Int.max : kind == .list ? 1...1 : kind == .map ? 2...2 : 0...0
+        guard counts ~= fields.count else {
+            throw invalid("has the wrong number of fields for its type")
+        }
+        guard kind != .map || fields[0].kind == .string else {
+            throw invalid("cannot be stored: it is a map whose keys are no strings")
+        }
+        guard kind == .decimal else { return }
+        precision = json["precision"]?.integer ?? 0
+        scale = json["scale"]?.integer ?? 0
+        guard 1...38 ~= precision, 0...precision ~= scale else {
+            throw invalid("needs a precision from 1 to 38, and a scale that is not greater")
+        }
+    }
+}

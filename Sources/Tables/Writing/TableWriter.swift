@@ -1,0 +1,204 @@
+import Configuration
+import Encoding
+import Fields
+package import RecordText
+import SchemaCore
+import SchemaFormats
+
+/// Turns changes of a table's rows into records: it decides their partitions, and the bytes of their keys and values.
+///
+/// Readers must return what it has accepted, so it uses their columns, and refuses a value that they could not decode.
+/// An update patches the row's stored record, whose other fields and headers keep their bytes. It writes nothing itself,
+/// so a caller can check all changes before it sends the first record.
+package final class TableWriter {
+    /// Why a record may not replace the row of its key.
+    package private(set) var warning: String?
+    private let table: any WritableTable
+    private let definition: TopicDefinition
+    private let isKeyed: Bool
+    /// For each column of the key, the names by which a row can give it; a name that the value may have too comes last.
+    private let keyNames: [[String]]
+    private let twinNames: Set<String>
+    private var encoder: ValueEncoder?
+
+    /// The header with which a change of a merged table names the fields that it sets.
+    private static let columnsHeader: String = "strom.columns"
+
+    package init(of table: any WritableTable) {
+        self.table = table
+        definition = table.configuration.definition
+        isKeyed = table.configuration.isKeyed
+        keyNames =
+            table.keyColumns.isEmpty
+            ? [["__key"]]
+            : table.keyColumns.map { [$0, "__key_" + $1.name, $1.name] + $1.sourceNames }
+        twinNames = Set(table.twinColumns.flatMap { [$0.name] + $0.sourceNames })
+    }
+
+    /// Returns the records of each change; a delete has one for each partition that has its key.
+    ///
+    /// - Throws: a ``TableWriteError`` that names the first change that is refused, or an error of the table.
+    package func records(for changes: [RowChange]) throws -> [[ProducedRecord]] {
+        var keys: [Int: [JSON]] = [:]
+        for (index, change) in changes.enumerated() {
+            try Self.naming(index) {
+                try check(change.kind)
+                if isKeyed, change.position == nil { keys[index] = try key(in: change.row) }
+            }
+        }
+        let placed: [Int] = keys.keys.sorted().filter { changes[$0].kind != .update }
+        let sought: [Int] = keys.keys.sorted().filter { changes[$0].kind == .update }
+        var destinations: [Int: [KeyPlacer.Destination]] = [:]
+        var positions: [[RowPosition]] = changes.map { $0.position.map { [$0] } ?? [] }
+        if !placed.isEmpty {
+            let found = try table.destinations(of: placed.compactMap { keys[$0] })
+            destinations = Dictionary(uniqueKeysWithValues: zip(placed, found.all))
+            warning = found.warning
+        }
+        if !sought.isEmpty {
+            for (index, found) in zip(
+                sought, try table.positions(of: sought.compactMap { keys[$0] }))
+            {
+                positions[index] = found
+            }
+        }
+        let stored: [RowPosition: StoredRecord] = try table.rows(at: Set(positions.joined()))
+        return try changes.enumerated().map { index, change in
+            try Self.naming(index) {
+                let records: [ProducedRecord] =
+                    change.kind == .insert || destinations[index] != nil
+                    ? try newRecords(for: change, to: destinations[index])
+                    : try changedRecords(for: change, at: positions[index], among: stored)
+                try records.forEach(checkSize)
+                return records
+            }
+        }
+    }
+
+    private static func naming<Result>(_ index: Int, _ body: () throws -> Result) throws -> Result {
+        do { return try body() } catch let error as DataError {
+            throw TableWriteError(.badData, "rows[\(index)]: \(error)")
+        } catch var error as TableWriteError {
+            error.message = "rows[\(index)]: \(error.message)"
+            throw error
+        }
+    }
+
+    private func check(_ kind: RowChange.Kind) throws(TableWriteError) {
+        let reason: String? =
+            if definition.isMirror {
+                "it is a mirror"
+            } else if kind != .insert, !isKeyed {
+                "it has no primary key, because it is not compacted"
+            } else if kind == .delete, definition.deletes != .allow {
+                "it has strom.deletes=\(definition.deletes.rawValue)"
+            } else if kind == .update, definition.isMerged,
+                ![.merged(.last), .merged(.fields([:]))].contains(definition.role)
+            {
+                "its strom.merge is neither last nor partial"
+            } else {
+                nil
+            }
+        guard let reason else { return }
+        throw TableWriteError(
+            .conflict, "cannot \(kind.rawValue) rows of topic \(table.name): \(reason)")
+    }
+
+    private func checkSize(of record: ProducedRecord) throws {
+        let limit: Int = table.configuration.maxMessageBytes
+        guard record.byteCount > limit else { return }
+        throw TableWriteError(
+            .badData, "its record has \(record.byteCount) bytes, and max.message.bytes is \(limit)")
+    }
+
+    private func values() throws -> ValueEncoder {
+        let made: ValueEncoder = try encoder ?? ValueEncoder(of: table)
+        encoder = made
+        return made
+    }
+
+    private func key(in row: [(String, JSON)]) throws(DataError) -> [JSON] {
+        let members: JSON = .object(row)
+        return try keyNames.map { names throws(DataError) in
+            guard let value = names.lazy.compactMap({ members[$0] }).first else {
+                throw DataError("it lacks the column \(names[0]) of the primary key")
+            }
+            return value
+        }
+    }
+
+    /// Whether a name is that of a column of the key, and of no other field of the value.
+    private func isOfKey(_ name: String) throws -> Bool {
+        try keyNames.contains { $0.contains(name) }
+            && (twinNames.contains(name) || !values().hasColumn(name))
+    }
+
+    /// The records of an insert, or of a delete by key.
+    private func newRecords(for change: RowChange, to destinations: [KeyPlacer.Destination]?) throws
+        -> [ProducedRecord]
+    {
+        var record: ProducedRecord = ProducedRecord(key: nil, value: nil, headers: [])
+        if change.kind == .insert {
+            let row: [(String, JSON)] = try change.row.filter { name, _ in
+                try values().hasColumn(name) || !(isKeyed ? isOfKey(name) : name == "__key")
+            }
+            record.value = try values().value(of: row)
+        }
+        guard let destinations else {
+            guard let key = JSON.object(change.row)["__key"], !key.isNull else { return [record] }
+            record.key = key.string.flatMap { Base64.bytes($0) }
+            guard record.key != nil else {
+                throw DataError("it is no string in Base64").inside(field: "__key")
+            }
+            return [record]
+        }
+        return record.copies(for: destinations)
+    }
+
+    /// The records of an update, or of a delete by position.
+    private func changedRecords(
+        for change: RowChange, at positions: [RowPosition],
+        among stored: [RowPosition: StoredRecord]
+    ) throws -> [ProducedRecord] {
+        let originals: [StoredRecord] = positions.compactMap { stored[$0] }
+        guard !originals.isEmpty, originals.count == positions.count else {
+            throw TableWriteError(
+                .conflict, "topic \(table.name) does not have this row, or no longer has it",
+                advice: "Another writer may have changed it. Run the statement again.")
+        }
+        guard originals.allSatisfy({ $0.record.key != nil }) else {
+            throw TableWriteError(
+                .conflict,
+                "a record without a key is a row of its own, which cannot be updated or deleted")
+        }
+        guard change.kind == .update else {
+            var tombstone: ProducedRecord = originals[0].record
+            tombstone.value = nil
+            tombstone.timestamp = nil
+            tombstone.headers.removeAll { $0.name != RecordPart.key.header }
+            return [tombstone]
+        }
+        if change.position != nil,
+            let (name, _) = try change.row.first(where: { try isOfKey($0.0) })
+        {
+            throw TableWriteError(
+                .conflict,
+                "an update cannot change \(name), which is in the primary key of \(table.name)",
+                advice: "Insert the new row, and delete the old one.")
+        }
+        let row: [(String, JSON)] = try change.row.filter { try !isOfKey($0.0) }
+        guard !row.isEmpty else {
+            throw TableWriteError(.invalidRequest, "an update must set a column")
+        }
+        return try originals.map { original in
+            var record: ProducedRecord = try values().record(original, changing: row)
+            record.timestamp = nil
+            if definition.isMerged { record.headers.removeAll { $0.name.hasPrefix("strom.") } }
+            if definition.role == .merged(.fields([:])) {
+                let names: String = try values().fieldNames(of: row).joined(separator: ",")
+                record.headers.append((Self.columnsHeader, Array(names.utf8)))
+            }
+            return record
+        }
+    }
+}

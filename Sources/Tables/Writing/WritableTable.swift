@@ -1,0 +1,78 @@
+package import Configuration
+package import Encoding
+package import Fields
+package import KeyedTables
+package import LakeColumns
+package import RecordText
+package import SchemaClient
+package import SchemaFormats
+
+/// What a ``TableWriter`` needs to know of a topic; the reader of tables provides it, so both see the same columns.
+package protocol WritableTable {
+    var name: String { get }
+    var configuration: TopicConfiguration { get }
+    var columns: TableColumns { get }
+    var modes: ColumnModes { get }
+    /// The columns of the value, without those that were dropped.
+    var valueColumns: [Column] { get }
+    /// The columns of the decoded key with their names in calls; empty if keys are only bytes.
+    var keyColumns: [(name: String, column: Column)] { get }
+    /// The columns of the value that repeat a field of the key.
+    var twinColumns: [Column] { get }
+    func supplier(of part: RecordPart) -> SubjectSupplier
+    /// The newest version of a part's subject; nil if it has none, or if the topic's mode uses no schema.
+    func newestSchema(of part: RecordPart) throws -> CompiledSchema?
+    /// Returns the destinations of keys that are given as the values of their columns, and why they may be wrong.
+    func destinations(of keys: [[JSON]]) throws -> (
+        all: [[KeyPlacer.Destination]], warning: String?
+    )
+    /// Returns where the current rows of such keys are.
+    func positions(of keys: [[JSON]]) throws -> [[RowPosition]]
+    /// Returns the rows at these positions, as far as the log or the lake table still has them.
+    func rows(at positions: Set<RowPosition>) throws -> [RowPosition: StoredRecord]
+}
+
+/// Where the record of a row is.
+package struct RowPosition: Hashable {
+    package let partition: Int32
+    package let offset: Int64
+
+    package init(partition: Int32, offset: Int64) {
+        self.partition = partition
+        self.offset = offset
+    }
+}
+
+/// The record of a row.
+package struct StoredRecord {
+    package let record: ProducedRecord
+    /// The value in JSON, if only a lake table has the row, and that has not kept the value's bytes.
+    package let fields: JSON?
+
+    package init(_ record: ProducedRecord, fields: JSON? = nil) {
+        self.record = record
+        self.fields = fields
+    }
+}
+
+/// Why a change of a table's rows or of its definition is refused.
+package struct TableWriteError: Error {
+    /// The reasons, which tell a caller what it can do next.
+    package enum Kind {
+        case invalidRequest
+        /// The topic's settings, schemas or records do not allow the change.
+        case conflict
+        /// A value does not fit its column.
+        case badData
+    }
+
+    package let kind: Kind
+    package var message: String
+    package let advice: String?
+
+    package init(_ kind: Kind, _ message: String, advice: String? = nil) {
+        self.kind = kind
+        self.message = message
+        self.advice = advice
+    }
+}
