@@ -1,6 +1,8 @@
 import Encoding
 
-/// Reads dates and times of ISO 8601 as nanoseconds, without allocating.
+/// Reads dates and times of ISO 8601 and of SQL as nanoseconds, without allocating.
+///
+/// The connectors' `TimeText.java` accepts the same spellings, and the tests of both read `time-spellings.tsv`.
 package enum TimeText {
     static var second: Int { 1_000_000_000 }
     static var day: Int { 86_400 * second }
@@ -29,7 +31,7 @@ package enum TimeText {
             // A leap second counts as the second after it.
             guard let seconds = pair(text, 6), seconds <= 60 else { return nil }
             time += seconds * second
-            end = text.has(".", at: 8) ? text.endOfDigits(from: 9) : 8
+            end = text.has(".", at: 8) || text.has(",", at: 8) ? text.endOfDigits(from: 9) : 8
             guard end != 9 else { return nil }
             var unit = second
             for place in 9..<max(end, 9) {
@@ -40,10 +42,24 @@ package enum TimeText {
         return zone(text, end).map { Int128(time - $0 * 60 * second) }
     }
 
-    /// The minutes of the offset that ends the text: none, `Z`, `+01`, `+0100` or `+01:00`.
-    private static func zone(_ text: RawSpan, _ start: Int) -> Int? {
+    /// The minutes of the offset that ends the text: none, `Z`, `UTC`, `+01`, `+0100` or `+01:00`.
+    ///
+    /// A space may precede it, and Java's name of a zone may follow it in brackets.
+    private static func zone(_ whole: RawSpan, _ first: Int) -> Int? {
+        guard first < whole.byteCount else { return 0 }
+        var end: Int = whole.byteCount
+        if whole.has("]", at: end - 1) {
+            end = first
+            while end < whole.byteCount, !whole.has("[", at: end) { end += 1 }
+        }
+        let text: RawSpan = whole.extracting(first: end)
+        let start: Int = text.has(" ", at: first) ? first + 1 : first
         let count = text.byteCount - start
-        if count == 0 || count == 1 && text[at: start] | 0x20 == UInt8(ascii: "z") { return 0 }
+        if count == 1 && text[at: start] | 0x20 == UInt8(ascii: "z")
+            || count == 3 && text.extracting(droppingFirst: start).spells("UTC")
+        {
+            return 0
+        }
         let sign = text.has("+", at: start) ? 1 : text.has("-", at: start) ? -1 : 0
         guard sign != 0, let hours = pair(text, start + 1), hours < 24,
             count == 3 || count == (text.has(":", at: start + 3) ? 6 : 5),

@@ -20,7 +20,7 @@ enum DefinitionCalls {
     }
 
     private static func columns(_ name: String, in body: JSON) throws -> [DeclaredColumn] {
-        _ = try BodyValue(body)[name].given?.items()
+        if body[name]?.items?.isEmpty != true { _ = try BodyValue(body)[name].given?.items() }
         return try (body[name]?.items ?? []).map(DeclaredColumn.init)
     }
 

@@ -85,7 +85,7 @@ final class AvroEncoder {
         String type = typeOf(schema);
         return switch (type + " " + column.kind().stored()) {
             case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
-            case "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
+            case "int INT", "long INT", "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
                     integer(schema, type, column);
             case "float FLOAT" ->
                     (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);

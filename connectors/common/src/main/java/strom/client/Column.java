@@ -1,5 +1,9 @@
 package strom.client;
 
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Serializable;
@@ -21,6 +25,7 @@ import java.util.Map;
  *
  * @param fields the fields of a struct, the element of a list, or the key and the value of a map
  * @param sourceNames the names that its field has in schemas
+ * @param isJsonText whether its strings are JSON, because its field has no single type
  */
 public record Column(
         String name,
@@ -28,7 +33,8 @@ public record Column(
         int precision,
         int scale,
         List<Column> fields,
-        List<String> sourceNames)
+        List<String> sourceNames,
+        boolean isJsonText)
         implements Serializable {
     /**
      * What a column holds. Integers, dates and times are a Long in their unit, and a decimal is a
@@ -76,31 +82,55 @@ public record Column(
     }
 
     public static Column of(String name, Kind kind, Column... fields) {
-        return new Column(name, kind, 0, 0, List.of(fields), List.of());
+        return new Column(name, kind, 0, 0, List.of(fields), List.of(), false);
     }
 
     public static Column decimal(String name, int precision, int scale) {
-        return new Column(name, Kind.DECIMAL, precision, scale, List.of(), List.of());
+        return new Column(name, Kind.DECIMAL, precision, scale, List.of(), List.of(), false);
     }
 
     static Column of(Json json) {
         boolean isLong = json.get("type").text().equals("long") && json.get("kind").value() != null;
-        String word = json.get(isLong ? "kind" : "type").text().replaceAll("[A-Z]", "_$0");
+        String declared = json.get("declaredType").text();
+        String word = declared.equals("int") ? declared : json.get(isLong ? "kind" : "type").text().replaceAll("[A-Z]", "_$0");
         return new Column(
                 json.get("name").text(),
                 Kind.valueOf(word.toUpperCase(Locale.ROOT)),
                 (int) json.get("precision").number(),
                 (int) json.get("scale").number(),
-                json.get("fields").items().stream().map(Column::of).toList(),
-                json.get("sourceNames").texts());
+                all(json.get("fields").items(), !declared.isEmpty()),
+                json.get("sourceNames").texts(),
+                json.get("kind").text().equals("json"));
+    }
+
+    /** A table that a statement has declared does not show the column for other members of its JSON. */
+    static List<Column> all(List<Json> described, boolean isDeclared) {
+        return described.stream()
+                .filter(each -> !isDeclared || !each.get("kind").text().equals("extra"))
+                .map(Column::of)
+                .collect(Collectors.toUnmodifiableList());
+    }
+
+    /** The column as the broker takes it for a new table. */
+    Map<String, Object> declaration(boolean isRequired) {
+        String type = Pattern.compile("_(.)").matcher(kind.name().toLowerCase(Locale.ROOT)).replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
+        List<Object> parts = fields.stream().map(each -> each.declaration(false)).collect(Collectors.toList());
+        return Map.of("name", name, "type", type, "required", isRequired, "precision", precision, "scale", scale, "fields", parts);
+    }
+
+    /** Whether two columns have the same type; the names of their parts do not count. */
+    public boolean hasTypeOf(Column other) {
+        return kind == other.kind && precision == other.precision && scale == other.scale
+                && fields.size() == other.fields.size()
+                && IntStream.range(0, fields.size()).allMatch(at -> fields.get(at).hasTypeOf(other.fields.get(at)));
     }
 
     public Column named(String other) {
-        return new Column(other, kind, precision, scale, fields, sourceNames);
+        return new Column(other, kind, precision, scale, fields, sourceNames, isJsonText);
     }
 
     public Column with(List<Column> parts) {
-        return new Column(name, kind, precision, scale, parts, sourceNames);
+        return new Column(name, kind, precision, scale, parts, sourceNames, isJsonText);
     }
 
     public int leafCount() {
@@ -140,7 +170,7 @@ public record Column(
             return null;
         }
         return switch (kind) {
-            case STRING -> new String((byte[]) value, UTF_8);
+            case STRING -> text(new String((byte[]) value, UTF_8));
             case BINARY -> Base64.getEncoder().encodeToString((byte[]) value);
             case FLOAT, DOUBLE ->
                     Double.isFinite(((Number) value).doubleValue()) ? value : value.toString();
@@ -155,6 +185,44 @@ public record Column(
             case VARIANT -> throw new StromException("The Variant " + name + " can only be read.");
             default -> value;
         };
+    }
+
+    /** A text that is not JSON stays a string, also in a column of JSON. */
+    private Object text(String text) {
+        try {
+            return isJsonText ? Json.parse(text).value() : text;
+        } catch (StromException invalid) {
+            return text;
+        }
+    }
+
+    /**
+     * A value as the broker takes it in an update. Of a struct that has an `old` value, it has only the fields that differ from that.
+     */
+    public Object change(Object value, Object old) {
+        if (value == null || kind == Kind.STRING) {
+            return value == null ? null : new String((byte[]) value, UTF_8);
+        }
+        if (kind == Kind.LIST) {
+            return Arrays.stream((Object[]) value).map(item -> fields.get(0).change(item, null)).collect(Collectors.toList());
+        }
+        if (kind != Kind.STRUCT && kind != Kind.MAP) {
+            return json(value);
+        }
+        Object[] parts = (Object[]) value;
+        Map<String, Object> members = new LinkedHashMap<>();
+        for (int index = 0; index < parts.length; index++) {
+            if (kind == Kind.MAP) {
+                Object[] pair = (Object[]) parts[index];
+                members.put(String.valueOf(fields.get(0).json(mapKey(pair))), fields.get(1).change(pair[1], null));
+                continue;
+            }
+            Object before = old == null ? null : ((Object[]) old)[index];
+            if (old == null || !Objects.deepEquals(parts[index], before)) {
+                members.put(fields.get(index).name, fields.get(index).change(parts[index], before));
+            }
+        }
+        return members;
     }
 
     private Map<String, Object> members(Object[] parts) {

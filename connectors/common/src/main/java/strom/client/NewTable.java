@@ -1,5 +1,6 @@
 package strom.client;
 
+import java.util.stream.Collectors;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
@@ -13,25 +14,16 @@ import java.util.Set;
 public record NewTable(
         List<Column> columns, Set<String> required, List<String> key, Map<String, String> options)
         implements Serializable {
-    /** A broker gives a wider schema no columns at all. */
-    private static final int MAX_LEAVES = 2000;
-
     public NewTable {
-        if (columns.stream().mapToInt(Column::leafCount).sum() > MAX_LEAVES) {
-            throw new StromException(
-                    "A table can have " + MAX_LEAVES + " columns, with the fields inside them.");
-        }
         columns = List.copyOf(columns);
         required = Set.copyOf(required);
         key = List.copyOf(key);
         options = Map.copyOf(options);
     }
 
-    Column column(String name) {
-        return columns.stream()
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new StromException("The table has no column " + name + "."));
+    /** Some of its columns as the broker takes them. */
+    List<Object> declarations(List<Column> chosen) {
+        return chosen.stream().map(each -> each.declaration(required.contains(each.name()))).collect(Collectors.toList());
     }
 
     NewTable with(Map<String, String> others) {

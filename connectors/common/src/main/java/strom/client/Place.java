@@ -25,18 +25,14 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
                 bytes(json.get("header")));
     }
 
-    /** The place of a record, from the values of {@link RecordEncoder#PLACE}. */
-    static Place ofRecord(Object[] headers, byte[] key, long partition) {
-        if (key == null) {
-            throw new StromException(
-                    "A record without a key is a row of its own, which cannot be updated or"
-                            + " deleted.");
+    /** A record that the broker has encoded and placed. */
+    static RecordWriter.Outgoing record(Json json) {
+        List<Map.Entry<String, byte[]>> headers = new ArrayList<>();
+        for (Json each : json.get("headers").items()) {
+            headers.add(new AbstractMap.SimpleEntry<>(each.get("name").text(), bytes(each.get("value64"))));
         }
-        byte[] schemaId = null;
-        for (Map.Entry<String, byte[]> header : headers(headers)) {
-            schemaId = header.getKey().equals(SCHEMA_HEADER) ? header.getValue() : schemaId;
-        }
-        return new Place((int) partition, key, schemaId);
+        return new RecordWriter.Outgoing(
+                (int) json.get("partition").number(), null, bytes(json.get("key64")), bytes(json.get("value64")), headers);
     }
 
     /** The same key, for a producer with a partitioner of its own. */

@@ -74,7 +74,7 @@ final class PlainJson {
             case DECIMAL -> decimal(number(value), column);
             case STRING -> (value instanceof String text ? text : json.toString()).getBytes(UTF_8);
             case BINARY -> Base64.getDecoder().decode((String) value);
-            case DATE -> LocalDate.parse((String) value).toEpochDay();
+            case DATE -> Math.floorDiv(TimeText.instant((String) value).getEpochSecond(), 86_400);
             case TIME_MILLIS, TIME_MICROS, TIME_NANOS ->
                     LocalTime.parse((String) value).toNanoOfDay() / column.kind().nanos();
             case TIMESTAMP, TIMESTAMPTZ, TIMESTAMP_NANOS, LOCAL_NANOS ->
@@ -122,15 +122,8 @@ final class PlainJson {
         return rounded;
     }
 
-    /** Reads the spelling of ISO 8601 or of SQL; a time without a zone is in UTC. */
     private static long count(String text, long unit) {
-        var parsed =
-                DateTimeFormatter.ISO_DATE_TIME.parseBest(
-                        text.replace(' ', 'T'), OffsetDateTime::from, LocalDateTime::from);
-        Instant time =
-                parsed instanceof LocalDateTime wall
-                        ? wall.toInstant(ZoneOffset.UTC)
-                        : Instant.from(parsed);
+        Instant time = TimeText.instant(text);
         return Math.addExact(
                 Math.multiplyExact(time.getEpochSecond(), NANOS / unit), time.getNano() / unit);
     }

@@ -18,13 +18,6 @@ import java.util.stream.Stream;
 public final class RecordEncoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * A row that ends with these fields replaces the record from which they were read. That is
-     * exact even if the broker could not place its key.
-     */
-    public static final List<TableField> PLACE =
-            List.of(TableField.HEADERS, TableField.KEY, TableField.PARTITION);
-
     /** A row for a table without a primary key may have these fields too. */
     public static final List<TableField> OWN =
             List.of(TableField.KEY, TableField.HEADERS, TableField.TIMESTAMP);
@@ -48,25 +41,20 @@ public final class RecordEncoder implements Serializable {
     /** The positions of a record's key, headers and timestamp in a row of another topic, or -1. */
     private final int[] ownPositions;
 
-    private final boolean hasPlaces;
-
-    /** Null if all rows are deleted. */
     private final ValueEncoder values;
 
     /** Prepares for rows that have these fields, and throws if they cannot be written. */
-    public RecordEncoder(TopicTable table, List<TableField> fields, Statement statement) {
-        statement.check(table);
+    public RecordEncoder(TopicTable table, List<TableField> fields) {
         this.table = table;
         TopicTable written = table.written();
         topic = written.topic();
         topicId = written.id();
         this.fields = new ArrayList<>(fields);
-        hasPlaces = fields.contains(TableField.PARTITION);
         List<TableField> key = table.key();
         List<String> paths = fields.stream().map(TableField::path).toList();
         ownPositions = OWN.stream().map(TableField::path).mapToInt(paths::lastIndexOf).toArray();
         keyPositions = key.stream().mapToInt(fields::indexOf).toArray();
-        if (asksForPlaces()) {
+        if (table.isKeyed()) {
             table.requireSnapshots("Writing to");
             if (!fields.containsAll(key)) {
                 throw new StromException(
@@ -77,7 +65,7 @@ public final class RecordEncoder implements Serializable {
                                 + ".");
             }
         }
-        values = statement == Statement.DELETE ? null : new ValueEncoder(table, fields);
+        values = new ValueEncoder(table, fields);
     }
 
     /**
@@ -132,13 +120,6 @@ public final class RecordEncoder implements Serializable {
         return table;
     }
 
-    /**
-     * Whether the broker must place the {@link #key} of a row. Otherwise it has a {@link #record}.
-     */
-    boolean asksForPlaces() {
-        return table.isKeyed() && !hasPlaces;
-    }
-
     /** The values of a row's key, as the broker takes them in JSON. */
     List<Object> key(Object[] row) {
         return IntStream.of(keyPositions)
@@ -146,12 +127,8 @@ public final class RecordEncoder implements Serializable {
                 .toList();
     }
 
+    /** The record of a row for a table without a primary key. */
     RecordWriter.Outgoing record(Object[] row, byte[] value) {
-        if (hasPlaces) {
-            int at = row.length - PLACE.size();
-            return Place.ofRecord((Object[]) row[at], (byte[]) row[at + 1], (Long) row[at + 2])
-                    .record(value);
-        }
         return new RecordWriter.Outgoing(
                 null,
                 own(row, 2) instanceof Long micros ? (Long) Math.floorDiv(micros, 1000) : null,
@@ -165,6 +142,6 @@ public final class RecordEncoder implements Serializable {
     }
 
     Function<Object[], byte[]> values() {
-        return values == null ? row -> null : values.compile();
+        return values.compile();
     }
 }

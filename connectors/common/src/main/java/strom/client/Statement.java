@@ -1,14 +1,19 @@
 package strom.client;
 
-/** The statements of SQL that write rows. */
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/** The statements of SQL that change the rows which they read. */
 public enum Statement {
-    INSERT,
     UPDATE,
     DELETE;
 
-    /** Throws unless a table allows it. */
+    /** Throws unless a table allows it, so that a statement fails before it has read a row. */
     public void check(TopicTable table) {
-        if (this != INSERT && !table.isKeyed()) {
+        table.requireWriter(name());
+        if (!table.isKeyed()) {
             throw new StromException(
                     this
                             + " needs a primary key, and "
@@ -30,11 +35,34 @@ public enum Statement {
                             + table.mergeEngine()
                             + ". Use INSERT.");
         }
+        if (this == UPDATE) {
+            // It throws for the formats whose rows can only be deleted.
+            new ValueEncoder(table, List.of());
+        }
         if (this == DELETE && !table.hasDeletes()) {
             throw new StromException(
                     "Rows of "
                             + table
                             + " cannot be deleted, because it has strom.deletes=refuse or ignore.");
+        }
+    }
+
+    /**
+     * Waits until a scan of the table sees all writes that are acknowledged now. Otherwise the statement would write back
+     * rows that an earlier one has changed.
+     */
+    public void awaitEarlierWrites(TopicTable table) {
+        String path = Api.topicPath(table.topic()) + "/barrier";
+        Instant deadline = Instant.now().plus(table.connection().retryTimeout());
+        Json barrier = table.api().call("POST", path, Map.of());
+        while (barrier.get("waitsFor").value() != null) {
+            if (Instant.now().isAfter(deadline) || Thread.currentThread().isInterrupted()) {
+                throw new StromException(
+                        this + " of " + table + " must see all earlier writes, and has waited in vain for " + barrier.get("waitsFor").text()
+                                + ". The option retry.timeout.ms lets it wait longer.");
+            }
+            LockSupport.parkNanos(50_000_000);
+            barrier = table.api().call("POST", path, Map.of("ends", barrier.get("ends").value()));
         }
     }
 

@@ -54,7 +54,7 @@ record TableKey(TopicTable table) {
     private Column column(Json member) {
         Column field = Column.of(member);
         if (hasTwin(member)) {
-            return field.named(member.get("twin").text());
+            return table.shown(field.named(member.get("twin").text()));
         }
         boolean clashes =
                 table.servesSnapshots()

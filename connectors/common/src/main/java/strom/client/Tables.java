@@ -1,5 +1,6 @@
 package strom.client;
 
+import java.util.stream.Collectors;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,13 @@ public final class Tables {
     public static final List<String> OPTIONS = List.of("partitions", "replicas", "format", "index");
 
     public static final List<String> SETTING_PREFIXES = List.of("strom.", "topic.");
+
+    /** The settings that describe a table's old records and columns, which its replacement does not inherit. */
+    private static final String OF_RECORDS =
+            "strom\\.(table\\.definition|key\\.format|lake\\.(key|value|unwrap.*|mapping)|mirror.*|keys\\.diverged|rescal.*|merge\\..*|erased|closing)";
+
+    /** The settings that only a replacement with the same key inherits. */
+    private static final String OF_KEY = "cleanup\\.policy|strom\\.(index|changes|deletes|merge|keys\\..*|lake\\.(mode|history))";
 
     private static final int MAX_REPLACEMENTS = 50;
 
@@ -54,21 +62,7 @@ public final class Tables {
 
     /** Returns false if the topic exists already. */
     public boolean create(String topic, NewTable table) {
-        if (TopicTable.find(connection, topic).isPresent()) {
-            return false;
-        }
-        for (String part : List.of("key", "value")) {
-            if (api.find("GET", subjectPath(topic, part) + "/versions").isPresent()) {
-                throw new StromException(
-                        "The subject "
-                                + topic
-                                + "-"
-                                + part
-                                + " exists without its topic. Delete it, or create the topic with"
-                                + " `strom topic create`.");
-            }
-        }
-        return create(topic, table, () -> {});
+        return TopicTable.find(connection, topic).isEmpty() && put(topic, table, false);
     }
 
     /**
@@ -77,13 +71,11 @@ public final class Tables {
      */
     public TopicTable replace(String topic, NewTable table) {
         TopicTable.find(connection, topic).ifPresent(TopicTable::checkReplaceable);
-        Runnable deletion =
-                () -> {
-                    dropSubjects(topic);
-                    api.find("DELETE", Api.topicPath(topic));
-                };
+        put(topic, table, true);
         for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {
-            if (create(topic, table, deletion)) {
+            dropSubjects(topic);
+            api.find("DELETE", Api.topicPath(topic));
+            if (put(topic, table, false)) {
                 return TopicTable.find(connection, topic).orElseThrow();
             }
         }
@@ -93,84 +85,34 @@ public final class Tables {
                         + " keep creating it. Stop them, or set auto.create.topics.enable=false.");
     }
 
-    /** Runs `first` once the table has proved to have schemas, right before it makes the topic. */
-    private boolean create(String topic, NewTable table, Runnable first) {
+    private boolean put(String topic, NewTable table, boolean isDryRun) {
         Map<String, String> options = table.options();
-        String format = options.getOrDefault("format", "avro").toLowerCase(Locale.ROOT);
-        if (!format.matches("avro|json|plain-json")) {
-            throw new StromException("The option 'format' must be avro, json or plain-json.");
-        }
-        boolean isJson = !format.equals("avro");
-        Map<String, Object> schemas = new TreeMap<>();
-        schemas.put(
-                "value",
-                NewSchema.ofValue(table, each -> table.required().contains(each.name()), isJson));
-        Map<String, String> settings = new HashMap<>();
-        if (!table.key().isEmpty()) {
-            schemas.put("key", NewSchema.ofKey(table, isJson));
-            settings.put("strom.index", "key");
-        }
-        if (format.equals("plain-json")) {
-            settings.put("strom.lake.value", "latest");
-        }
-        settings.put("cleanup.policy", table.key().isEmpty() ? "delete" : "compact");
-        settings.putAll(settings(table));
-        Map<String, Object> body = new HashMap<>(Map.of("topic", topic, "configs", settings));
+        Map<String, Object> body = new HashMap<>(Map.of(
+                "columns", table.declarations(table.columns()), "key", table.key(), "index", names(options.get("index")),
+                "format", options.getOrDefault("format", "avro"), "configs", settings(options), "dryRun", isDryRun));
         for (String name : List.of("partitions", "replicas")) {
-            Optional.ofNullable(options.get(name))
-                    .ifPresent(
-                            text ->
-                                    body.put(
-                                            name,
-                                            text.matches("\\d{1,9}")
-                                                    ? (Object) Long.valueOf(text)
-                                                    : text));
+            String text = options.get(name);
+            if (text != null) {
+                body.put(name, text.matches("\\d{1,9}") ? (Object) Long.valueOf(text) : text);
+            }
         }
-        first.run();
         try {
-            api.call("POST", "/api/v1/topics", body);
+            String warning = api.call("PUT", Api.topicPath(topic) + "/table", body).get("warning").text();
+            if (!warning.isEmpty()) {
+                Warnings.show("Topic " + topic + ": " + warning);
+            }
+            return true;
         } catch (StromException error) {
             if (error.status() != 409) {
-                throw error;
+                throw error.status() == 405 ? TopicTable.tooOld("CREATE TABLE", "0.5.0") : error;
             }
             return false;
         }
-        try {
-            schemas.forEach(
-                    (part, schema) ->
-                            api.call("POST", subjectPath(topic, part) + "/versions", schema));
-        } catch (StromException error) {
-            StromException failure =
-                    new StromException(
-                            error.status(),
-                            "Cannot register the schemas of "
-                                    + topic
-                                    + ", for which strom.admin.services must have registry: "
-                                    + error.getMessage());
-            try {
-                drop(topic);
-            } catch (StromException other) {
-                failure.addSuppressed(other);
-            }
-            throw failure;
-        }
-        return true;
     }
 
     /** The settings of the topic that a table's options ask for. */
-    private static Map<String, String> settings(NewTable table) {
-        Map<String, String> options = table.options();
-        List<String> key = table.key();
+    private static Map<String, String> settings(Map<String, String> options) {
         Map<String, String> settings = new HashMap<>();
-        for (String name : names(options.get("index"))) {
-            if (key.isEmpty()) {
-                throw new StromException("The option 'index' needs a primary key.");
-            }
-            String field =
-                    (key.contains(name) ? ",key." : ",value.")
-                            + Column.avroName(table.column(name).name());
-            settings.put("strom.index", settings.getOrDefault("strom.index", "key") + field);
-        }
         options.forEach(
                 (name, value) -> {
                     if (SETTING_PREFIXES.stream().anyMatch(name::startsWith)) {
@@ -181,14 +123,41 @@ public final class Tables {
     }
 
     /**
-     * Adds the columns that a table lacks, and changes the settings in which its options differ
-     * from those before. If one of the two is refused, neither happens.
+     * Returns a table that is to replace another one, with the key, the format, the size and the settings of that one,
+     * unless it names its own. `keepsKey` says that the statement has not named a key.
      */
-    public void alter(
-            TopicTable table,
-            NewTable changed,
-            Map<String, String> before,
-            Set<String> wereRequired) {
+    public NewTable inheriting(TopicTable old, NewTable table, boolean keepsKey) {
+        List<String> oldKey = old.key().stream().map(TableField::name).collect(Collectors.toList());
+        List<String> names = table.columns().stream().map(Column::name).collect(Collectors.toList());
+        List<String> key = keepsKey && names.containsAll(oldKey) ? oldKey : table.key();
+        if (keepsKey && !key.equals(oldKey)) {
+            old.warn("it loses its primary key " + oldKey + ", for which the new table has no columns.");
+        }
+        Json described = api.call("GET", Api.topicPath(old.topic()), null);
+        if (described.get("configs").value() == null) {
+            old.warn("it loses its settings, because the user may not describe them.");
+        }
+        Map<String, String> options = new HashMap<>(old.options());
+        options.put("partitions", String.valueOf(old.partitions().size()));
+        options.put("replicas", String.valueOf(described.get("partitions").items().get(0).get("replicas").items().size()));
+        Map<String, String> own = settings(table.options());
+        described.get("configs").textMembers().forEach((name, value) -> {
+            boolean isOfKey = name.matches(OF_KEY) && !key.equals(oldKey);
+            boolean isOfIndex = name.equals("strom.index") && table.options().containsKey("index");
+            if (!name.matches(OF_RECORDS) && !isOfKey && !isOfIndex && !own.containsKey(name)) {
+                options.put(name.startsWith("strom.") ? name : "topic." + name, value);
+            }
+        });
+        options.putAll(table.options());
+        return new NewTable(table.columns(), table.required(), key, options);
+    }
+
+    /**
+     * Adds or modifies the columns that `changed` has, drops others, and changes the settings in which its options differ from
+     * those before. If a part of that is refused, nothing happens.
+     */
+    public void alter(TopicTable table, NewTable changed, List<String> dropped, Map<String, String> before) {
+        table.requireWriter("ALTER TABLE");
         Map<String, String> after = changed.options();
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {
@@ -196,76 +165,18 @@ public final class Tables {
                         "The option '" + name + "' applies only when a table is created.");
             }
         }
-        Map<String, String> old = settings(changed.with(before));
-        Map<String, String> changes = settings(changed);
-        old.keySet()
-                .forEach(
-                        name ->
-                                changes.putIfAbsent(
-                                        name, name.equals("strom.index") ? "key" : null));
-        changes.entrySet().removeAll(old.entrySet());
-        String configs = Api.topicPath(table.topic()) + "/configs";
-        Optional<Object> schema = nextSchema(table, changed, wereRequired);
-        if (schema.isPresent()) {
-            // A version of a schema cannot be taken back, since a producer may use it at once.
-            if (!changes.isEmpty()) {
-                api.call("POST", configs + "/preview", Map.of("configs", changes));
-            }
-            api.call("POST", subjectPath(table.topic(), "value") + "/versions", schema.get());
+        Map<String, String> old = settings(before);
+        Map<String, String> configs = settings(after);
+        old.keySet().forEach(name -> configs.putIfAbsent(name, name.equals("strom.index") ? "key" : null));
+        configs.entrySet().removeIf(each -> each.getValue() != null && each.getValue().equals(old.get(each.getKey())));
+        List<Column> known = table.fields().stream().map(TableField::column).collect(Collectors.toList());
+        Map<Boolean, List<Column>> columns = changed.columns().stream().collect(Collectors.partitioningBy(each -> Column.find(known, each.name()) < 0));
+        Map<String, Object> body = new HashMap<>(Map.of(
+                "add", changed.declarations(columns.get(true)), "modify", changed.declarations(columns.get(false)), "drop", dropped, "configs", configs));
+        if (!Objects.equals(before.get("index"), after.get("index"))) {
+            body.put("index", names(after.get("index")));
         }
-        if (!changes.isEmpty()) {
-            api.call("PATCH", configs, Map.of("configs", changes));
-        }
-    }
-
-    /**
-     * The schema that a changed table needs for new columns, or for nulls in old ones. No field
-     * becomes required, because older records may lack it.
-     */
-    private Optional<Object> nextSchema(
-            TopicTable table, NewTable changed, Set<String> wereRequired) {
-        List<Column> known = table.fields().stream().map(TableField::column).toList();
-        boolean grows =
-                changed.columns().stream().anyMatch(each -> Column.find(known, each.name()) < 0);
-        Json latest = new Json(null);
-        try {
-            latest =
-                    api.call("GET", subjectPath(table.topic(), "value") + "/versions/latest", null);
-        } catch (StromException error) {
-            // Settings can be changed without a subject, and without the right to read it.
-            if (error.status() != 404 && (grows || error.status() != 403)) {
-                throw error;
-            }
-        }
-        if (!latest.get("schema").text().contains(NewSchema.NAMESPACE)) {
-            if (grows) {
-                throw new StromException(
-                        "The columns of "
-                                + table
-                                + " come from its producers. Register a schema with the new field"
-                                + " first.");
-            }
-            return Optional.empty();
-        }
-        Set<String> required = NewSchema.requiredFields(Json.parse(latest.get("schema").text()));
-        // An engine may show a column as nullable only because it does not know better.
-        boolean relaxes =
-                required.retainAll(
-                        changed.columns().stream()
-                                .map(Column::name)
-                                .filter(
-                                        name ->
-                                                changed.required().contains(name)
-                                                        || !wereRequired.contains(name))
-                                .map(Column::avroName)
-                                .toList());
-        return grows || relaxes
-                ? Optional.of(
-                        NewSchema.ofValue(
-                                changed,
-                                each -> required.contains(Column.avroName(each.name())),
-                                latest.get("schemaType").text().equals("JSON")))
-                : Optional.empty();
+        api.call("PATCH", Api.topicPath(table.topic()) + "/table?topicId=" + table.id(), body);
     }
 
     /** Deletes a topic, and its subjects softly; returns false if there is no such topic. */

@@ -1,5 +1,7 @@
 package strom.client;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -143,13 +145,63 @@ public final class TopicTable implements Serializable {
     /** Refuses an action, such as "Writing to", that the brokers are too old for. */
     public void requireSnapshots(String action) {
         if (!servesSnapshots()) {
-            throw new StromException(
-                    action
-                            + (isKeyed() ? " the keyed topic " : " the topic ")
-                            + topic()
-                            + " needs brokers of version 0.4.0 or later. Upgrade them, or use the"
-                            + " connector of their version.");
+            throw tooOld(action + (isKeyed() ? " the keyed topic " : " the topic ") + topic(), "0.4.0");
         }
+    }
+
+    /** Refuses a statement that needs the brokers to encode rows or to change schemas. */
+    void requireWriter(String statement) {
+        if (!new Json(description).has("format")) {
+            throw tooOld(statement, "0.5.0");
+        }
+    }
+
+    static StromException tooOld(String action, String version) {
+        return new StromException(action + " needs brokers of version " + version + " or later. Upgrade them, or use the connector of their version.");
+    }
+
+    /** The option `format` of a table that a statement has created; empty for any other topic. */
+    public String format() {
+        return get("format").text();
+    }
+
+    /** The options that a statement needs to create such a table, apart from its key and its settings. */
+    public Map<String, String> options() {
+        return format().isEmpty() ? Map.of() : Map.of("format", format(), "partitions", String.valueOf(partitions().size()));
+    }
+
+    /** The names of the columns that a statement has declared as NOT NULL. */
+    public Set<String> required() {
+        return get("columns").items().stream()
+                .filter(each -> each.get("required").isTrue())
+                .map(each -> shown(Column.of(each)).name())
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether its values have no schema id, and are read by the newest version of their subject. */
+    public boolean isPlainJson() {
+        return get("valueMode").text().equals("latest");
+    }
+
+    /** Whether a field of the value's schema has this name. */
+    public boolean hasValueColumn(String name) {
+        return !name.equals("__extra") && Column.find(columns("value"), name) >= 0;
+    }
+
+    /** Whether ALTER TABLE has ever changed its schema through a broker. */
+    public boolean wasAltered() {
+        return get("droppedColumns").value() != null;
+    }
+
+    /** The columns that were dropped, whose fields the schema still has. */
+    public List<Column> dropped() {
+        return Column.all(get("droppedColumns").items(), true);
+    }
+
+    /** The broker gives plain names to columns, but a table in plain JSON keeps those that it was declared with. */
+    Column shown(Column column) {
+        List<String> names = column.sourceNames();
+        return format().equals("plain-json") ? column.named(names.get(names.size() - 1)) : column;
     }
 
     /** Shows a warning about this topic, once in each process. */
@@ -277,10 +329,9 @@ public final class TopicTable implements Serializable {
 
     /** The columns that are decoded from the "key" or the "value". */
     List<Column> columns(String part) {
-        return get("columns").items().stream()
+        return Column.all(get("columns").items().stream()
                 .filter(each -> each.get("part").text().equals(part))
-                .map(Column::of)
-                .toList();
+                .collect(Collectors.toList()), !format().isEmpty());
     }
 
     /** The primary key; empty unless the topic is keyed. */
@@ -309,7 +360,7 @@ public final class TopicTable implements Serializable {
         for (Column each : values) {
             fields.add(
                     new TableField(
-                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(), each));
+                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(), shown(each)));
         }
         List<TableField> front = new ArrayList<>();
         for (TableField part : key()) {

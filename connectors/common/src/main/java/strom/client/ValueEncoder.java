@@ -35,8 +35,9 @@ final class ValueEncoder implements Serializable {
         List<Column> decoded = table.columns("value");
         columns = new ArrayList<>(decoded.isEmpty() ? List.of(TableField.VALUE.column()) : decoded);
         columns.addAll(table.declared());
+        columns.addAll(table.dropped());
         List<String> given = fields.stream().map(TableField::name).toList();
-        positions = columns.stream().map(Column::name).mapToInt(given::indexOf).toArray();
+        positions = columns.stream().map(each -> table.shown(each).name()).mapToInt(given::indexOf).toArray();
         // It throws for a field that the topic has lost, whose values would not be written.
         table.fields(given.stream().filter(name -> !TableField.isOfRecord(name)).toList());
         String mode = table.get("valueMode").text();

@@ -60,7 +60,7 @@ public class TopicTableTest {
         for (ThrowingRunnable action :
                 List.<ThrowingRunnable>of(
                         () -> scan(table).plan(RowScan.EARLIEST, true),
-                        () -> new RecordEncoder(table, table.fields(), Statement.INSERT))) {
+                        () -> new RecordEncoder(table, table.fields()))) {
             assertTrue(
                     assertThrows(StromException.class, action)
                             .getMessage()

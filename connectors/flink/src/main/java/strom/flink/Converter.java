@@ -94,8 +94,16 @@ final class Converter implements Serializable {
                 IntStream.range(0, types.size()));
     }
 
+    /** The fields with only those members of structs that these types declare. */
+    static List<TableField> declared(List<LogicalType> types, List<TableField> fields) {
+        List<Column> columns = ofRows(types, fields).declared().fields();
+        return IntStream.range(0, fields.size())
+                .mapToObj(index -> new TableField(fields.get(index).path(), columns.get(index)))
+                .toList();
+    }
+
     /** The column without the fields of structs that the type leaves out. */
-    Column declared() {
+    private Column declared() {
         return column.with(Arrays.stream(parts).map(Converter::declared).toList());
     }
 

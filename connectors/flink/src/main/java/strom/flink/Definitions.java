@@ -1,5 +1,10 @@
 package strom.flink;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
@@ -108,35 +113,99 @@ final class Definitions {
     }
 
     private static Map<String, String> properties(TopicTable table) {
-        return table.definition().isEmpty()
-                ? derive(table)
-                : DefinitionText.read(table.definition());
+        if (table.definition().isEmpty()) {
+            return derive(table);
+        }
+        Map<String, String> text = DefinitionText.read(table.definition());
+        if (table.wasAltered()) {
+            followSchema(text, table);
+        }
+        return text;
     }
 
-    /** The names of the columns that a table declares as NOT NULL. */
-    static Set<String> required(TopicTable table) {
-        Map<String, String> text = properties(table);
-        return text.keySet().stream()
-                .filter(name -> name.endsWith(".data-type") && text.get(name).endsWith(" NOT NULL"))
-                .map(name -> text.get(name.replace(".data-type", ".name")))
-                .collect(Collectors.toSet());
+    /** The types of the physical columns that Flink has for a table, by their names. */
+    static Map<String, LogicalType> physicalColumns(TopicTable table) {
+        Map<String, LogicalType> types = new LinkedHashMap<>();
+        for (Map<String, String> column : takeColumns(properties(table))) {
+            if (isPhysical(column)) {
+                types.put(column.get("name"), type(column));
+            }
+        }
+        return types;
+    }
+
+    /** Removes the properties of the columns, and returns those of each. */
+    private static List<Map<String, String>> takeColumns(Map<String, String> text) {
+        List<Map<String, String>> columns = new ArrayList<>();
+        while (text.containsKey("schema." + columns.size() + ".name")) {
+            Map<String, String> column = new HashMap<>();
+            for (String property : List.of("name", "data-type", "expr", "metadata", "virtual", "comment")) {
+                column.put(property, text.remove("schema." + columns.size() + "." + property));
+            }
+            column.values().removeIf(Objects::isNull);
+            columns.add(column);
+        }
+        return columns;
+    }
+
+    private static void putColumns(List<Map<String, String>> columns, Map<String, String> text) {
+        for (int position = 0; position < columns.size(); position++) {
+            String prefix = "schema." + position + ".";
+            columns.get(position).forEach((property, value) -> text.put(prefix + property, value));
+        }
+    }
+
+    private static boolean isPhysical(Map<String, String> column) {
+        return !column.containsKey("expr") && !column.containsKey("virtual");
+    }
+
+    private static LogicalType type(Map<String, String> column) {
+        return LogicalTypeParser.parse(column.get("data-type"), Definitions.class.getClassLoader());
+    }
+
+    private static Map<String, String> column(String name, LogicalType type, boolean isRequired) {
+        return new HashMap<>(Map.of("name", name, "data-type", type.copy(!isRequired).asSerializableString()));
+    }
+
+    /** The names of the columns that cannot be null. */
+    private static Set<String> required(TopicTable table) {
+        Set<String> required = new HashSet<>(table.required());
+        table.key().forEach(field -> required.add(field.name()));
+        return required;
+    }
+
+    /** Gives a definition the changes that another engine has made to the table's columns. */
+    private static void followSchema(Map<String, String> text, TopicTable table) {
+        List<Map<String, String>> columns = takeColumns(text);
+        List<Column> dropped = table.dropped();
+        columns.removeIf(each -> isPhysical(each) && Column.find(dropped, each.get("name")) >= 0);
+        List<Column> stored = table.format().isEmpty() ? List.of() : table.fields().stream().map(TableField::column).collect(Collectors.toList());
+        List<Column> missing = new ArrayList<>(stored);
+        Set<String> required = required(table);
+        for (Map<String, String> column : columns) {
+            String name = column.get("name");
+            int position = isPhysical(column) ? Column.find(stored, name) : -1;
+            if (position >= 0) {
+                Column own = stored.get(position);
+                LogicalType type = type(column);
+                boolean isSame = FlinkTypes.column(name, type).hasTypeOf(own);
+                column.putAll(column(name, isSame ? type : FlinkTypes.of(own).getLogicalType(), required.contains(own.name())));
+                missing.remove(own);
+            }
+        }
+        missing.forEach(own -> columns.add(column(own.name(), FlinkTypes.of(own).getLogicalType(), false)));
+        putColumns(columns, text);
     }
 
     /** The properties of a topic without a definition. */
     private static Map<String, String> derive(TopicTable table) {
-        Map<String, String> text = new HashMap<>();
-        List<TableField> key = table.key();
-        List<TableField> fields = table.fields();
-        for (int position = 0; position < fields.size(); position++) {
-            TableField field = fields.get(position);
-            LogicalType type = FlinkTypes.of(field.column()).getLogicalType();
-            text.put("schema." + position + ".name", field.name());
-            text.put(
-                    "schema." + position + ".data-type",
-                    type.copy(!key.contains(field)).asSerializableString());
-        }
+        Map<String, String> text = new HashMap<>(table.options());
+        Set<String> required = required(table);
+        putColumns(table.fields().stream()
+                .map(field -> column(field.name(), FlinkTypes.of(field.column()).getLogicalType(), required.contains(field.name())))
+                .collect(Collectors.toList()), text);
         if (table.isKeyed()) {
-            declare(text, "primary-key", "PK", key.stream().map(TableField::name).toList());
+            declare(text, "primary-key", "PK", table.key().stream().map(TableField::name).toList());
         }
         return text;
     }
@@ -145,12 +214,9 @@ final class Definitions {
     private static void declareIndexes(Map<String, String> text, TopicTable table) {
         List<Column> columns = table.fields().stream().map(TableField::column).toList();
         Map<Column, String> names = new HashMap<>();
-        for (int position = 0; text.containsKey("schema." + position + ".name"); position++) {
-            String prefix = "schema." + position + ".";
-            String name = text.get(prefix + "name");
-            boolean isPhysical =
-                    !text.containsKey(prefix + "expr") && !text.containsKey(prefix + "virtual");
-            int found = isPhysical && !name.contains(",") ? Column.find(columns, name) : -1;
+        for (Map<String, String> column : takeColumns(new HashMap<>(text))) {
+            String name = column.get("name");
+            int found = isPhysical(column) && !name.contains(",") ? Column.find(columns, name) : -1;
             if (found >= 0) {
                 names.put(columns.get(found), name);
             }

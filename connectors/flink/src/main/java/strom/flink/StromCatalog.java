@@ -1,5 +1,7 @@
 package strom.flink;
 
+import java.util.ArrayList;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
@@ -243,25 +245,46 @@ final class StromCatalog extends TablesOnlyCatalog {
         }
         ResolvedCatalogBaseTable<?> resolved = (ResolvedCatalogBaseTable<?>) changed;
         NewTable wanted = checked(resolved);
-        TopicTable table = load(path).declaring(wanted::columns);
+        TopicTable described = load(path);
+        TopicTable table = described.declaring(wanted::columns);
         ResolvedSchema schema = resolved.getResolvedSchema();
-        RowType type = Definitions.physicalType(schema);
         Definitions.checkKey(schema, table);
         List<Column> stored = table.fields().stream().map(TableField::column).toList();
-        for (RowType.RowField field : type.getFields()) {
+        Map<String, LogicalType> before = Definitions.physicalColumns(described);
+        List<Column> columns = new ArrayList<>();
+        for (RowType.RowField field : Definitions.physicalType(schema).getFields()) {
             int position = Column.find(stored, field.getName());
-            if (position >= 0) {
-                // It throws unless the stored values can be read with the new type.
-                new Converter(field.getType(), stored.get(position));
-            } else if (!field.getType().isNullable()) {
-                throw new ValidationException(
-                        "The new column "
-                                + field.getName()
-                                + " is null in older rows, so it cannot be NOT NULL.");
+            if (position < 0 || changesSchema(table, field, before.get(field.getName()), stored.get(position))) {
+                columns.add(FlinkTypes.column(field.getName(), field.getType()));
             }
+            before.remove(field.getName());
         }
-        tables.alter(
-                table, wanted, Definitions.read(table).getOptions(), Definitions.required(table));
+        // The columns of the record, and those declared for JSON without a schema, are only Flink's.
+        List<String> dropped = before.keySet().stream().filter(described::hasValueColumn).collect(Collectors.toList());
+        tables.alter(table, new NewTable(columns, wanted.required(), wanted.key(), wanted.options()), dropped, Definitions.read(described).getOptions());
+    }
+
+    /**
+     * Whether the new type of a column needs a new schema. Flink may read the columns of other producers' schemas with
+     * any type that {@link Converter} can make of them.
+     */
+    private static boolean changesSchema(TopicTable table, RowType.RowField field, LogicalType old, Column stored) {
+        if (field.getType().equals(old)) {
+            return false;
+        }
+        if (!table.format().isEmpty()) {
+            boolean isRequired = table.required().contains(stored.name()) || table.key().stream().anyMatch(each -> each.column().equals(stored));
+            return !FlinkTypes.column(field.getName(), field.getType()).hasTypeOf(stored) || field.getType().isNullable() == isRequired;
+        }
+        try {
+            new Converter(field.getType(), stored);
+            return false;
+        } catch (ValidationException misfit) {
+            if (!table.isPlainJson()) {
+                throw misfit;
+            }
+            return true;
+        }
     }
 
     @Override

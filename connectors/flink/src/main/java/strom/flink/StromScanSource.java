@@ -96,17 +96,9 @@ class StromScanSource
                 kinds, table.hasDeletes() && mode == RowScan.Mode.RECORDS);
     }
 
-    /** The fields with only those members of structs that the table declares, and the job knows. */
-    private List<TableField> declaredFields() {
-        List<Column> columns = Converter.ofRows(types, fields).declared().fields();
-        return IntStream.range(0, fields.size())
-                .mapToObj(index -> new TableField(fields.get(index).path(), columns.get(index)))
-                .toList();
-    }
-
     /** The converter for the rows of {@link #scan}. */
     protected Converter converter() {
-        return Converter.ofRows(types, declaredFields());
+        return Converter.ofRows(types, Converter.declared(types, fields));
     }
 
     /** The scan of the fields, and of some more behind them. */
@@ -114,7 +106,7 @@ class StromScanSource
         return new RowScan(
                 table,
                 mode,
-                Stream.concat(declaredFields().stream(), more.stream()).toList(),
+                Stream.concat(Converter.declared(types, fields).stream(), more.stream()).toList(),
                 condition,
                 limit,
                 new ScanOptions(

@@ -82,7 +82,7 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
                                 () ->
                                         FlinkTypes.columns(
                                                 view.rowType(Definitions.physicalType(schema))));
-        if (view == TableView.ROWS && !SinkColumns.hasPlaces(schema)) {
+        if (view == TableView.ROWS && !ChangedColumns.hasPositions(schema)) {
             Definitions.checkKey(schema, table);
         }
         if (view != TableView.ROWS && table.isKeyed() && !table.keepsChanges()) {

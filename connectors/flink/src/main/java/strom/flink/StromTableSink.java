@@ -57,6 +57,9 @@ final class StromTableSink
     private final Configuration options;
     private SinkColumns columns;
 
+    /** Null unless the statement is an UPDATE or a DELETE. */
+    private ChangedColumns changed;
+
     /** The columns that the statement names; null if it writes whole rows. */
     private List<String> named;
 
@@ -65,7 +68,7 @@ final class StromTableSink
         table = opened.table();
         schema = opened.schema();
         options = opened.options();
-        columns = SinkColumns.of(Statement.INSERT, table, schema);
+        columns = SinkColumns.of(table, schema);
     }
 
     /** The key of a keyed topic is its primary key, and its headers may name a schema. */
@@ -78,28 +81,21 @@ final class StromTableSink
     @Override
     public void applyWritableMetadata(List<String> keys, DataType consumed) {
         columns =
-                SinkColumns.of(Statement.INSERT, table, schema)
+                SinkColumns.of(table, schema)
                         .writing(keys, new MetadataColumns(schema));
     }
 
     @Override
     public RowLevelUpdateInfo applyRowLevelUpdate(
             List<Column> updated, RowLevelModificationScanContext scan) {
-        columns = SinkColumns.of(Statement.UPDATE, table, schema);
-        for (Column column : updated) {
-            if (Definitions.key(schema).contains(column.getName())) {
-                throw Statement.changedKey(table, column.getName());
-            }
-        }
-        named = updated.stream().map(Column::getName).toList();
-        columns.requireAllFields(table);
-        return columns;
+        changed = new ChangedColumns(table, Statement.UPDATE, schema, updated);
+        return changed;
     }
 
     @Override
     public RowLevelDeleteInfo applyRowLevelDelete(RowLevelModificationScanContext scan) {
-        columns = SinkColumns.of(Statement.DELETE, table, schema);
-        return columns;
+        changed = new ChangedColumns(table, Statement.DELETE, schema, List.of());
+        return changed;
     }
 
     @Override
@@ -145,10 +141,17 @@ final class StromTableSink
 
     @Override
     public DataStreamSinkProvider getSinkRuntimeProvider(Context context) {
-        RowProducer.check(table, prefix() != null, opened.loader());
-        if (columns.statement() == Statement.INSERT) {
-            context.getTargetColumns().ifPresent(this::noteNamedColumns);
+        if (changed != null) {
+            return new DataStreamSinkProvider() {
+                @Override
+                public DataStreamSink<?> consumeDataStream(ProviderContext ids, DataStream<RowData> input) {
+                    return input.transform("Change " + table, Types.VOID, changed.prepare()).forceNonParallel()
+                            .sinkTo(new DiscardingSink<>()).name(table.topic()).setParallelism(1);
+                }
+            };
         }
+        RowProducer.check(table, prefix() != null, opened.loader());
+        context.getTargetColumns().ifPresent(this::noteNamedColumns);
         if (table.mergeEngine().equals("aggregate") && prefix() == null) {
             LOG.warn(
                     "After a failure, the sums of {} count some rows twice. Set"
@@ -208,7 +211,7 @@ final class StromTableSink
                         : ReplacingOperator.replaceAtOnce(replacement, input);
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(target, columns.fields(), columns.statement())
+                        new RecordEncoder(target, columns.fields())
                                 .changing(
                                         named == null ? columns.fields() : target.fields(named),
                                         named != null),
@@ -240,7 +243,7 @@ final class StromTableSink
     private DataStream<RowData> inOrder(DataStream<RowData> input) {
         Converter converter = columns.converter();
         int[] key = table.key().stream().mapToInt(columns.fields()::indexOf).toArray();
-        if (key.length == 0 || columns.statement() != Statement.INSERT) {
+        if (key.length == 0) {
             return input;
         }
         KeySelector<RowData, Integer> hash =
@@ -256,6 +259,7 @@ final class StromTableSink
     public DynamicTableSink copy() {
         StromTableSink copy = new StromTableSink(opened);
         copy.columns = columns;
+        copy.changed = changed;
         copy.named = named;
         return copy;
     }

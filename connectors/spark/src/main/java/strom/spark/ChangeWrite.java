@@ -1,55 +1,75 @@
 package strom.spark;
 
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.distributions.Distribution;
+import org.apache.spark.sql.connector.distributions.Distributions;
+import org.apache.spark.sql.connector.expressions.Expression;
+import org.apache.spark.sql.connector.expressions.Expressions;
+import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.write.DeltaBatchWrite;
 import org.apache.spark.sql.connector.write.DeltaWrite;
 import org.apache.spark.sql.connector.write.DeltaWriteBuilder;
 import org.apache.spark.sql.connector.write.DeltaWriter;
 import org.apache.spark.sql.connector.write.DeltaWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
+import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.types.StructType;
 
-import strom.client.RecordEncoder;
-import strom.client.RowProducer;
+import strom.client.RowChanges;
 import strom.client.Statement;
+import strom.client.TableField;
+import strom.client.TopicTable;
 
-import java.util.Arrays;
+import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
-/**
- * Writes the rows of a {@link RowChange}, at least once.
- *
- * @param metadataType the headers, the key's bytes, and for an UPDATE the old values of the key
- * @param key the names of the key's columns
- */
-record ChangeWrite(
-        RecordEncoder encoder, StructType type, StructType metadataType, List<String> key)
-        implements DeltaWriteBuilder, DeltaWrite, DeltaBatchWrite, DeltaWriterFactory {
+/** Writes the rows of a {@link RowChange} in one task, whose transaction the driver commits. */
+record ChangeWrite(TopicTable table, Statement statement, StructType type)
+        implements DeltaWriteBuilder, DeltaWrite, RequiresDistributionAndOrdering, DeltaBatchWrite, DeltaWriterFactory {
+    private static final class Written implements WriterCommitMessage {
+        private static final long serialVersionUID = 1L;
+
+        /** Null if there is nothing to commit. */
+        private final String transaction;
+
+        Written(String transaction) {
+            this.transaction = transaction;
+        }
+    }
+
     private final class Task implements DeltaWriter<InternalRow> {
-        private final RowProducer producer = new RowProducer(encoder);
+        private final RowChanges changes = new RowChanges(table, statement);
+        private final List<TableField> fields = table.fields(List.of(type.fieldNames()));
+        private final List<TableField> key = table.key();
 
         @Override
         public void delete(InternalRow metadata, InternalRow id) {
-            producer.send(
-                    placed(
-                            new Object[0],
-                            (Object[]) SparkTypes.toStrom(metadataType, metadata),
-                            id),
-                    true);
+            changes.add(id.getInt(0), id.getLong(1), Map.of());
         }
 
+        /** The metadata are the old values of the same columns. */
         @Override
         public void update(InternalRow metadata, InternalRow id, InternalRow row) {
             Object[] values = (Object[]) SparkTypes.toStrom(type, row);
-            Object[] old = (Object[]) SparkTypes.toStrom(metadataType, metadata);
-            for (int index = 0; index < key.size(); index++) {
-                if (!Objects.deepEquals(values[type.fieldIndex(key.get(index))], old[2 + index])) {
-                    throw Statement.changedKey(encoder.table(), key.get(index));
+            Object[] old = (Object[]) SparkTypes.toStrom(type, metadata);
+            Map<String, Object> changed = new LinkedHashMap<>();
+            for (int index = 0; index < values.length; index++) {
+                TableField field = fields.get(index);
+                if (Objects.deepEquals(values[index], old[index])) {
+                    continue;
                 }
+                if (key.contains(field)) {
+                    throw Statement.changedKey(table, field.name());
+                }
+                changed.put(field.path(), field.column().change(values[index], old[index]));
             }
-            producer.send(placed(values, old, id), false);
+            if (!changed.isEmpty()) {
+                changes.add(id.getInt(0), id.getLong(1), changed);
+            }
         }
 
         @Override
@@ -59,25 +79,16 @@ record ChangeWrite(
 
         @Override
         public WriterCommitMessage commit() {
-            producer.flush();
-            return new StromWrite.Done(null);
+            return new Written(changes.write());
         }
 
         @Override
         public void abort() {}
 
         @Override
-        public void close() {
-            producer.close();
+        public void close() throws IOException {
+            changes.close();
         }
-    }
-
-    /** The values, followed by those of {@link RecordEncoder#PLACE}. */
-    private static Object[] placed(Object[] values, Object[] metadata, InternalRow id) {
-        Object[] place = {metadata[0], metadata[1], (long) id.getInt(0)};
-        Object[] row = Arrays.copyOf(values, values.length + place.length);
-        System.arraycopy(place, 0, row, values.length, place.length);
-        return row;
     }
 
     @Override
@@ -85,14 +96,25 @@ record ChangeWrite(
         return this;
     }
 
+    /** Spark takes a number of tasks only together with a distribution. */
     @Override
-    public DeltaBatchWrite toBatch() {
-        return this;
+    public Distribution requiredDistribution() {
+        return Distributions.clustered(new Expression[] {Expressions.column(TableField.PARTITION.name())});
     }
 
     @Override
-    public boolean useCommitCoordinator() {
-        return false;
+    public int requiredNumPartitions() {
+        return 1;
+    }
+
+    @Override
+    public SortOrder[] requiredOrdering() {
+        return new SortOrder[0];
+    }
+
+    @Override
+    public DeltaBatchWrite toBatch() {
+        return this;
     }
 
     @Override
@@ -106,8 +128,20 @@ record ChangeWrite(
     }
 
     @Override
-    public void commit(WriterCommitMessage[] messages) {}
+    public void commit(WriterCommitMessage[] messages) {
+        end(messages, true);
+    }
 
     @Override
-    public void abort(WriterCommitMessage[] messages) {}
+    public void abort(WriterCommitMessage[] messages) {
+        end(messages, false);
+    }
+
+    private void end(WriterCommitMessage[] messages, boolean commits) {
+        for (WriterCommitMessage message : messages) {
+            if (message != null) {
+                RowChanges.end(table, ((Written) message).transaction, commits);
+            }
+        }
+    }
 }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Plans an UPDATE or a DELETE, which reads the current rows with their places, and writes to those.
+ * Plans an UPDATE or a DELETE, which reads the current rows with their partitions and offsets.
  */
 record RowChange(TopicTable table, Command command) implements SupportsDelta {
     /** Spark requires that these are never null. */
@@ -40,20 +40,17 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
     }
 
     /**
-     * Copies of the key's fields, as metadata columns. Spark does not tell which columns an UPDATE
-     * sets, so the writer compares the key with these.
+     * Copies of the table's columns, as metadata columns. Spark does not tell which columns an UPDATE
+     * sets, so the writer compares each row with these.
      */
-    static List<TableField> oldKey(TopicTable table) {
-        return table.key().stream()
-                .map(
-                        each ->
-                                new TableField(
-                                        each.path(), each.column().named("__old_" + each.name())))
+    static List<TableField> oldRow(TopicTable table) {
+        return table.fields().stream()
+                .map(each -> new TableField(each.path(), each.column().named("__old_" + each.name())))
                 .toList();
     }
 
     private static NamedReference[] references(Stream<TableField> fields) {
-        return fields.map(each -> Expressions.column("`" + each.name() + "`"))
+        return fields.map(each -> Expressions.column("`" + each.name().replace("`", "``") + "`"))
                 .toArray(NamedReference[]::new);
     }
 
@@ -64,29 +61,17 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
 
     @Override
     public NamedReference[] requiredMetadataAttributes() {
-        List<TableField> compared = command == Command.UPDATE ? oldKey(table) : List.of();
-        return references(
-                Stream.concat(Stream.of(TableField.HEADERS, TableField.KEY), compared.stream()));
+        return references(command == Command.UPDATE ? oldRow(table).stream() : Stream.empty());
     }
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+        statement(command).awaitEarlierWrites(table);
         return new StromScanBuilder(table, table.fields(), options);
     }
 
     @Override
     public DeltaWriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-        List<TableField> fields = table.fields(List.of(info.schema().fieldNames()));
-        RowProducer.check(table, false, Thread.currentThread().getContextClassLoader());
-        return new ChangeWrite(
-                new RecordEncoder(
-                                table,
-                                Stream.concat(fields.stream(), RecordEncoder.PLACE.stream())
-                                        .toList(),
-                                statement(command))
-                        .changing(fields, false),
-                info.schema(),
-                info.metadataSchema().orElseThrow(),
-                table.key().stream().map(TableField::name).toList());
+        return new ChangeWrite(table, statement(command), info.schema());
     }
 }

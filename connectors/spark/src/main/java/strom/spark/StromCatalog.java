@@ -1,5 +1,6 @@
 package strom.spark;
 
+import org.slf4j.LoggerFactory;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 
 /** The topics of a cluster as tables: {@code spark.sql.catalog.NAME=strom.spark.StromCatalog}. */
 public final class StromCatalog implements StagingTableCatalog {
-    private static final String KEY = "primary.key";
+    static final String KEY = "primary.key";
 
     private String name;
     private Connection connection;
@@ -122,9 +123,11 @@ public final class StromCatalog implements StagingTableCatalog {
             Transform[] partitioning,
             Map<String, String> properties)
             throws NoSuchNamespaceException {
-        NewTable table = checked(identifier, columns, partitioning, properties);
-        Replacement replacement =
-                find(identifier).flatMap(old -> Replacement.begin(old, table)).orElse(null);
+        NewTable declared = checked(identifier, columns, partitioning, properties);
+        Optional<TopicTable> old = find(identifier);
+        // The mode `overwrite` of a data frame replaces the table, and has no way to name its properties.
+        NewTable table = old.map(each -> tables.inheriting(each, declared, !properties.containsKey(KEY))).orElse(declared);
+        Replacement replacement = old.flatMap(each -> Replacement.begin(each, table)).orElse(null);
         if (replacement != null) {
             return new StagedTopic(
                     replacement.stage(), replacement::commit, replacement::dropStage);
@@ -152,36 +155,46 @@ public final class StromCatalog implements StagingTableCatalog {
                     "A topic has no PARTITIONED BY. The property 'strom.lake.partition.by'"
                             + " partitions its lake table.");
         }
-        for (String property : properties.keySet()) {
-            boolean isKnown =
-                    List.of(KEY, PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(property)
-                            || Tables.OPTIONS.contains(property);
-            if (!isKnown
-                    && !property.startsWith(OPTION_PREFIX)
-                    && Tables.SETTING_PREFIXES.stream().noneMatch(property::startsWith)) {
-                throw new StromException(
-                        "The property '"
-                                + property
-                                + "' is not known. These are: "
-                                + KEY
-                                + ", "
-                                + Tables.OPTIONS
-                                + ", and settings that begin with "
-                                + Tables.SETTING_PREFIXES
-                                + ".");
-            }
+        properties.keySet().stream()
+                .filter(each -> !List.of(PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(each) && !each.startsWith(OPTION_PREFIX))
+                .forEach(StromCatalog::checkProperty);
+        if (properties.containsKey(PROP_COMMENT) || Arrays.stream(columns).anyMatch(each -> each.comment() != null)) {
+            LoggerFactory.getLogger(StromCatalog.class).warn("The comments of {} are not kept.", identifier.name());
         }
         var mapped =
                 Arrays.stream(columns)
                         .map(column -> SparkTypes.column(column.name(), column.dataType()))
                         .toList();
-        mapped.forEach(StromCatalog::checkNames);
+        mapped.forEach(each -> checkNames(each, properties.getOrDefault("format", "")));
         Set<String> required =
                 Arrays.stream(columns)
                         .filter(column -> !column.nullable())
                         .map(Column::name)
                         .collect(Collectors.toSet());
         return new NewTable(mapped, required, Tables.names(properties.get(KEY)), properties);
+    }
+
+    static boolean isProperty(String name) {
+        return name.equals(KEY) || Tables.OPTIONS.contains(name) || Tables.SETTING_PREFIXES.stream().anyMatch(name::startsWith);
+    }
+
+    static void checkProperty(String name) {
+        if (!isProperty(name)) {
+            throw new StromException(
+                    "The property '" + name + "' is not known. These are: " + KEY + ", " + Tables.OPTIONS
+                            + ", and settings that begin with " + Tables.SETTING_PREFIXES + ".");
+        }
+    }
+
+    /** Refuses a name that the table would not show again; in plain JSON, only the fields of structs need plain ones. */
+    static void checkNames(strom.client.Column column, String format) {
+        if (!format.equalsIgnoreCase("plain-json")) {
+            checkNames(column);
+        } else if (column.kind() == strom.client.Column.Kind.STRUCT) {
+            column.fields().forEach(StromCatalog::checkNames);
+        } else {
+            column.fields().forEach(part -> checkNames(part, format));
+        }
     }
 
     private static void checkNames(strom.client.Column column) {
@@ -201,9 +214,14 @@ public final class StromCatalog implements StagingTableCatalog {
     }
 
     @Override
-    public Table alterTable(Identifier identifier, TableChange... changes) {
-        throw new UnsupportedOperationException(
-                "A topic gets columns from its schemas, and settings from `strom config set`.");
+    public Table alterTable(Identifier identifier, TableChange... changes) throws NoSuchTableException {
+        TopicTable table = find(identifier).orElseThrow(() -> new NoSuchTableException(identifier));
+        Alteration alteration = new Alteration(table);
+        for (TableChange change : changes) {
+            alteration.take(change);
+        }
+        alteration.apply(tables);
+        return loadTable(identifier);
     }
 
     @Override

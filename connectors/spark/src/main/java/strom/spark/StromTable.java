@@ -1,5 +1,6 @@
 package strom.spark;
 
+import java.util.stream.Collectors;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
@@ -76,7 +77,7 @@ class StromTable
 
     /** The columns that a query gets only by their names. */
     static Stream<TableField> metadata(TopicTable table) {
-        return Stream.concat(METADATA.stream(), RowChange.oldKey(table).stream());
+        return Stream.concat(METADATA.stream(), RowChange.oldRow(table).stream());
     }
 
     @Override
@@ -89,6 +90,26 @@ class StromTable
     @SuppressWarnings("deprecation")
     public StructType schema() {
         return (StructType) SparkTypes.of(SparkTypes.row(fields));
+    }
+
+    /** What SHOW CREATE TABLE shows beside the columns. */
+    @Override
+    public Map<String, String> properties() {
+        Map<String, String> properties = new HashMap<>(table.options());
+        if (table.isKeyed()) {
+            properties.put(StromCatalog.KEY, table.key().stream().map(TableField::name).collect(Collectors.joining(",")));
+        }
+        return properties;
+    }
+
+    /** Spark gives the options of `saveAsTable` and `writeTo` to the write, and not to the table that it creates. */
+    private void warnOfIgnored(CaseInsensitiveStringMap options) {
+        Map<String, String> properties = properties();
+        options.forEach((name, value) -> {
+            if (StromCatalog.isProperty(name) && !value.equals(properties.get(name))) {
+                table.warn("the option '" + name + "' of a write has no effect. Give it to the table, in TBLPROPERTIES or with tableProperty.");
+            }
+        });
     }
 
     @Override
@@ -125,6 +146,7 @@ class StromTable
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+        warnOfIgnored(info.options());
         List<TableField> fields =
                 fields(
                         info.schema(),
@@ -148,7 +170,7 @@ class StromTable
             }
         }
         return new StromWrite(
-                new RecordEncoder(table, fields, Statement.INSERT),
+                new RecordEncoder(table, fields),
                 info,
                 fields.indexOf(TableField.CHANGE));
     }
