@@ -204,6 +204,7 @@ let table: [Row] = [
     .tests("ObjectStorageTests", in: "Stores/ObjectStorage", imports: "ObjectStorage HttpClient Configuration Security Telemetry Syscalls Encoding"),
     .tests("TablesTests", in: "Tables", imports: "Filtering RecordText RowFiltering UserInput KafkaClient KafkaProtocol SchemaFormats Bytes Encoding Configuration SchemaCore Parquet LakeColumns"),
     .tests("TableReadingTests", in: "Tables/Reader", imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages ServiceMessages KafkaClient Parquet Fields LakeColumns Spooling ClusterMetadata KeyedTables TableReading SimulationCore StorageSimulation"),
+    .tests("TableWritingTests", in: "Tables/Writing", imports: "Encoding SchemaCore SchemaFormats LakeColumns TableWriting"),
     .tests("RowPagesTests", in: "Tables/RowPages", imports: "RowPages Filtering LakeColumns Fields Arrow Parquet KafkaProtocol SchemaFormats Bytes"),
     .tests("MessageCompilerTests", in: "Tools/MessageCompiler", imports: "MessageCompiler"),
     .tests("stromTests", in: "strom", imports: "strom Commands AdminCommands Administration KafkaClient KafkaMessages KafkaProtocol Security Syscalls Encoding Bytes UserInput"),

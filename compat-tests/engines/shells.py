@@ -65,12 +65,12 @@ def rows_of_lake(api, topic):
 
 
 @contextlib.contextmanager
-def brokers(count, has_logins=False, program=None):
+def brokers(count, has_logins=False, program=None, settings=()):
     """Brokers that keep their addresses over a restart, and advertise them. `program` is another build than the one under test."""
     ports = list(free_ports(count))
     voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports, 1))
     shared = [*EAGER, f"controller.quorum.voters={voters}", "strom.admin.services=all", "log.retention.ms=-1", "num.partitions=3",
-              f"default.replication.factor={count}", "transaction.abort.timed.out.transaction.cleanup.interval.ms=200"]
+              f"default.replication.factor={count}", "transaction.abort.timed.out.transaction.cleanup.interval.ms=200", *settings]
 
     def node(lake, number, port, http, sasl):
         guarded = [f"listeners=PLAINTEXT://127.0.0.1:{port},SASL_PLAINTEXT://127.0.0.1:{sasl}", "sasl.enabled.mechanisms=SCRAM-SHA-512"]

@@ -33,14 +33,15 @@ def test_a_table_with_computed_columns_is_changed_by_its_index(flink):
     assert rows(flink.api, "computed") == [(0, 0), (1, 2), (2, 4), (3, 6), (4, 0)]
 
 
-def test_an_update_is_refused_if_it_would_lose_a_field_that_the_table_lacks(flink):
+def test_an_update_keeps_a_field_that_the_table_lacks(flink):
     topic = fill(keyed(flink.api, "grown"))
     flink.sql("ALTER TABLE grown SET ('scan.bad-records' = 'fail')")
     allow_any_schema(topic)
-    topic.encoder("value", record("Row", **FIELDS, note="string"))
-    assert "would lose values of note" in failure(flink.batch, "UPDATE grown SET n = 1")
+    topic.value = topic.encoder("value", record("Row", **FIELDS, note="string"))
+    topic.write([{"id": 0, "n": 0, "note": "kept"}])
+    flink.batch("UPDATE grown SET n = 1")
     flink.batch("DELETE FROM grown WHERE id > 0")
-    assert rows(flink.api, "grown") == [(0, 0)]
+    assert tuples(read(flink.api, "grown", "n", "note")) == [(1, "kept")]
 
 
 def test_a_single_row_and_a_delete_are_written_without_a_checkpoint(flink):

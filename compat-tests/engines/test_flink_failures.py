@@ -66,7 +66,8 @@ def test_not_null_reaches_the_schema_and_leaves_it_again(flink):
         flink.sql(f"ALTER TABLE strict_{name} SET ('scan.start' = 'latest')")
         assert required(f"strict_{name}") == ["a", "b"], "a table that Spark has made has no definition"
         flink.api.patch(f"/topics/strict_{name}/configs", {"configs": {"strom.table.definition": definition}})
-        flink.sql(f"ALTER TABLE strict_{name} MODIFY c INT NOT NULL", f"ALTER TABLE strict_{name} ADD d INT")
+        assert "cannot become NOT NULL" in failure(flink.sql, f"ALTER TABLE strict_{name} MODIFY c INT NOT NULL")
+        flink.sql(f"ALTER TABLE strict_{name} ADD d INT")
         assert required(f"strict_{name}") == ["a", "b"], "older records may lack c"
         flink.batch(f"ALTER TABLE strict_{name} MODIFY a INT", f"INSERT INTO strict_{name} (b, c) VALUES (1, 2)")
         assert required(f"strict_{name}") == ["b"] and rows(flink, f"strict_{name}", "a", "b") == [(None, 1)]

@@ -132,7 +132,7 @@ NEAREST = {
     "Sources/Services/Registry": "registry",
     "Sources/Services/Tiering": "tier",
     "Sources/System": "systems",
-    "Sources/Tables": "api keyed cli",
+    "Sources/Tables": "api keyed tables cli",
     "connectors": "engines",
     "packaging/helm": "helm",
     "scripts": "systems",

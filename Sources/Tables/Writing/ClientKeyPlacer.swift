@@ -83,7 +83,7 @@ package final class ClientKeyPlacer {
     {
         let leaders: TopicLeaders = try TopicLeaders(of: topic, by: client)
         let keys: TopicKeys = TopicKeys(
-            KeySchemas(hasNone: true) { throw SubjectSupplier.NotFetched() })
+            KeySchemas(hasNone: true) { preconditionFailure("no schema is asked for") })
         let count: Int = leaders.partitions.count
         try leaders.sample(
             2 * sampledRecords * min(count, sampledPartitions), maxPartitions: sampledPartitions

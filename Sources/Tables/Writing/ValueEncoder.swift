@@ -206,7 +206,7 @@ final class ValueEncoder {
         var count: Int = 0
         if hasFrames {
             identifier = try SchemaFrame.identifier(of: bytes, header: header)
-            count = header == nil ? identifier?.bytes.count ?? 0 : 0
+            count = header == nil ? identifier.map { SchemaFrame($0).bytes.count } ?? 0 : 0
         } else {
             let choice: VersionChoice = try versionChoice ?? VersionChoice(among: supplier)
             versionChoice = choice

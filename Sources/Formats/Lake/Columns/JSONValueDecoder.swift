@@ -1,5 +1,5 @@
 import Encoding
-package import Fields
+import Fields
 package import Parquet
 package import SchemaCore
 import SchemaFormats

@@ -105,11 +105,11 @@ export async function produce(list, topic, old) {
                 partition: values.partition ? `${+values.partition}` : stays ? old.json.partition : "",
             });
             /** @type {Api.ProducedRecords} */
-            const { records: [result] } = await call("POST", path`topics/${values.topic}/records`, { body });
+            const { records: [result], warning } = await call("POST", path`topics/${values.topic}/records`, { body });
             if (result.error) {
                 throw new Failure(503, result.error, "Look whether it was written before you send it again.");
             }
-            return `Written to partition ${result.partition} at offset ${result.offset}`;
+            return `Written to partition ${result.partition} at offset ${result.offset}` + (warning ? `, but ${warning}` : "");
         },
     });
 }

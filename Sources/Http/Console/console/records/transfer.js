@@ -9,7 +9,7 @@ import { bytes, count, plural } from "../lib/format.js";
 import { members, objectOf, parse, pieces } from "../lib/json.js";
 import { ask, warn } from "../ui/dialog.js";
 import { check, choice, field } from "../ui/form.js";
-import { dim, row } from "../ui/parts.js";
+import { dim, row, toast } from "../ui/parts.js";
 import { fieldsOf, textOf, uncut } from "./record.js";
 import { pages } from "./scan.js";
 
@@ -132,6 +132,7 @@ async function write(topic, records, { partition, timestamp, atomic }, { signal,
             const body = `{"records":[${list}],"transaction":${JSON.stringify(transaction)}}`;
             /** @type {Api.ProducedRecords} */
             const result = await call("POST", path`topics/${topic}/records`, { body });
+            if (result.warning && !written) toast(result.warning);
             written += result.written;
             transaction = result.transaction ?? null;
             if (result.written < batch.length) {

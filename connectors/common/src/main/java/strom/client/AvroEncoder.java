@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -53,20 +55,47 @@ final class AvroEncoder {
         List<Json> branches = isUnion ? schema.items() : List.of(schema);
         List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
         int nullBranch = branches.indexOf(new Json("null"));
-        Writer present =
-                others.size() == 1
-                        ? plain(others.get(0), column)
-                        : refusal(column, "its type is a union of several");
+        Writer present = others.size() == 1 ? plain(others.get(0), column) : union(branches, column);
         return (value, out) -> {
             if (value == null && nullBranch < 0) {
                 throw misfit(column, "its field cannot be null");
             }
-            if (isUnion) {
+            if (isUnion && (value == null || others.size() == 1)) {
                 number(value == null ? nullBranch : nullBranch == 0 ? 1 : 0, out);
             }
             if (value != null) {
                 present.accept(value, out);
             }
+        };
+    }
+
+    /** The column of a union is a struct with a field for each branch, of which one has the value. */
+    private Writer union(List<Json> branches, Column column) {
+        if (column.kind() != Column.Kind.STRUCT) {
+            return refusal(column, "its type is a union of several");
+        }
+        Writer[] writers = new Writer[column.fields().size()];
+        Arrays.fill(writers, refusal(column, "the schema has no such branch"));
+        for (int index = 0; index < branches.size(); index++) {
+            Json branch = resolve(branches.get(index));
+            String label = simple(branch.has("name") ? branch.get("name").text() : typeOf(branch));
+            int position = Column.find(column.fields(), label);
+            if (position >= 0) {
+                int number = index;
+                Writer present = plain(branch, column.fields().get(position));
+                writers[position] = (value, out) -> {
+                    number(number, out);
+                    present.accept(value, out);
+                };
+            }
+        }
+        return (value, out) -> {
+            Object[] parts = (Object[]) value;
+            int[] given = IntStream.range(0, parts.length).filter(at -> parts[at] != null).toArray();
+            if (given.length != 1) {
+                throw misfit(column, "exactly one branch of a union must have a value");
+            }
+            writers[given[0]].accept(parts[given[0]], out);
         };
     }
 

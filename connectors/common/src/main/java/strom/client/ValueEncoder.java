@@ -55,7 +55,7 @@ final class ValueEncoder implements Serializable {
                 table.api()
                         .find(
                                 "GET",
-                                Tables.subjectPath(table.topic(), "value") + "/versions/latest")
+                                Tables.subjectPath(table.topic(), "value") + "/versions/latest?format=resolved")
                         .orElse(new Json(null));
         String format = version.get("schemaType").text();
         boolean isAvro = version.value() != null && format.matches("|AVRO");

@@ -1,0 +1,39 @@
+"""Every reader returns what any writer has written, in every format. engines/test_writes.py adds Flink and Spark."""
+
+import random
+
+import pytest
+from api.record_cases import served
+from mirror.steps import catch_up
+
+from .formats import FORMATS
+from .model import KINDS, OWNERS, Command, Owner, Records, Rows, Table
+
+SHORT = {("plain_json", "indexed"), ("avro", "keyed")}
+CASES = [pytest.param(format, kind, marks=[pytest.mark.smoke] * ((format, kind) in SHORT))
+         for format in FORMATS for kind in KINDS if (format, kind) != ("debezium", "append")]
+
+
+def live(api, name, format, kind, owner, seed, restart=None):
+    table = Table(api, name, format, kind, owner, random.Random(f"{seed} {name}"))
+    table.live([writer(table) for writer in (Owner, Command, Records, Rows)], table.check, restart)
+    return table
+
+
+@pytest.mark.parametrize("format, kind", CASES)
+def test_all_readers_agree_with_the_model(api, seed, format, kind):
+    live(api, f"{format}_{kind}", format, kind, "librdkafka", seed)
+
+
+@pytest.mark.parametrize("format", ["text", "plain_json", "avro"])
+@pytest.mark.parametrize("owner", OWNERS)
+def test_they_do_so_across_a_restart(api, seed, format, owner):
+    live(api, f"{format}_{owner}", format, "indexed", owner, seed, api.broker.restart)
+
+
+def test_the_consumers_of_a_mirror_do_so_too(api, seed):
+    tables = [live(api, f"mirrored_{format}", format, "keyed", "librdkafka", seed) for format in FORMATS]
+    with served() as copy:
+        catch_up(api.broker.bootstrap, copy.broker.bootstrap)
+        for table in tables:
+            table.check_consumer(copy.broker, "a mirror")
