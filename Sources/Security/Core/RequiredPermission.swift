@@ -12,22 +12,27 @@ package struct RequiredPermission: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension RequiredPermission {
-    /// The permission to an operation on a type of resource.
+    /// The permission to read a type of resource.
     package static func read(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.read, type)
     }
+    /// The permission to write a type of resource.
     package static func write(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.write, type)
     }
+    /// The permission to create a type of resource.
     package static func create(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.create, type)
     }
+    /// The permission to delete a type of resource.
     package static func delete(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.delete, type)
     }
+    /// The permission to alter a type of resource.
     package static func alter(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.alter, type)
     }
+    /// The permission to describe a type of resource.
     package static func describe(_ type: ResourceType) -> RequiredPermission {
         RequiredPermission(.describe, type)
     }
