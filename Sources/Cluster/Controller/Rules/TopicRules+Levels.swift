@@ -12,13 +12,10 @@ package struct TopicFeature {
 
     /// Returns the features that a topic with these settings uses, with the lower levels first.
     package static func all(of topic: TopicConfiguration) -> [TopicFeature] {
-        var all: [TopicFeature] = []
+        var all: [TopicFeature] = PartitionBacking(topic.definition).feature.map { [$0] } ?? []
         func add(_ name: String, level: Int16 = 1, for cause: String, from clusterLevel: Int16) {
             all.append(
                 TopicFeature(name: name, level: level, cause: cause, clusterLevel: clusterLevel))
-        }
-        if PartitionBacking(topic.definition) == .wal {
-            add(SupportedFeature.disklessVersion, for: TopicSettings.disklessName, from: 2)
         }
         if topic.validation.isOn {
             let part: String = topic.validation.checksValues ? "value" : "key"

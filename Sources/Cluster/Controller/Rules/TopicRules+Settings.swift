@@ -77,27 +77,6 @@ extension TopicRules {
         }
     }
 
-    /// A topic keeps its kind of storage, and a diskless one needs the tier.
-    private func checkDiskless(_ change: Proposal) throws(SettingError) {
-        let name: String = TopicSettings.disklessName
-        let new: TopicConfiguration = change.new
-        try require(
-            change.old.map { PartitionBacking($0.definition) == change.backing } ?? true,
-            "\(name) cannot be changed after the topic was created. Create another topic, and copy the records"
-        )
-        guard change.backing == .wal else {
-            return try require(
-                new.definition.disklessRack == nil,
-                "\(TopicSettings.disklessRackName) needs \(name)=true")
-        }
-        let hindrance: String =
-            new.remoteStorageEnable ? "remote.log.copy.disable=true" : "remote.storage.enable=false"
-        try require(
-            new.copiesToTier,
-            "a diskless topic cannot have \(hindrance), because only the object store keeps its records"
-        )
-    }
-
     private func checkTiering(_ change: Proposal) throws(SettingError) {
         let new: TopicConfiguration = change.new
         guard new.remoteStorageEnable else {
@@ -106,8 +85,7 @@ extension TopicRules {
                 "remote.storage.enable=false needs remote.log.delete.on.disable=true. To keep the segments in the object "
                     + "store, leave it true and set remote.log.copy.disable=true")
         }
-        let name: String =
-            change.backing == .wal ? TopicSettings.disklessName : "remote.storage.enable"
+        let name: String = change.backing.tieringSetting
         let given: [String: String] = draft.configuration.layers.given
         let hasStore: Bool = given["strom.tier"]?.isEmpty == false
         try require(
@@ -128,12 +106,7 @@ extension TopicRules {
         try checkOrder(
             "local.retention.bytes", new.localRetentionBytes, "retention.bytes", new.retentionBytes,
             fits(new.localRetentionBytes, new.retention.bytes))
-        if change.backing == .wal, change.old == nil,
-            let problem = hasStore
-                ? draft.configuration.diskless.storeProblem : "strom.tier is not set"
-        {
-            throw .conflict([name], "\(name) needs a suitable object store, but \(problem)")
-        }
+        try checkStore(of: change, hasStore: hasStore)
         // Coordinators load a partition with a disk from that disk alone.
         try require(
             !TopicName.isInternal(change.topic) || change.backing.loadsFromTier,

@@ -4,7 +4,8 @@ import Configuration
 /// The one place that decides what may be done with a topic: creating, altering, growing, rescaling and deleting it.
 ///
 /// This file has an entry for each of these. The rules for combining settings are in `TopicRules+Settings.swift`, those
-/// for lake tables in `TopicRules+Lake.swift`, and the feature levels that settings need in `TopicRules+Levels.swift`.
+/// for lake tables and diskless topics in `TopicRules+Lake.swift` and `TopicRules+Diskless.swift`, and the feature levels
+/// that settings need in `TopicRules+Levels.swift`.
 /// docs/reference/topic-features.md shows the answers for each pair of features.
 ///
 /// The controller does not see records. So the leaders check two more conditions of a rescaling while they copy; see
