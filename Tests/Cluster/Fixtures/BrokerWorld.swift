@@ -142,7 +142,7 @@ final class BrokerWorld {
     /// Counts a loss of a partition, which begins a new epoch.
     func countLoss(of name: String, partition: Int32 = 0) throws {
         let topic = try #require(broker.image.topics[name])
-        let before = try #require(topic.partition(partition))
+        let before = try #require(topic.anyPartition(partition))
         var lost = before
         lost.lossCount += 1
         lost.uncleanEpoch = LeaderEpoch(rawValue: lost.leaderEpoch.rawValue + 1)

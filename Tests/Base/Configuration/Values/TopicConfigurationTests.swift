@@ -7,7 +7,10 @@ struct TopicConfigurationTests {
             uniqueKeysWithValues: TopicSettings.all.compactMap { row in
                 row.fallback.map { (row.name, $0) }
             })
-        #expect(TopicConfiguration(overrides: fallbacks) == TopicConfiguration())
+        var given = TopicConfiguration(overrides: fallbacks)
+        // A topic remembers that it has settings of the lake, whatever their values are.
+        #expect(given.definition.lakeSettings.take() == TopicDefinition().rows)
+        #expect(given == TopicConfiguration())
         #expect(TopicConfiguration(overrides: [:]) == TopicConfiguration())
     }
 }
