@@ -144,7 +144,8 @@ enum DefinitionCalls {
             do throws(RegistryError) {
                 _ = try RegistryClient(OwnRegistry(call)).register(
                     schema, under: subject, normalize: false)
-            } catch .refused(_, 409, _, let message) where table.modes.value == .latest {
+            } catch {
+ guard case .refused(_, 409, _, let message) = error, table.modes.value == .latest else { throw error }
                 throw ApiError(
                     409, message,
                     advice:
