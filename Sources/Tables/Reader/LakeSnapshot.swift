@@ -25,5 +25,6 @@ package protocol LakeSnapshot: AnyObject {
         _ supplier: (RecordPart) -> any TableSupplier
     ) throws
     func fillColumns(
-        of rows: inout RowGroup, as evolved: TableColumns, by schema: any Schema, id: Int32)
+        of rows: inout RowGroup, as evolved: TableColumns, part: RecordPart, by schema: any Schema,
+        id: Int32)
 }

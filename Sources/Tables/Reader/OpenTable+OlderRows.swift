@@ -144,10 +144,11 @@ extension OpenTable {
         try read(&rows)
         call.charge(read: rows.byteCount)
         try snapshot.fillDefaults(of: &rows, as: columns, supplier)
-        if try isPlainJSON(.value), let newest = try newestSchema(of: .value),
-            let id = newest.registered.id
-        {
-            snapshot.fillColumns(of: &rows, as: columns, by: newest.schema, id: id)
+        for part in RecordPart.allCases where try isPlainJSON(part) {
+            guard let newest = try newestSchema(of: part), let id = newest.registered.id else {
+                continue
+            }
+            snapshot.fillColumns(of: &rows, as: columns, part: part, by: newest.schema, id: id)
         }
         return rows
     }

@@ -216,7 +216,9 @@ private final class MemorySnapshot: LakeSnapshot {
     }
 
     func fillDefaults(of: inout RowGroup, as: TableColumns, _: (RecordPart) -> any TableSupplier) {}
-    func fillColumns(of: inout RowGroup, as: TableColumns, by: any Schema, id: Int32) {}
+    func fillColumns(
+        of: inout RowGroup, as: TableColumns, part: RecordPart, by: any Schema, id: Int32
+    ) {}
 }
 
 extension FetchedRecords {

@@ -8,7 +8,7 @@ import SchemaFormats
 ///
 /// A writer checks with it that readers will accept a value. The lake uses it to give columns to the rows that it stored
 /// before the schema had them. Such a row still has all of its value: as bytes in `__value`, or in its other columns and `__extra`.
-package final class JSONValueDecoder {
+package final class JSONValueDecoder: StoredRowDecoder {
     package let schemaID: Int32
     private let schemaName: [UInt8]?
     private let plan: Plan
@@ -47,10 +47,6 @@ package final class JSONValueDecoder {
             field: cells.rows.leaves[leaf].path.joined(separator: "."))
     }
 
-    /// Decodes a stored row again, and calls `replace` for each field that changes, in the order of the table.
-    ///
-    /// `replace` gets the leaves of the field in a group whose only row has the new value. A column never loses its value,
-    /// because other programs may read a field by the column of its earlier type.
     package func decodeAgain(
         _ row: [RowValue], replace: (Range<Int>, borrowing RowGroup, RowStarts) -> Void
     ) {

@@ -134,7 +134,7 @@ final class TableSync {
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
             && known.clusterVersion == led.clusterVersion
-            && !(isUrgent && led.followsNewestSchema)
+            && !(isUrgent && !led.partsOfNewestSchema.isEmpty)
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
         if led.table == nil || led.table?.outsideName != nil { try lake.checkMounted() }
@@ -174,7 +174,9 @@ final class TableSync {
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
         if !goals.isEmpty { try checkRoom(for: draft) }
-        try await addColumnsOfPlainJSON(to: &draft)
+        for part in draft.led.partsOfNewestSchema {
+            try await addColumnsOfPlainJSON(in: part, to: &draft)
+        }
         if draft.external != nil { try lake.store.markShared(draft.dataLocation) }
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
@@ -273,22 +275,26 @@ final class TableSync {
     }
 
     /// Adds the columns of the newest JSON Schema at once, since it also describes the rows that the table has already.
-    private func addColumnsOfPlainJSON(to draft: inout TableDraft) async throws {
-        guard draft.led.followsNewestSchema else { return }
+    private func addColumnsOfPlainJSON(in part: RecordPart, to draft: inout TableDraft) async throws
+    {
         let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
         let newest: SubjectVersion? = try await schemas.use {
-            do { return try schemas.supplier(of: .value).versions().last } catch is SchemaError {
+            do { return try schemas.supplier(of: part).versions().last } catch is SchemaError {
                 return nil
             }
         }
-        guard let newest, draft.modes.value.isPlainJSON(newest: newest.schema),
-            newest.id != draft.jsonSchemaID
+        guard let newest, draft.modes[part].isPlainJSON(newest: newest.schema),
+            newest.id != draft.jsonSchemaID(of: part)
         else { return }
-        try await addColumns(for: [SchemaUse(.value, .id(newest.id))], to: &draft)
-        guard JSONValueDecoder(newest.schema, id: newest.id, in: draft.columns) != nil else {
+        try await addColumns(for: [SchemaUse(part, .id(newest.id))], to: &draft)
+        guard
+            ColumnFiller(
+                of: draft.metadata, draft.columns, part: part, by: newest.schema, id: newest.id)
+                != nil
+        else {
             return
         }
-        try draft.noteColumns(ofJSONSchema: newest.id)
+        try draft.noteColumns(of: part, byJSONSchema: newest.id)
     }
 
     /// Adds the columns of schemas at which leaders have stopped, so that the next round can go on there.
@@ -381,8 +387,11 @@ final class TableSync {
 }
 
 extension LedTable {
-    /// Whether a new version of the values' subject may give columns to older rows; an older broker would not fill them.
-    fileprivate var followsNewestSchema: Bool {
-        clusterVersion >= 4 && settings.value == ColumnMode.latest.rawValue && !settings.unwraps
+    /// The parts for which a new version of the subject may give columns to older rows; an older broker would not fill them.
+    fileprivate var partsOfNewestSchema: [RecordPart] {
+        guard clusterVersion >= 4, !settings.unwraps else { return [] }
+        return RecordPart.allCases.filter {
+            ($0 == .key ? settings.key : settings.value) == ColumnMode.latest.rawValue
+        }
     }
 }

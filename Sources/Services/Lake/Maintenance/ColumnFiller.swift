@@ -2,17 +2,25 @@ import Iceberg
 import LakeColumns
 import Parquet
 import SchemaCore
+import SchemaFormats
 
 /// Gives the rows that are copied from a table's files the columns that their plain JSON has got since they were stored.
 struct ColumnFiller {
-    private let decoder: JSONValueDecoder
+    private let decoder: any StoredRowDecoder
     private let copies: [FieldNumbering]
     /// The number of the table's own fields, with which each row of a history ends.
     private let fieldCount: Int
 
     /// Creates the filler of a table or a history; nil if the table's `columns` lack one of the schema.
-    init?(of table: TableMetadata, _ columns: TableColumns, by schema: any Schema, id: Int32) {
-        guard let decoder = JSONValueDecoder(schema, id: id, in: columns) else { return nil }
+    init?(
+        of table: TableMetadata, _ columns: TableColumns, part: RecordPart, by schema: any Schema,
+        id: Int32
+    ) {
+        let found: (any StoredRowDecoder)? =
+            part == .key
+            ? JSONKeyDecoder(schema, id: id, in: columns)
+            : JSONValueDecoder(schema, id: id, in: columns)
+        guard let decoder = found else { return nil }
         self.decoder = decoder
         copies = FieldNumbering.all(in: table)
         fieldCount = columns.fields.count

@@ -38,7 +38,7 @@ final class MergeJob {
     private var copied: Int = 0
     private var omittedFields: [Int: [Int]] = [:]
     private var keyVersions: KeyVersions?
-    private var columnFiller: ColumnFiller?
+    private var columnFillers: [ColumnFiller] = []
     private var hasRows: Bool = false
     private(set) var change = TableChange()
 
@@ -79,7 +79,7 @@ final class MergeJob {
             if keyVersions == nil {
                 keyVersions = try await schemas.keyVersions(for: draft[piece.history])
             }
-            columnFiller = try await schemas.columnFiller(for: draft[piece.history])
+            columnFillers = try await schemas.columnFillers(for: draft[piece.history])
             while try !copyRows(of: piece) { try await lake.runner.yield() }
             try finish(piece)
             let end = minEnd ?? lake.runner.next(Self.minRunMs).upperBound
@@ -127,12 +127,12 @@ final class MergeJob {
     private func copy(_ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter)
         throws(LakeError)
     {
-        guard !omittedFields.isEmpty || columnFiller != nil else {
+        guard !omittedFields.isEmpty || !columnFillers.isEmpty else {
             return try input.copy(chosen, into: &file.rows)
         }
         let held = HeldRows(fields: fields(of: piece))
         try input.copy(chosen, into: &held.rows)
-        columnFiller?.fill(&held.rows, of: fields(of: piece))
+        for filler in columnFillers { filler.fill(&held.rows, of: fields(of: piece)) }
         for (number, row) in chosen.enumerated() {
             file.rows.append((held, number), without: omittedFields[row] ?? [])
         }

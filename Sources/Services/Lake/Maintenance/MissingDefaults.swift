@@ -21,8 +21,8 @@ struct MissingDefaults {
     static let propertyName: String = "strom.missing.defaults"
 
     private(set) var entries: [Entry] = []
-    /// The JSON Schema by which their values are to be decoded again.
-    private(set) var jsonSchemaID: Int32?
+    /// The JSON Schemas by which the keys and the values are to be decoded again.
+    private(set) var jsonSchemaIDs: [RecordPart: Int32] = [:]
     /// The last round whose files may lack one of them.
     private(set) var instant: Timestamp = Timestamp(rawValue: 0)
 
@@ -40,15 +40,19 @@ struct MissingDefaults {
             entries.count == items.count
         else { throw .unreadable("the property \(Self.propertyName) is damaged") }
         instant = Timestamp(rawValue: time)
-        jsonSchemaID = json?["jsonSchema"]?.integer.flatMap { Int32(exactly: $0) }
+        for part in RecordPart.allCases {
+            jsonSchemaIDs[part] = json?["\(part.rawValue)Schema"]?.integer.flatMap {
+                Int32(exactly: $0)
+            }
+        }
     }
 
     /// Notes in a table that the files up to this round lack these defaults, or the columns of a JSON Schema.
     static func add(
-        _ gains: [DefaultGain], jsonSchemaID: Int32? = nil, at instant: Timestamp,
+        _ gains: [DefaultGain], jsonSchemaIDs: [RecordPart: Int32] = [:], at instant: Timestamp,
         to table: inout TableMetadata
     ) throws(TableError) {
-        guard !gains.isEmpty || jsonSchemaID != nil else { return }
+        guard !gains.isEmpty || !jsonSchemaIDs.isEmpty else { return }
         let known: MissingDefaults = try MissingDefaults(of: table)
         var entries: [Entry] = known.entries
         for (schema, value) in gains {
@@ -67,22 +71,30 @@ struct MissingDefaults {
         var members: [(String, JSON)] = [
             ("instant", .int(instant.rawValue)), ("defaults", .array(items)),
         ]
-        if let id = jsonSchemaID ?? known.jsonSchemaID { members.append(("jsonSchema", JSON(id))) }
+        for part in RecordPart.allCases {
+            guard let id = jsonSchemaIDs[part] ?? known.jsonSchemaIDs[part] else { continue }
+            members.append(("\(part.rawValue)Schema", JSON(id)))
+        }
         table.properties[propertyName] = JSON.object(members).text
     }
 
     /// Returns a merge for each file that may lack something, judging by its age and the statistics of its columns.
     func rewrites(of table: TableMetadata, in folder: TableFolder) throws(TableError) -> [FileMerge]
     {
-        guard !entries.isEmpty || jsonSchemaID != nil else { return [] }
+        guard !entries.isEmpty || !jsonSchemaIDs.isEmpty else { return [] }
         let copies: [FieldNumbering] = FieldNumbering.all(in: table)
-        let undecoded: Set<Int> = Set(
-            Leaf.all(of: table.fields).filter {
-                $0.path.last == "__value" || $0.path.last?.hasPrefix("__extra") == true
-            }.map(\.id))
-        let schemaIDs: [Int] = copies.map { $0.id(RecordColumn.schemaID.id) }
+        var undecoded: Set<Int> = []
+        var schemaIDs: [Int] = []
+        if jsonSchemaIDs[.key] != nil { undecoded = Set(copies.map { $0.id(RecordColumn.key.id) }) }
+        if jsonSchemaIDs[.value] != nil {
+            undecoded.formUnion(
+                Leaf.all(of: table.fields).filter {
+                    $0.path.last == "__value" || $0.path.last?.hasPrefix("__extra") == true
+                }.map(\.id))
+            schemaIDs = copies.map { $0.id(RecordColumn.schemaID.id) }
+        }
         func mayLackColumns(_ file: DataFile) -> Bool {
-            jsonSchemaID != nil && file.isOwn
+            file.isOwn
                 && file.columns.contains {
                     undecoded.contains($0.id)
                         ? $0.nullCount == nil || $0.nullCount != $0.valueCount

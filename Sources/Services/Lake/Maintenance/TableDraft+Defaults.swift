@@ -1,11 +1,11 @@
 import Iceberg
 import LakeColumns
+import SchemaFormats
 
 /// The ``MissingDefaults`` of a table and its histories.
 extension TableDraft {
     /// A plan rewrites at most so many files for their defaults, so that a flush never waits for many.
     private static let maxRewrites: Int = 32
-    private static let jsonSchemaName: String = "strom.json.schema"
 
     var lacksDefaults: Bool {
         members.contains { self[$0].properties[MissingDefaults.propertyName] != nil }
@@ -19,15 +19,22 @@ extension TableDraft {
         }
     }
 
-    /// The newest JSON Schema whose columns the table has, and whose values its rows have or will get.
-    var jsonSchemaID: Int32? { metadata.properties[Self.jsonSchemaName].flatMap { Int32($0) } }
+    private static func jsonSchemaName(of part: RecordPart) -> String {
+        "strom.json.\(part.rawValue).schema"
+    }
+
+    /// Returns the newest JSON Schema of a part whose columns the table has, and whose values its rows have or will get.
+    func jsonSchemaID(of part: RecordPart) -> Int32? {
+        metadata.properties[Self.jsonSchemaName(of: part)].flatMap { Int32($0) }
+    }
 
     /// Notes that the table has got the columns of this schema, which the rows that it has so far may lack.
-    mutating func noteColumns(ofJSONSchema id: Int32) throws(LakeError) {
-        metadata.properties[Self.jsonSchemaName] = "\(id)"
+    mutating func noteColumns(of part: RecordPart, byJSONSchema id: Int32) throws(LakeError) {
+        metadata.properties[Self.jsonSchemaName(of: part)] = "\(id)"
         do throws(TableError) {
             for member in members where self[member].currentSnapshot?.rowCount ?? 0 > 0 {
-                try MissingDefaults.add([], jsonSchemaID: id, at: instant, to: &self[member])
+                try MissingDefaults.add(
+                    [], jsonSchemaIDs: [part: id], at: instant, to: &self[member])
             }
         } catch {
             throw LakeError(error)

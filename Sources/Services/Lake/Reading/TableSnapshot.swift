@@ -166,9 +166,11 @@ package final class TableSnapshot {
 
     /// Gives stored rows the values that their plain JSON has for the columns of a schema, which `evolved` has.
     package func fillColumns(
-        of rows: inout RowGroup, as evolved: TableColumns, by schema: any Schema, id: Int32
+        of rows: inout RowGroup, as evolved: TableColumns, part: RecordPart, by schema: any Schema,
+        id: Int32
     ) {
-        ColumnFiller(of: metadata, evolved, by: schema, id: id)?.fill(&rows, of: evolved.fields)
+        ColumnFiller(of: metadata, evolved, part: part, by: schema, id: id)?.fill(
+            &rows, of: evolved.fields)
     }
 
     /// Sorts rows and keeps the first that fit; returns the offset of the first that does not.

@@ -29,7 +29,7 @@ final class UpsertFiles: RoundOutput {
     private let tableBytes: Int
     private let keys: PrimaryKeyResolver
     private var keyVersions: KeyVersions?
-    private var columnFiller: ColumnFiller?
+    private var columnFillers: [ColumnFiller] = []
     /// Nil unless the table unwraps.
     private var unavailable: UnavailableValues?
     private var layouts: SourceLayouts = SourceLayouts()
@@ -96,12 +96,12 @@ final class UpsertFiles: RoundOutput {
     /// Must be called before the first record.
     func prepareFilling(from schemas: TableSchemas) async throws {
         keyVersions = try await schemas.keyVersions(for: table)
-        columnFiller = try await schemas.columnFiller(for: table)
+        columnFillers = try await schemas.columnFillers(for: table)
     }
 
     /// Gives rows that are copied from older files what those lack.
     private func fill(_ rows: inout RowGroup) throws(LakeError) {
-        columnFiller?.fill(&rows, of: fields)
+        for filler in columnFillers { filler.fill(&rows, of: fields) }
         try DefaultFiller(of: table, fields: fields, keys: keyVersions).fill(&rows)
     }
 

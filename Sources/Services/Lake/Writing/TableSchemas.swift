@@ -54,14 +54,19 @@ struct TableSchemas {
         return try await use { try KeyVersions(of: columns, key) }
     }
 
-    /// Returns the filler of a table or a history; nil unless its rows lack columns of a schema that still exists.
-    func columnFiller(for table: TableMetadata) async throws -> ColumnFiller? {
-        guard let id = (try? MissingDefaults(of: table))?.jsonSchemaID else { return nil }
+    /// Returns a filler for each part whose rows in a table or a history lack columns of a schema that still exists.
+    func columnFillers(for table: TableMetadata) async throws -> [ColumnFiller] {
+        guard let ids = (try? MissingDefaults(of: table))?.jsonSchemaIDs, !ids.isEmpty else {
+            return []
+        }
         return try await use {
-            guard case .found(let schema, _) = try value.schema(.id(id), mustBelong: false) else {
-                return nil
+            try RecordPart.allCases.compactMap { part in
+                guard let id = ids[part],
+                    case .found(let schema, _) = try supplier(of: part).schema(
+                        .id(id), mustBelong: false)
+                else { return nil }
+                return ColumnFiller(of: table, columns, part: part, by: schema, id: id)
             }
-            return ColumnFiller(of: table, columns, by: schema, id: id)
         }
     }
 

@@ -300,6 +300,13 @@ package struct TableColumns: Equatable, Sendable {
     /// The columns of the decoded key or value.
     package subscript(part: RecordPart) -> [Column] { part == .key ? key : value }
 
+    /// The same table without the columns of the value.
+    var withoutValue: TableColumns {
+        var table: TableColumns = self
+        table.value = []
+        return table
+    }
+
     /// The range of leaves of the decoded key or value.
     func leaves(of part: RecordPart) -> Range<Int> {
         let first = part == .key ? value.leafCount + RecordColumn.key.rawValue + 1 : 0
