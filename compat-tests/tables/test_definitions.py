@@ -48,7 +48,7 @@ def test_columns_are_added_widened_and_dropped_for_every_reader(api, format):
     change(api, name, {"insert": {"id": 2}}, status=422)
     alter(api, name, modify=[column("n", "long")], add=[column("city", "string")], drop=["email"], configs={"retention.ms": "5000000"})
     change(api, name, {"insert": {"id": 2, "n": 2**40, "city": "Oslo"}}, {"update": {"id": 1, "n": 2}})
-    assert rows(api, name, "*")[0] == [(1, 2, *[None] * (1 + (format == "plain-json"))), (2, 2**40, *[None] * (format == "plain-json"), "Oslo")]
+    assert rows(api, name, "id", "n", "city")[0] == [(1, 2, None), (2, 2**40, "Oslo")]
     described = api.get(f"/topics/{name}/table")
     assert [(each["name"], each["declaredType"]) for each in described["columns"] if each["part"] == "value" and each["kind"] != "extra"] == [("id", "int"), ("n", "long"), ("city", "string")]
     assert "email" not in read(api, name).column_names and described["format"] == format
@@ -62,7 +62,7 @@ def test_decimals_floats_and_structs_grow_in_their_columns(api):
     change(api, "grown", {"insert": {"id": 1, "price": 1.5, "kg": 0.5, "spot": {"x": 1}}})
     alter(api, "grown", modify=[column("price", "decimal", precision=9, scale=1), column("kg", "double"), spot | {"fields": [column("x", "long"), column("y", "int")]}])
     change(api, "grown", {"update": {"id": 1, "price": 12345.5, "spot": {"y": 2}}})
-    assert rows(api, "grown", "*")[0] == [(1, Decimal("12345.5"), 0.5, {"x": 1, "y": 2})]
+    assert rows(api, "grown", "id", "price", "kg", "spot")[0] == [(1, Decimal("12345.5"), 0.5, {"x": 1, "y": 2})]
 
 
 def test_a_change_without_its_effect_is_refused_and_changes_nothing(api):

@@ -123,11 +123,11 @@ def test_inference_and_readers_know_the_spellings_of_times_that_the_connectors_k
     lines = Path(build.HERE, "common/src/test/resources/time-spellings.tsv").read_text().splitlines()[1:]
     spellings = dict(line.split("\t") for line in lines)
     create(api, "times")
-    fill(api, "times", *({"text": text, "seen": text} for text, time in spellings.items() if time != "none" and len(text) > 10))
+    fill(api, "times", *({"text": f"at {text}", "seen": text} for text, time in spellings.items() if time != "none" and len(text) > 10))
     adopt_schema(api, "times")
-    fill(api, "times", *({"text": text, "seen": text} for text in spellings))
+    fill(api, "times", *({"text": f"at {text}", "seen": text} for text in spellings))
     epoch = datetime.fromtimestamp(0, timezone.utc)
-    found = {text: str((seen - epoch) // datetime.resolution) if seen else "none" for text, seen in tuples(read(api, "times", "text", "seen"))}
+    found = {text[3:]: str((seen - epoch) // datetime.resolution) if seen else "none" for text, seen in tuples(read(api, "times", "text", "seen"))}
     assert found == spellings
 
 
