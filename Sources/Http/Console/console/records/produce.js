@@ -109,7 +109,8 @@ export async function produce(list, topic, old) {
             if (result.error) {
                 throw new Failure(503, result.error, "Look whether it was written before you send it again.");
             }
-            return `Written to partition ${result.partition} at offset ${result.offset}` + (warning ? `, but ${warning}` : "");
+            return `Written to partition ${result.partition} at offset ${result.offset}` +
+                (warning ? `, but ${warning}` : "");
         },
     });
 }

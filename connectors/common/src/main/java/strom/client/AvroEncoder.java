@@ -55,7 +55,8 @@ final class AvroEncoder {
         List<Json> branches = isUnion ? schema.items() : List.of(schema);
         List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
         int nullBranch = branches.indexOf(new Json("null"));
-        Writer present = others.size() == 1 ? plain(others.get(0), column) : union(branches, column);
+        Writer present =
+                others.size() == 1 ? plain(others.get(0), column) : union(branches, column);
         return (value, out) -> {
             if (value == null && nullBranch < 0) {
                 throw misfit(column, "its field cannot be null");
@@ -69,7 +70,9 @@ final class AvroEncoder {
         };
     }
 
-    /** The column of a union is a struct with a field for each branch, of which one has the value. */
+    /**
+     * The column of a union is a struct with a field for each branch, of which one has the value.
+     */
     private Writer union(List<Json> branches, Column column) {
         if (column.kind() != Column.Kind.STRUCT) {
             return refusal(column, "its type is a union of several");
@@ -83,15 +86,17 @@ final class AvroEncoder {
             if (position >= 0) {
                 int number = index;
                 Writer present = plain(branch, column.fields().get(position));
-                writers[position] = (value, out) -> {
-                    number(number, out);
-                    present.accept(value, out);
-                };
+                writers[position] =
+                        (value, out) -> {
+                            number(number, out);
+                            present.accept(value, out);
+                        };
             }
         }
         return (value, out) -> {
             Object[] parts = (Object[]) value;
-            int[] given = IntStream.range(0, parts.length).filter(at -> parts[at] != null).toArray();
+            int[] given =
+                    IntStream.range(0, parts.length).filter(at -> parts[at] != null).toArray();
             if (given.length != 1) {
                 throw misfit(column, "exactly one branch of a union must have a value");
             }
@@ -114,7 +119,13 @@ final class AvroEncoder {
         String type = typeOf(schema);
         return switch (type + " " + column.kind().stored()) {
             case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
-            case "int INT", "long INT", "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
+            case "int INT",
+                    "long INT",
+                    "int LONG",
+                    "long LONG",
+                    "int DATE",
+                    "long TIMESTAMP",
+                    "long TIMESTAMPTZ" ->
                     integer(schema, type, column);
             case "float FLOAT" ->
                     (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);

@@ -1,9 +1,5 @@
 package strom.client;
 
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Serializable;
@@ -16,6 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A column of a table, or a part of one.
@@ -92,7 +92,10 @@ public record Column(
     static Column of(Json json) {
         boolean isLong = json.get("type").text().equals("long") && json.get("kind").value() != null;
         String declared = json.get("declaredType").text();
-        String word = declared.equals("int") ? declared : json.get(isLong ? "kind" : "type").text().replaceAll("[A-Z]", "_$0");
+        String word =
+                declared.equals("int")
+                        ? declared
+                        : json.get(isLong ? "kind" : "type").text().replaceAll("[A-Z]", "_$0");
         return new Column(
                 json.get("name").text(),
                 Kind.valueOf(word.toUpperCase(Locale.ROOT)),
@@ -103,7 +106,9 @@ public record Column(
                 json.get("kind").text().equals("json"));
     }
 
-    /** A table that a statement has declared does not show the column for other members of its JSON. */
+    /**
+     * A table that a statement has declared does not show the column for other members of its JSON.
+     */
     static List<Column> all(List<Json> described, boolean isDeclared) {
         return described.stream()
                 .filter(each -> !isDeclared || !each.get("kind").text().equals("extra"))
@@ -113,16 +118,35 @@ public record Column(
 
     /** The column as the broker takes it for a new table. */
     Map<String, Object> declaration(boolean isRequired) {
-        String type = Pattern.compile("_(.)").matcher(kind.name().toLowerCase(Locale.ROOT)).replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
-        List<Object> parts = fields.stream().map(each -> each.declaration(false)).collect(Collectors.toList());
-        return Map.of("name", name, "type", type, "required", isRequired, "precision", precision, "scale", scale, "fields", parts);
+        String type =
+                Pattern.compile("_(.)")
+                        .matcher(kind.name().toLowerCase(Locale.ROOT))
+                        .replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
+        List<Object> parts =
+                fields.stream().map(each -> each.declaration(false)).collect(Collectors.toList());
+        return Map.of(
+                "name",
+                name,
+                "type",
+                type,
+                "required",
+                isRequired,
+                "precision",
+                precision,
+                "scale",
+                scale,
+                "fields",
+                parts);
     }
 
     /** Whether two columns have the same type; the names of their parts do not count. */
     public boolean hasTypeOf(Column other) {
-        return kind == other.kind && precision == other.precision && scale == other.scale
+        return kind == other.kind
+                && precision == other.precision
+                && scale == other.scale
                 && fields.size() == other.fields.size()
-                && IntStream.range(0, fields.size()).allMatch(at -> fields.get(at).hasTypeOf(other.fields.get(at)));
+                && IntStream.range(0, fields.size())
+                        .allMatch(at -> fields.get(at).hasTypeOf(other.fields.get(at)));
     }
 
     public Column named(String other) {
@@ -197,14 +221,17 @@ public record Column(
     }
 
     /**
-     * A value as the broker takes it in an update. Of a struct that has an `old` value, it has only the fields that differ from that.
+     * A value as the broker takes it in an update. Of a struct that has an `old` value, it has only
+     * the fields that differ from that.
      */
     public Object change(Object value, Object old) {
         if (value == null || kind == Kind.STRING) {
             return value == null ? null : new String((byte[]) value, UTF_8);
         }
         if (kind == Kind.LIST) {
-            return Arrays.stream((Object[]) value).map(item -> fields.get(0).change(item, null)).collect(Collectors.toList());
+            return Arrays.stream((Object[]) value)
+                    .map(item -> fields.get(0).change(item, null))
+                    .collect(Collectors.toList());
         }
         if (kind != Kind.STRUCT && kind != Kind.MAP) {
             return json(value);
@@ -214,7 +241,9 @@ public record Column(
         for (int index = 0; index < parts.length; index++) {
             if (kind == Kind.MAP) {
                 Object[] pair = (Object[]) parts[index];
-                members.put(String.valueOf(fields.get(0).json(mapKey(pair))), fields.get(1).change(pair[1], null));
+                members.put(
+                        String.valueOf(fields.get(0).json(mapKey(pair))),
+                        fields.get(1).change(pair[1], null));
                 continue;
             }
             Object before = old == null ? null : ((Object[]) old)[index];

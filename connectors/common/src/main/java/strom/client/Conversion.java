@@ -27,7 +27,9 @@ final class Conversion {
     /** Returns a value of one column as one of another, and throws unless that holds it exactly. */
     static Object convert(Object value, Column from, Column to) {
         // Arrow has a long for each int of a table.
-        if (from.kind() == Column.Kind.LONG && to.kind() == Column.Kind.INT && (Long) value == ((Long) value).intValue()) {
+        if (from.kind() == Column.Kind.LONG
+                && to.kind() == Column.Kind.INT
+                && (Long) value == ((Long) value).intValue()) {
             return value;
         }
         Object converted = null;

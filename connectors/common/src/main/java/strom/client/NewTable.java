@@ -1,10 +1,10 @@
 package strom.client;
 
-import java.util.stream.Collectors;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A table as a statement has declared it.
@@ -23,7 +23,9 @@ public record NewTable(
 
     /** Some of its columns as the broker takes them. */
     List<Object> declarations(List<Column> chosen) {
-        return chosen.stream().map(each -> each.declaration(required.contains(each.name()))).collect(Collectors.toList());
+        return chosen.stream()
+                .map(each -> each.declaration(required.contains(each.name())))
+                .collect(Collectors.toList());
     }
 
     NewTable with(Map<String, String> others) {

@@ -29,10 +29,16 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
     static RecordWriter.Outgoing record(Json json) {
         List<Map.Entry<String, byte[]>> headers = new ArrayList<>();
         for (Json each : json.get("headers").items()) {
-            headers.add(new AbstractMap.SimpleEntry<>(each.get("name").text(), bytes(each.get("value64"))));
+            headers.add(
+                    new AbstractMap.SimpleEntry<>(
+                            each.get("name").text(), bytes(each.get("value64"))));
         }
         return new RecordWriter.Outgoing(
-                (int) json.get("partition").number(), null, bytes(json.get("key64")), bytes(json.get("value64")), headers);
+                (int) json.get("partition").number(),
+                null,
+                bytes(json.get("key64")),
+                bytes(json.get("value64")),
+                headers);
     }
 
     /** The same key, for a producer with a partitioner of its own. */

@@ -88,8 +88,7 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
     public void commit() {
         TopicTable source = settledStage();
         RowScan scan = scan(source);
-        try (var producer =
-                new RowProducer(new RecordEncoder(recreate(), scan.fields()))) {
+        try (var producer = new RowProducer(new RecordEncoder(recreate(), scan.fields()))) {
             for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
                 PageReader reader = new PageReader(scan, range);
                 for (RowRange rest = range; !rest.isDone(); ) {

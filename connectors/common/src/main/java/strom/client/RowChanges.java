@@ -14,12 +14,14 @@ import java.util.function.Consumer;
 /**
  * Collects the changes of one UPDATE or DELETE in a temporary file, and writes all of them or none.
  *
- * <p>The broker patches the stored records, so the fields that a statement does not set keep their bytes. It first checks
- * every change. Then they are written in one transaction, or with Kafka's producer if that is not possible.
+ * <p>The broker patches the stored records, so the fields that a statement does not set keep their
+ * bytes. It first checks every change. Then they are written in one transaction, or with Kafka's
+ * producer if that is not possible.
  */
 public final class RowChanges implements AutoCloseable {
     /** The fields that say where the record of a row is, in the order of their names. */
-    public static final List<TableField> POSITION = List.of(TableField.OFFSET, TableField.PARTITION);
+    public static final List<TableField> POSITION =
+            List.of(TableField.OFFSET, TableField.PARTITION);
 
     private static final int MAX_BATCH_ROWS = 1000;
     private static final int MAX_BATCH_CHARS = 256 << 10;
@@ -71,24 +73,43 @@ public final class RowChanges implements AutoCloseable {
         }
     }
 
-    /** Checks and writes all changes, and returns the transaction that the caller must {@link #end}, or null. */
+    /**
+     * Checks and writes all changes, and returns the transaction that the caller must {@link #end},
+     * or null.
+     */
     public String write() {
         if (file == null) {
             return null;
         }
         long start = System.nanoTime();
         forEachBatch(this::preview);
-        long timeoutMs = Math.min(MIN_TIMEOUT_MS + 10 * (System.nanoTime() - start) / 1_000_000, Integer.MAX_VALUE);
+        long timeoutMs =
+                Math.min(
+                        MIN_TIMEOUT_MS + 10 * (System.nanoTime() - start) / 1_000_000,
+                        Integer.MAX_VALUE);
         try {
-            transaction = table.api().call("POST", "/api/v1/imports?timeoutMs=" + timeoutMs, Map.of()).get("transaction").text();
-            forEachBatch(batch -> transaction = send(Map.of("rows", batch, "transaction", transaction)).get("transaction").text());
+            transaction =
+                    table.api()
+                            .call("POST", "/api/v1/imports?timeoutMs=" + timeoutMs, Map.of())
+                            .get("transaction")
+                            .text();
+            forEachBatch(
+                    batch ->
+                            transaction =
+                                    send(Map.of("rows", batch, "transaction", transaction))
+                                            .get("transaction")
+                                            .text());
         } catch (StromException error) {
             // The broker refuses a timeout above its limit with 400.
             if (error.status() != 403 && (error.status() != 400 || transaction != null)) {
                 throw error;
             }
             abort();
-            table.warn(statement + " runs without a transaction, so a failure can leave a part of its changes. " + error.getMessage());
+            table.warn(
+                    statement
+                            + " runs without a transaction, so a failure can leave a part of its"
+                            + " changes. "
+                            + error.getMessage());
             writeAtLeastOnce();
         }
         String open = transaction;
@@ -99,12 +120,21 @@ public final class RowChanges implements AutoCloseable {
     /** Commits or aborts what {@link #write} has returned. */
     public static void end(TopicTable table, String transaction, boolean commits) {
         if (transaction != null) {
-            table.api().call("POST", "/api/v1/imports/end", Map.of("transaction", transaction, "commit", commits));
+            table.api()
+                    .call(
+                            "POST",
+                            "/api/v1/imports/end",
+                            Map.of("transaction", transaction, "commit", commits));
         }
     }
 
     private Json preview(List<?> batch) {
-        Json answer = table.api().call("POST", path + "/preview?topicId=" + table.id(), Map.of("rows", batch));
+        Json answer =
+                table.api()
+                        .call(
+                                "POST",
+                                path + "/preview?topicId=" + table.id(),
+                                Map.of("rows", batch));
         if (answer.get("warning").value() != null) {
             table.warn(answer.get("warning").text());
         }
@@ -115,23 +145,28 @@ public final class RowChanges implements AutoCloseable {
         Json answer = table.api().call("POST", path + "?topicId=" + table.id(), body);
         for (Json outcome : answer.get("records").items()) {
             if (!outcome.get("written").isTrue()) {
-                throw new StromException("Cannot write to " + table + ": " + outcome.get("error").text());
+                throw new StromException(
+                        "Cannot write to " + table + ": " + outcome.get("error").text());
             }
         }
         return answer;
     }
 
-    /** The producer may have other credentials than the HTTP calls, and a read-only API does not concern it. */
+    /**
+     * The producer may have other credentials than the HTTP calls, and a read-only API does not
+     * concern it.
+     */
     private void writeAtLeastOnce() {
         try (RowProducer producer = new RowProducer(table)) {
-            forEachBatch(batch -> {
-                Json records = preview(batch).get("records");
-                // The broker does not show the records of a topic with masks.
-                if (records.value() == null) {
-                    send(Map.of("rows", batch));
-                }
-                records.items().forEach(record -> producer.send(Place.record(record)));
-            });
+            forEachBatch(
+                    batch -> {
+                        Json records = preview(batch).get("records");
+                        // The broker does not show the records of a topic with masks.
+                        if (records.value() == null) {
+                            send(Map.of("rows", batch));
+                        }
+                        records.items().forEach(record -> producer.send(Place.record(record)));
+                    });
             producer.flush();
         }
     }

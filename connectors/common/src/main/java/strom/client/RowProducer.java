@@ -53,7 +53,13 @@ public final class RowProducer implements AutoCloseable {
 
     /** Begins a transaction, unless its id is null. The thread's class loader has the plug-ins. */
     public RowProducer(RecordEncoder encoder, String transactionalId, Listener listener) {
-        this(encoder.table(), encoder.topic(), encoder.topicId(), encoder, transactionalId, listener);
+        this(
+                encoder.table(),
+                encoder.topic(),
+                encoder.topicId(),
+                encoder,
+                transactionalId,
+                listener);
     }
 
     /** Creates a producer of records that the broker has encoded. */
@@ -61,7 +67,13 @@ public final class RowProducer implements AutoCloseable {
         this(table, table.written().topic(), "", null, null, new Listener() {});
     }
 
-    private RowProducer(TopicTable table, String topic, String topicId, RecordEncoder encoder, String transactionalId, Listener listener) {
+    private RowProducer(
+            TopicTable table,
+            String topic,
+            String topicId,
+            RecordEncoder encoder,
+            String transactionalId,
+            Listener listener) {
         this.topic = topic;
         this.topicId = topicId;
         this.encoder = encoder;

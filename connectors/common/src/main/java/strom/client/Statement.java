@@ -48,8 +48,8 @@ public enum Statement {
     }
 
     /**
-     * Waits until a scan of the table sees all writes that are acknowledged now. Otherwise the statement would write back
-     * rows that an earlier one has changed.
+     * Waits until a scan of the table sees all writes that are acknowledged now. Otherwise the
+     * statement would write back rows that an earlier one has changed.
      */
     public void awaitEarlierWrites(TopicTable table) {
         String path = Api.topicPath(table.topic()) + "/barrier";
@@ -58,7 +58,11 @@ public enum Statement {
         while (barrier.get("waitsFor").value() != null) {
             if (Instant.now().isAfter(deadline) || Thread.currentThread().isInterrupted()) {
                 throw new StromException(
-                        this + " of " + table + " must see all earlier writes, and has waited in vain for " + barrier.get("waitsFor").text()
+                        this
+                                + " of "
+                                + table
+                                + " must see all earlier writes, and has waited in vain for "
+                                + barrier.get("waitsFor").text()
                                 + ". The option retry.timeout.ms lets it wait longer.");
             }
             LockSupport.parkNanos(50_000_000);

@@ -1,15 +1,11 @@
 package strom.client;
 
-import java.util.stream.Collectors;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Lists, creates, changes and drops the topics of tables, together with their subjects. */
 public final class Tables {
@@ -24,12 +20,16 @@ public final class Tables {
 
     public static final List<String> SETTING_PREFIXES = List.of("strom.", "topic.");
 
-    /** The settings that describe a table's old records and columns, which its replacement does not inherit. */
+    /**
+     * The settings that describe a table's old records and columns, which its replacement does not
+     * inherit.
+     */
     private static final String OF_RECORDS =
             "strom\\.(table\\.definition|key\\.format|lake\\.(key|value|unwrap.*|mapping)|mirror.*|keys\\.diverged|rescal.*|merge\\..*|erased|closing)";
 
     /** The settings that only a replacement with the same key inherits. */
-    private static final String OF_KEY = "cleanup\\.policy|strom\\.(index|changes|deletes|merge|keys\\..*|lake\\.(mode|history))";
+    private static final String OF_KEY =
+            "cleanup\\.policy|strom\\.(index|changes|deletes|merge|keys\\..*|lake\\.(mode|history))";
 
     private static final int MAX_REPLACEMENTS = 50;
 
@@ -87,9 +87,21 @@ public final class Tables {
 
     private boolean put(String topic, NewTable table, boolean isDryRun) {
         Map<String, String> options = table.options();
-        Map<String, Object> body = new HashMap<>(Map.of(
-                "columns", table.declarations(table.columns()), "key", table.key(), "index", names(options.get("index")),
-                "format", options.getOrDefault("format", "avro"), "configs", settings(options), "dryRun", isDryRun));
+        Map<String, Object> body =
+                new HashMap<>(
+                        Map.of(
+                                "columns",
+                                table.declarations(table.columns()),
+                                "key",
+                                table.key(),
+                                "index",
+                                names(options.get("index")),
+                                "format",
+                                options.getOrDefault("format", "avro"),
+                                "configs",
+                                settings(options),
+                                "dryRun",
+                                isDryRun));
         for (String name : List.of("partitions", "replicas")) {
             String text = options.get(name);
             if (text != null) {
@@ -97,7 +109,8 @@ public final class Tables {
             }
         }
         try {
-            String warning = api.call("PUT", Api.topicPath(topic) + "/table", body).get("warning").text();
+            String warning =
+                    api.call("PUT", Api.topicPath(topic) + "/table", body).get("warning").text();
             if (!warning.isEmpty()) {
                 Warnings.show("Topic " + topic + ": " + warning);
             }
@@ -123,15 +136,20 @@ public final class Tables {
     }
 
     /**
-     * Returns a table that is to replace another one, with the key, the format, the size and the settings of that one,
-     * unless it names its own. `keepsKey` says that the statement has not named a key.
+     * Returns a table that is to replace another one, with the key, the format, the size and the
+     * settings of that one, unless it names its own. `keepsKey` says that the statement has not
+     * named a key.
      */
     public NewTable inheriting(TopicTable old, NewTable table, boolean keepsKey) {
         List<String> oldKey = old.key().stream().map(TableField::name).collect(Collectors.toList());
-        List<String> names = table.columns().stream().map(Column::name).collect(Collectors.toList());
+        List<String> names =
+                table.columns().stream().map(Column::name).collect(Collectors.toList());
         List<String> key = keepsKey && names.containsAll(oldKey) ? oldKey : table.key();
         if (keepsKey && !key.equals(oldKey)) {
-            old.warn("it loses its primary key " + oldKey + ", for which the new table has no columns.");
+            old.warn(
+                    "it loses its primary key "
+                            + oldKey
+                            + ", for which the new table has no columns.");
         }
         Json described = api.call("GET", Api.topicPath(old.topic()), null);
         if (described.get("configs").value() == null) {
@@ -139,24 +157,38 @@ public final class Tables {
         }
         Map<String, String> options = new HashMap<>(old.options());
         options.put("partitions", String.valueOf(old.partitions().size()));
-        options.put("replicas", String.valueOf(described.get("partitions").items().get(0).get("replicas").items().size()));
+        options.put(
+                "replicas",
+                String.valueOf(
+                        described.get("partitions").items().get(0).get("replicas").items().size()));
         Map<String, String> own = settings(table.options());
-        described.get("configs").textMembers().forEach((name, value) -> {
-            boolean isOfKey = name.matches(OF_KEY) && !key.equals(oldKey);
-            boolean isOfIndex = name.equals("strom.index") && table.options().containsKey("index");
-            if (!name.matches(OF_RECORDS) && !isOfKey && !isOfIndex && !own.containsKey(name)) {
-                options.put(name.startsWith("strom.") ? name : "topic." + name, value);
-            }
-        });
+        described
+                .get("configs")
+                .textMembers()
+                .forEach(
+                        (name, value) -> {
+                            boolean isOfKey = name.matches(OF_KEY) && !key.equals(oldKey);
+                            boolean isOfIndex =
+                                    name.equals("strom.index")
+                                            && table.options().containsKey("index");
+                            if (!name.matches(OF_RECORDS)
+                                    && !isOfKey
+                                    && !isOfIndex
+                                    && !own.containsKey(name)) {
+                                options.put(
+                                        name.startsWith("strom.") ? name : "topic." + name, value);
+                            }
+                        });
         options.putAll(table.options());
         return new NewTable(table.columns(), table.required(), key, options);
     }
 
     /**
-     * Adds or modifies the columns that `changed` has, drops others, and changes the settings in which its options differ from
-     * those before. If a part of that is refused, nothing happens.
+     * Adds or modifies the columns that `changed` has, drops others, and changes the settings in
+     * which its options differ from those before. If a part of that is refused, nothing happens.
      */
-    public void alter(TopicTable table, NewTable changed, List<String> dropped, Map<String, String> before) {
+    public void alter(
+            TopicTable table, NewTable changed, List<String> dropped, Map<String, String> before) {
         table.requireWriter("ALTER TABLE");
         Map<String, String> after = changed.options();
         for (String name : List.of("partitions", "replicas", "format")) {
@@ -167,12 +199,34 @@ public final class Tables {
         }
         Map<String, String> old = settings(before);
         Map<String, String> configs = settings(after);
-        old.keySet().forEach(name -> configs.putIfAbsent(name, name.equals("strom.index") ? "key" : null));
-        configs.entrySet().removeIf(each -> each.getValue() != null && each.getValue().equals(old.get(each.getKey())));
-        List<Column> known = table.fields().stream().map(TableField::column).collect(Collectors.toList());
-        Map<Boolean, List<Column>> columns = changed.columns().stream().collect(Collectors.partitioningBy(each -> Column.find(known, each.name()) < 0));
-        Map<String, Object> body = new HashMap<>(Map.of(
-                "add", changed.declarations(columns.get(true)), "modify", changed.declarations(columns.get(false)), "drop", dropped, "configs", configs));
+        old.keySet()
+                .forEach(
+                        name ->
+                                configs.putIfAbsent(
+                                        name, name.equals("strom.index") ? "key" : null));
+        configs.entrySet()
+                .removeIf(
+                        each ->
+                                each.getValue() != null
+                                        && each.getValue().equals(old.get(each.getKey())));
+        List<Column> known =
+                table.fields().stream().map(TableField::column).collect(Collectors.toList());
+        Map<Boolean, List<Column>> columns =
+                changed.columns().stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        each -> Column.find(known, each.name()) < 0));
+        Map<String, Object> body =
+                new HashMap<>(
+                        Map.of(
+                                "add",
+                                changed.declarations(columns.get(true)),
+                                "modify",
+                                changed.declarations(columns.get(false)),
+                                "drop",
+                                dropped,
+                                "configs",
+                                configs));
         if (!Objects.equals(before.get("index"), after.get("index"))) {
             body.put("index", names(after.get("index")));
         }

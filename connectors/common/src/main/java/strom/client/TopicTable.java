@@ -1,7 +1,5 @@
 package strom.client;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** A topic as a table, as a broker has described it at one moment. */
 public final class TopicTable implements Serializable {
@@ -145,7 +145,8 @@ public final class TopicTable implements Serializable {
     /** Refuses an action, such as "Writing to", that the brokers are too old for. */
     public void requireSnapshots(String action) {
         if (!servesSnapshots()) {
-            throw tooOld(action + (isKeyed() ? " the keyed topic " : " the topic ") + topic(), "0.4.0");
+            throw tooOld(
+                    action + (isKeyed() ? " the keyed topic " : " the topic ") + topic(), "0.4.0");
         }
     }
 
@@ -157,7 +158,11 @@ public final class TopicTable implements Serializable {
     }
 
     static StromException tooOld(String action, String version) {
-        return new StromException(action + " needs brokers of version " + version + " or later. Upgrade them, or use the connector of their version.");
+        return new StromException(
+                action
+                        + " needs brokers of version "
+                        + version
+                        + " or later. Upgrade them, or use the connector of their version.");
     }
 
     /** The option `format` of a table that a statement has created; empty for any other topic. */
@@ -165,9 +170,14 @@ public final class TopicTable implements Serializable {
         return get("format").text();
     }
 
-    /** The options that a statement needs to create such a table, apart from its key and its settings. */
+    /**
+     * The options that a statement needs to create such a table, apart from its key and its
+     * settings.
+     */
     public Map<String, String> options() {
-        return format().isEmpty() ? Map.of() : Map.of("format", format(), "partitions", String.valueOf(partitions().size()));
+        return format().isEmpty()
+                ? Map.of()
+                : Map.of("format", format(), "partitions", String.valueOf(partitions().size()));
     }
 
     /** The names of the columns that a statement has declared as NOT NULL. */
@@ -178,7 +188,9 @@ public final class TopicTable implements Serializable {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether its values have no schema id, and are read by the newest version of their subject. */
+    /**
+     * Whether its values have no schema id, and are read by the newest version of their subject.
+     */
     public boolean isPlainJson() {
         return get("valueMode").text().equals("latest");
     }
@@ -198,7 +210,10 @@ public final class TopicTable implements Serializable {
         return Column.all(get("droppedColumns").items(), true);
     }
 
-    /** The broker gives plain names to columns, but a table in plain JSON keeps those that it was declared with. */
+    /**
+     * The broker gives plain names to columns, but a table in plain JSON keeps those that it was
+     * declared with.
+     */
     Column shown(Column column) {
         List<String> names = column.sourceNames();
         return format().equals("plain-json") ? column.named(names.get(names.size() - 1)) : column;
@@ -329,9 +344,11 @@ public final class TopicTable implements Serializable {
 
     /** The columns that are decoded from the "key" or the "value". */
     List<Column> columns(String part) {
-        return Column.all(get("columns").items().stream()
-                .filter(each -> each.get("part").text().equals(part))
-                .collect(Collectors.toList()), !format().isEmpty());
+        return Column.all(
+                get("columns").items().stream()
+                        .filter(each -> each.get("part").text().equals(part))
+                        .collect(Collectors.toList()),
+                !format().isEmpty());
     }
 
     /** The primary key; empty unless the topic is keyed. */
@@ -360,7 +377,8 @@ public final class TopicTable implements Serializable {
         for (Column each : values) {
             fields.add(
                     new TableField(
-                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(), shown(each)));
+                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(),
+                            shown(each)));
         }
         List<TableField> front = new ArrayList<>();
         for (TableField part : key()) {

@@ -37,7 +37,11 @@ final class ValueEncoder implements Serializable {
         columns.addAll(table.declared());
         columns.addAll(table.dropped());
         List<String> given = fields.stream().map(TableField::name).toList();
-        positions = columns.stream().map(each -> table.shown(each).name()).mapToInt(given::indexOf).toArray();
+        positions =
+                columns.stream()
+                        .map(each -> table.shown(each).name())
+                        .mapToInt(given::indexOf)
+                        .toArray();
         // It throws for a field that the topic has lost, whose values would not be written.
         table.fields(given.stream().filter(name -> !TableField.isOfRecord(name)).toList());
         String mode = table.get("valueMode").text();
@@ -55,7 +59,8 @@ final class ValueEncoder implements Serializable {
                 table.api()
                         .find(
                                 "GET",
-                                Tables.subjectPath(table.topic(), "value") + "/versions/latest?format=resolved")
+                                Tables.subjectPath(table.topic(), "value")
+                                        + "/versions/latest?format=resolved")
                         .orElse(new Json(null));
         String format = version.get("schemaType").text();
         boolean isAvro = version.value() != null && format.matches("|AVRO");

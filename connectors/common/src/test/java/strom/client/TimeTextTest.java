@@ -1,8 +1,8 @@
 package strom.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import static org.junit.Assert.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.Test;
 
@@ -15,7 +15,10 @@ public class TimeTextTest {
     @Test
     public void readsTheSpellingsThatTheBrokerReads() throws IOException {
         try (InputStream file = TimeTextTest.class.getResourceAsStream("/time-spellings.tsv")) {
-            new String(file.readAllBytes(), UTF_8).lines().skip(1).map(line -> line.split("\t"))
+            new String(file.readAllBytes(), UTF_8)
+                    .lines()
+                    .skip(1)
+                    .map(line -> line.split("\t"))
                     .forEach(cells -> assertEquals(cells[0], cells[1], microseconds(cells[0])));
         }
     }

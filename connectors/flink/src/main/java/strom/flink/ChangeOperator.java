@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Takes all rows of an UPDATE or a DELETE, and commits their changes at the end of its input. */
-final class ChangeOperator extends AbstractStreamOperator<Void> implements OneInputStreamOperator<RowData, Void> {
+final class ChangeOperator extends AbstractStreamOperator<Void>
+        implements OneInputStreamOperator<RowData, Void> {
     private static final long serialVersionUID = 1L;
 
     private final TopicTable table;
@@ -25,7 +26,8 @@ final class ChangeOperator extends AbstractStreamOperator<Void> implements OneIn
     private final Converter converter;
     private transient RowChanges changes;
 
-    ChangeOperator(TopicTable table, Statement statement, List<TableField> fields, Converter converter) {
+    ChangeOperator(
+            TopicTable table, Statement statement, List<TableField> fields, Converter converter) {
         this.table = table;
         this.statement = statement;
         this.fields = new ArrayList<>(fields);
@@ -42,7 +44,8 @@ final class ChangeOperator extends AbstractStreamOperator<Void> implements OneIn
         Object[] row = converter.values(element.getValue());
         Map<String, Object> values = new LinkedHashMap<>();
         for (int index = 0; index < row.length; index++) {
-            values.put(fields.get(index).path(), fields.get(index).column().change(row[index], null));
+            values.put(
+                    fields.get(index).path(), fields.get(index).column().change(row[index], null));
         }
         Long offset = (Long) values.remove(TableField.OFFSET.path());
         Long partition = (Long) values.remove(TableField.PARTITION.path());

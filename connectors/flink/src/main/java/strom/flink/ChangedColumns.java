@@ -18,11 +18,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The columns that a sink gets from an UPDATE or a DELETE: those that it sets, and those that identify each row.
+ * The columns that a sink gets from an UPDATE or a DELETE: those that it sets, and those that
+ * identify each row.
  *
- * <p>A row is identified by its partition and offset, as metadata columns that the planner adds to the statement's scan. It
- * puts the bare scan in the place of all that lies below the condition, which loses computed and metadata columns. So in a
- * table with those, a row is identified by its key, which the topic's index finds.
+ * <p>A row is identified by its partition and offset, as metadata columns that the planner adds to
+ * the statement's scan. It puts the bare scan in the place of all that lies below the condition,
+ * which loses computed and metadata columns. So in a table with those, a row is identified by its
+ * key, which the topic's index finds.
  */
 final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
     private final TopicTable table;
@@ -30,14 +32,19 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
     private final List<Column> columns = new ArrayList<>();
     private final List<TableField> fields = new ArrayList<>();
 
-    ChangedColumns(TopicTable table, Statement statement, ResolvedSchema schema, List<Column> updated) {
+    ChangedColumns(
+            TopicTable table, Statement statement, ResolvedSchema schema, List<Column> updated) {
         statement.check(table);
         this.table = table;
         this.statement = statement;
         boolean hasPositions = schema.getColumns().stream().allMatch(Column::isPhysical);
         if (!hasPositions && table.indexes().isEmpty()) {
             throw new ValidationException(
-                    statement + " needs an index in a table with computed or metadata columns. Give the topic " + table + " the setting strom.index=key.");
+                    statement
+                            + " needs an index in a table with computed or metadata columns. Give"
+                            + " the topic "
+                            + table
+                            + " the setting strom.index=key.");
         }
         List<String> key = Definitions.key(schema);
         List<String> names = updated.stream().map(Column::getName).collect(Collectors.toList());
@@ -51,7 +58,8 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
                 columns.add(column);
             }
         }
-        fields.addAll(table.fields(columns.stream().map(Column::getName).collect(Collectors.toList())));
+        fields.addAll(
+                table.fields(columns.stream().map(Column::getName).collect(Collectors.toList())));
         if (hasPositions) {
             RowChanges.POSITION.forEach(field -> columns.add(metadata(field)));
             fields.addAll(RowChanges.POSITION);
@@ -63,7 +71,9 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
         return Column.metadata("__place_" + key, FlinkTypes.of(field.column()), key, true);
     }
 
-    /** Whether the planner has added the positions to a schema, which loses its primary key by that. */
+    /**
+     * Whether the planner has added the positions to a schema, which loses its primary key by that.
+     */
     static boolean hasPositions(ResolvedSchema schema) {
         return schema.getColumns().contains(metadata(TableField.PARTITION));
     }
@@ -76,7 +86,10 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
     /** Waits for the table's earlier writes, and returns the operator that writes the changes. */
     ChangeOperator prepare() {
         statement.awaitEarlierWrites(table);
-        List<LogicalType> types = columns.stream().map(each -> each.getDataType().getLogicalType()).collect(Collectors.toList());
+        List<LogicalType> types =
+                columns.stream()
+                        .map(each -> each.getDataType().getLogicalType())
+                        .collect(Collectors.toList());
         // The fields of a struct that the table does not declare keep their values.
         List<TableField> declared = Converter.declared(types, fields);
         return new ChangeOperator(table, statement, declared, Converter.ofRows(types, declared));

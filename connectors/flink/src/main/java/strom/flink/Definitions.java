@@ -1,10 +1,5 @@
 package strom.flink;
 
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Objects;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
@@ -17,15 +12,20 @@ import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 import strom.client.Column;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -139,7 +139,8 @@ final class Definitions {
         List<Map<String, String>> columns = new ArrayList<>();
         while (text.containsKey("schema." + columns.size() + ".name")) {
             Map<String, String> column = new HashMap<>();
-            for (String property : List.of("name", "data-type", "expr", "metadata", "virtual", "comment")) {
+            for (String property :
+                    List.of("name", "data-type", "expr", "metadata", "virtual", "comment")) {
                 column.put(property, text.remove("schema." + columns.size() + "." + property));
             }
             column.values().removeIf(Objects::isNull);
@@ -164,7 +165,8 @@ final class Definitions {
     }
 
     private static Map<String, String> column(String name, LogicalType type, boolean isRequired) {
-        return new HashMap<>(Map.of("name", name, "data-type", type.copy(!isRequired).asSerializableString()));
+        return new HashMap<>(
+                Map.of("name", name, "data-type", type.copy(!isRequired).asSerializableString()));
     }
 
     /** The names of the columns that cannot be null. */
@@ -179,7 +181,12 @@ final class Definitions {
         List<Map<String, String>> columns = takeColumns(text);
         List<Column> dropped = table.dropped();
         columns.removeIf(each -> isPhysical(each) && Column.find(dropped, each.get("name")) >= 0);
-        List<Column> stored = table.format().isEmpty() ? List.of() : table.fields().stream().map(TableField::column).collect(Collectors.toList());
+        List<Column> stored =
+                table.format().isEmpty()
+                        ? List.of()
+                        : table.fields().stream()
+                                .map(TableField::column)
+                                .collect(Collectors.toList());
         List<Column> missing = new ArrayList<>(stored);
         Set<String> required = required(table);
         for (Map<String, String> column : columns) {
@@ -189,11 +196,16 @@ final class Definitions {
                 Column own = stored.get(position);
                 LogicalType type = type(column);
                 boolean isSame = FlinkTypes.column(name, type).hasTypeOf(own);
-                column.putAll(column(name, isSame ? type : FlinkTypes.of(own).getLogicalType(), required.contains(own.name())));
+                column.putAll(
+                        column(
+                                name,
+                                isSame ? type : FlinkTypes.of(own).getLogicalType(),
+                                required.contains(own.name())));
                 missing.remove(own);
             }
         }
-        missing.forEach(own -> columns.add(column(own.name(), FlinkTypes.of(own).getLogicalType(), false)));
+        missing.forEach(
+                own -> columns.add(column(own.name(), FlinkTypes.of(own).getLogicalType(), false)));
         putColumns(columns, text);
     }
 
@@ -201,9 +213,16 @@ final class Definitions {
     private static Map<String, String> derive(TopicTable table) {
         Map<String, String> text = new HashMap<>(table.options());
         Set<String> required = required(table);
-        putColumns(table.fields().stream()
-                .map(field -> column(field.name(), FlinkTypes.of(field.column()).getLogicalType(), required.contains(field.name())))
-                .collect(Collectors.toList()), text);
+        putColumns(
+                table.fields().stream()
+                        .map(
+                                field ->
+                                        column(
+                                                field.name(),
+                                                FlinkTypes.of(field.column()).getLogicalType(),
+                                                required.contains(field.name())))
+                        .collect(Collectors.toList()),
+                text);
         if (table.isKeyed()) {
             declare(text, "primary-key", "PK", table.key().stream().map(TableField::name).toList());
         }

@@ -1,25 +1,20 @@
 package strom.flink;
 
-import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ResolvedSchema;
-import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete.RowLevelDeleteInfo;
-import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate.RowLevelUpdateInfo;
 
-import strom.client.RecordEncoder;
-import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The columns that a sink gets from an INSERT, and their fields. */
 record SinkColumns(List<Column> columns, List<TableField> fields) {
     static SinkColumns of(TopicTable table, ResolvedSchema schema) {
         List<Column> physical = schema.getColumns().stream().filter(Column::isPhysical).toList();
-        return new SinkColumns(physical, table.fields(physical.stream().map(Column::getName).toList()));
+        return new SinkColumns(
+                physical, table.fields(physical.stream().map(Column::getName).toList()));
     }
 
     /** The same with the metadata columns that an INSERT writes, behind the others. */

@@ -1,7 +1,5 @@
 package strom.flink;
 
-import java.util.ArrayList;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
@@ -18,6 +16,7 @@ import org.apache.flink.table.catalog.stats.CatalogColumnStatistics;
 import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.factories.Factory;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +30,7 @@ import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -254,27 +254,41 @@ final class StromCatalog extends TablesOnlyCatalog {
         List<Column> columns = new ArrayList<>();
         for (RowType.RowField field : Definitions.physicalType(schema).getFields()) {
             int position = Column.find(stored, field.getName());
-            if (position < 0 || changesSchema(table, field, before.get(field.getName()), stored.get(position))) {
+            if (position < 0
+                    || changesSchema(
+                            table, field, before.get(field.getName()), stored.get(position))) {
                 columns.add(FlinkTypes.column(field.getName(), field.getType()));
             }
             before.remove(field.getName());
         }
-        // The columns of the record, and those declared for JSON without a schema, are only Flink's.
-        List<String> dropped = before.keySet().stream().filter(described::hasValueColumn).collect(Collectors.toList());
-        tables.alter(table, new NewTable(columns, wanted.required(), wanted.key(), wanted.options()), dropped, Definitions.read(described).getOptions());
+        // The columns of the record, and those declared for JSON without a schema, are only
+        // Flink's.
+        List<String> dropped =
+                before.keySet().stream()
+                        .filter(described::hasValueColumn)
+                        .collect(Collectors.toList());
+        tables.alter(
+                table,
+                new NewTable(columns, wanted.required(), wanted.key(), wanted.options()),
+                dropped,
+                Definitions.read(described).getOptions());
     }
 
     /**
-     * Whether the new type of a column needs a new schema. Flink may read the columns of other producers' schemas with
-     * any type that {@link Converter} can make of them.
+     * Whether the new type of a column needs a new schema. Flink may read the columns of other
+     * producers' schemas with any type that {@link Converter} can make of them.
      */
-    private static boolean changesSchema(TopicTable table, RowType.RowField field, LogicalType old, Column stored) {
+    private static boolean changesSchema(
+            TopicTable table, RowType.RowField field, LogicalType old, Column stored) {
         if (field.getType().equals(old)) {
             return false;
         }
         if (!table.format().isEmpty()) {
-            boolean isRequired = table.required().contains(stored.name()) || table.key().stream().anyMatch(each -> each.column().equals(stored));
-            return !FlinkTypes.column(field.getName(), field.getType()).hasTypeOf(stored) || field.getType().isNullable() == isRequired;
+            boolean isRequired =
+                    table.required().contains(stored.name())
+                            || table.key().stream().anyMatch(each -> each.column().equals(stored));
+            return !FlinkTypes.column(field.getName(), field.getType()).hasTypeOf(stored)
+                    || field.getType().isNullable() == isRequired;
         }
         try {
             new Converter(field.getType(), stored);

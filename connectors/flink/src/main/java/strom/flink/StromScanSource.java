@@ -20,7 +20,6 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 
-import strom.client.Column;
 import strom.client.Condition;
 import strom.client.RowScan;
 import strom.client.ScanOptions;
@@ -31,7 +30,6 @@ import strom.client.TopicTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**

@@ -80,9 +80,7 @@ final class StromTableSink
 
     @Override
     public void applyWritableMetadata(List<String> keys, DataType consumed) {
-        columns =
-                SinkColumns.of(table, schema)
-                        .writing(keys, new MetadataColumns(schema));
+        columns = SinkColumns.of(table, schema).writing(keys, new MetadataColumns(schema));
     }
 
     @Override
@@ -144,9 +142,13 @@ final class StromTableSink
         if (changed != null) {
             return new DataStreamSinkProvider() {
                 @Override
-                public DataStreamSink<?> consumeDataStream(ProviderContext ids, DataStream<RowData> input) {
-                    return input.transform("Change " + table, Types.VOID, changed.prepare()).forceNonParallel()
-                            .sinkTo(new DiscardingSink<>()).name(table.topic()).setParallelism(1);
+                public DataStreamSink<?> consumeDataStream(
+                        ProviderContext ids, DataStream<RowData> input) {
+                    return input.transform("Change " + table, Types.VOID, changed.prepare())
+                            .forceNonParallel()
+                            .sinkTo(new DiscardingSink<>())
+                            .name(table.topic())
+                            .setParallelism(1);
                 }
             };
         }

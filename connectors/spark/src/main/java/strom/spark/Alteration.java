@@ -39,10 +39,12 @@ final class Alteration {
             after.put(checked(set.property()), set.value());
         } else if (change instanceof TableChange.RemoveProperty) {
             before.put(checked(((TableChange.RemoveProperty) change).property()), "");
-        } else if (!(change instanceof TableChange.ColumnChange) || !take((TableChange.ColumnChange) change)) {
+        } else if (!(change instanceof TableChange.ColumnChange)
+                || !take((TableChange.ColumnChange) change)) {
             throw new StromException(
-                    "ALTER TABLE can add a column at the end, widen a column, let it be null, drop it, and change properties."
-                            + " It cannot rename or move a column, or keep a comment. To add a field to a struct, use Flink.");
+                    "ALTER TABLE can add a column at the end, widen a column, let it be null, drop"
+                        + " it, and change properties. It cannot rename or move a column, or keep a"
+                        + " comment. To add a field to a struct, use Flink.");
         }
     }
 
@@ -63,12 +65,15 @@ final class Alteration {
         if (change instanceof TableChange.AddColumn) {
             TableChange.AddColumn added = (TableChange.AddColumn) change;
             columns.put(name, SparkTypes.column(name, added.dataType()));
-            StromCatalog.checkNames(columns.get(name), table.format().isEmpty() ? "plain-json" : table.format());
+            StromCatalog.checkNames(
+                    columns.get(name), table.format().isEmpty() ? "plain-json" : table.format());
             require(name, !added.isNullable());
             return added.position() == null && added.comment() == null;
         }
         if (change instanceof TableChange.UpdateColumnType) {
-            columns.put(name, SparkTypes.column(name, ((TableChange.UpdateColumnType) change).newDataType()));
+            columns.put(
+                    name,
+                    SparkTypes.column(name, ((TableChange.UpdateColumnType) change).newDataType()));
         } else if (change instanceof TableChange.UpdateColumnNullability) {
             columns.putIfAbsent(name, table.fields(List.of(name)).get(0).column());
             require(name, !((TableChange.UpdateColumnNullability) change).nullable());
@@ -89,6 +94,10 @@ final class Alteration {
     }
 
     void apply(Tables tables) {
-        tables.alter(table, new NewTable(List.copyOf(columns.values()), required, List.of(), after), dropped, before);
+        tables.alter(
+                table,
+                new NewTable(List.copyOf(columns.values()), required, List.of(), after),
+                dropped,
+                before);
     }
 }

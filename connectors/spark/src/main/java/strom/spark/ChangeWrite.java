@@ -29,7 +29,11 @@ import java.util.Objects;
 
 /** Writes the rows of a {@link RowChange} in one task, whose transaction the driver commits. */
 record ChangeWrite(TopicTable table, Statement statement, StructType type)
-        implements DeltaWriteBuilder, DeltaWrite, RequiresDistributionAndOrdering, DeltaBatchWrite, DeltaWriterFactory {
+        implements DeltaWriteBuilder,
+                DeltaWrite,
+                RequiresDistributionAndOrdering,
+                DeltaBatchWrite,
+                DeltaWriterFactory {
     private static final class Written implements WriterCommitMessage {
         private static final long serialVersionUID = 1L;
 
@@ -99,7 +103,8 @@ record ChangeWrite(TopicTable table, Statement statement, StructType type)
     /** Spark takes a number of tasks only together with a distribution. */
     @Override
     public Distribution requiredDistribution() {
-        return Distributions.clustered(new Expression[] {Expressions.column(TableField.PARTITION.name())});
+        return Distributions.clustered(
+                new Expression[] {Expressions.column(TableField.PARTITION.name())});
     }
 
     @Override

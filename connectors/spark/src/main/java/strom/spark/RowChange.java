@@ -8,8 +8,6 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsDelta;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
-import strom.client.RecordEncoder;
-import strom.client.RowProducer;
 import strom.client.Statement;
 import strom.client.StromException;
 import strom.client.TableField;
@@ -18,9 +16,7 @@ import strom.client.TopicTable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Plans an UPDATE or a DELETE, which reads the current rows with their partitions and offsets.
- */
+/** Plans an UPDATE or a DELETE, which reads the current rows with their partitions and offsets. */
 record RowChange(TopicTable table, Command command) implements SupportsDelta {
     /** Spark requires that these are never null. */
     static final List<TableField> ROW_ID = List.of(TableField.PARTITION, TableField.OFFSET);
@@ -40,12 +36,15 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
     }
 
     /**
-     * Copies of the table's columns, as metadata columns. Spark does not tell which columns an UPDATE
-     * sets, so the writer compares each row with these.
+     * Copies of the table's columns, as metadata columns. Spark does not tell which columns an
+     * UPDATE sets, so the writer compares each row with these.
      */
     static List<TableField> oldRow(TopicTable table) {
         return table.fields().stream()
-                .map(each -> new TableField(each.path(), each.column().named("__old_" + each.name())))
+                .map(
+                        each ->
+                                new TableField(
+                                        each.path(), each.column().named("__old_" + each.name())))
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package strom.spark;
 
-import org.slf4j.LoggerFactory;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
@@ -12,6 +11,7 @@ import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.slf4j.LoggerFactory;
 
 import strom.client.Api;
 import strom.client.Connection;
@@ -125,8 +125,11 @@ public final class StromCatalog implements StagingTableCatalog {
             throws NoSuchNamespaceException {
         NewTable declared = checked(identifier, columns, partitioning, properties);
         Optional<TopicTable> old = find(identifier);
-        // The mode `overwrite` of a data frame replaces the table, and has no way to name its properties.
-        NewTable table = old.map(each -> tables.inheriting(each, declared, !properties.containsKey(KEY))).orElse(declared);
+        // The mode `overwrite` of a data frame replaces the table, and has no way to name its
+        // properties.
+        NewTable table =
+                old.map(each -> tables.inheriting(each, declared, !properties.containsKey(KEY)))
+                        .orElse(declared);
         Replacement replacement = old.flatMap(each -> Replacement.begin(each, table)).orElse(null);
         if (replacement != null) {
             return new StagedTopic(
@@ -156,10 +159,15 @@ public final class StromCatalog implements StagingTableCatalog {
                             + " partitions its lake table.");
         }
         properties.keySet().stream()
-                .filter(each -> !List.of(PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(each) && !each.startsWith(OPTION_PREFIX))
+                .filter(
+                        each ->
+                                !List.of(PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(each)
+                                        && !each.startsWith(OPTION_PREFIX))
                 .forEach(StromCatalog::checkProperty);
-        if (properties.containsKey(PROP_COMMENT) || Arrays.stream(columns).anyMatch(each -> each.comment() != null)) {
-            LoggerFactory.getLogger(StromCatalog.class).warn("The comments of {} are not kept.", identifier.name());
+        if (properties.containsKey(PROP_COMMENT)
+                || Arrays.stream(columns).anyMatch(each -> each.comment() != null)) {
+            LoggerFactory.getLogger(StromCatalog.class)
+                    .warn("The comments of {} are not kept.", identifier.name());
         }
         var mapped =
                 Arrays.stream(columns)
@@ -175,18 +183,30 @@ public final class StromCatalog implements StagingTableCatalog {
     }
 
     static boolean isProperty(String name) {
-        return name.equals(KEY) || Tables.OPTIONS.contains(name) || Tables.SETTING_PREFIXES.stream().anyMatch(name::startsWith);
+        return name.equals(KEY)
+                || Tables.OPTIONS.contains(name)
+                || Tables.SETTING_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
     static void checkProperty(String name) {
         if (!isProperty(name)) {
             throw new StromException(
-                    "The property '" + name + "' is not known. These are: " + KEY + ", " + Tables.OPTIONS
-                            + ", and settings that begin with " + Tables.SETTING_PREFIXES + ".");
+                    "The property '"
+                            + name
+                            + "' is not known. These are: "
+                            + KEY
+                            + ", "
+                            + Tables.OPTIONS
+                            + ", and settings that begin with "
+                            + Tables.SETTING_PREFIXES
+                            + ".");
         }
     }
 
-    /** Refuses a name that the table would not show again; in plain JSON, only the fields of structs need plain ones. */
+    /**
+     * Refuses a name that the table would not show again; in plain JSON, only the fields of structs
+     * need plain ones.
+     */
     static void checkNames(strom.client.Column column, String format) {
         if (!format.equalsIgnoreCase("plain-json")) {
             checkNames(column);
@@ -214,7 +234,8 @@ public final class StromCatalog implements StagingTableCatalog {
     }
 
     @Override
-    public Table alterTable(Identifier identifier, TableChange... changes) throws NoSuchTableException {
+    public Table alterTable(Identifier identifier, TableChange... changes)
+            throws NoSuchTableException {
         TopicTable table = find(identifier).orElseThrow(() -> new NoSuchTableException(identifier));
         Alteration alteration = new Alteration(table);
         for (TableChange change : changes) {

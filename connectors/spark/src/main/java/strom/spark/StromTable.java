@@ -1,6 +1,5 @@
 package strom.spark;
 
-import java.util.stream.Collectors;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
@@ -19,7 +18,6 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.RecordEncoder;
-import strom.client.Statement;
 import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
@@ -29,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A topic as a table of Spark. */
@@ -97,19 +96,29 @@ class StromTable
     public Map<String, String> properties() {
         Map<String, String> properties = new HashMap<>(table.options());
         if (table.isKeyed()) {
-            properties.put(StromCatalog.KEY, table.key().stream().map(TableField::name).collect(Collectors.joining(",")));
+            properties.put(
+                    StromCatalog.KEY,
+                    table.key().stream().map(TableField::name).collect(Collectors.joining(",")));
         }
         return properties;
     }
 
-    /** Spark gives the options of `saveAsTable` and `writeTo` to the write, and not to the table that it creates. */
+    /**
+     * Spark gives the options of `saveAsTable` and `writeTo` to the write, and not to the table
+     * that it creates.
+     */
     private void warnOfIgnored(CaseInsensitiveStringMap options) {
         Map<String, String> properties = properties();
-        options.forEach((name, value) -> {
-            if (StromCatalog.isProperty(name) && !value.equals(properties.get(name))) {
-                table.warn("the option '" + name + "' of a write has no effect. Give it to the table, in TBLPROPERTIES or with tableProperty.");
-            }
-        });
+        options.forEach(
+                (name, value) -> {
+                    if (StromCatalog.isProperty(name) && !value.equals(properties.get(name))) {
+                        table.warn(
+                                "the option '"
+                                        + name
+                                        + "' of a write has no effect. Give it to the table, in"
+                                        + " TBLPROPERTIES or with tableProperty.");
+                    }
+                });
     }
 
     @Override
@@ -170,8 +179,6 @@ class StromTable
             }
         }
         return new StromWrite(
-                new RecordEncoder(table, fields),
-                info,
-                fields.indexOf(TableField.CHANGE));
+                new RecordEncoder(table, fields), info, fields.indexOf(TableField.CHANGE));
     }
 }
