@@ -6,7 +6,8 @@ import ServiceToolkit
 ///
 /// Producers can have written such keys before the topic named its partitioner. A tombstone repairs one, so the check reads
 /// the whole parent in order, and remembers the keys whose last record has a value. The first child of each parent does this
-/// with the pages that it copies. Nothing is stored, so a new leader of that child reads the parent again.
+/// with the pages that it copies. Nothing is stored, so a new leader of that child reads the parent again. Only a topic's
+/// first rescaling needs the check, because afterwards the broker refuses a misplaced key.
 struct PlacementCheck {
     /// The offset below which the parent's records are checked.
     private(set) var next: Offset = .zero

@@ -1,6 +1,6 @@
 /// What kind of topic a topic is: which of Strom's features it has, and what the controller has noted about it.
 ///
-/// This type is the only reader of the settings for those features. Other code asks `TopicImage.definition` or
+/// This type is the only one that interprets the settings for those features. Other code asks `TopicImage.definition` or
 /// ``TopicConfiguration/definition``. It depends on the topic's overrides alone, so all brokers agree on it.
 ///
 /// A new topic feature gets a row in ``TopicSettings``, a property here, and its rules in the controller's `TopicRules`.

@@ -8,8 +8,8 @@ import Configuration
 /// that settings need in `TopicRules+Levels.swift`.
 /// docs/reference/topic-features.md shows the answers for each pair of features.
 ///
-/// The controller does not see records. So the leaders check two more conditions of a rescaling while they copy; see
-/// `PlacementCheck`.
+/// The controller does not see records. So during a topic's first rescaling, the leaders check that no row is in another
+/// partition than its key's hash names; see `PlacementCheck`. `Draft+Rescaling.swift` also limits the size of a request.
 struct TopicRules {
     /// The settings that a topic is to have.
     struct Proposal {
