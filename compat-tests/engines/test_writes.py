@@ -110,6 +110,7 @@ def test_the_connectors_and_the_broker_encode_generated_rows_alike(engine, seed,
     change(engine.api, by_broker, *({"insert": {name: as_json(value, columns[name]) for name, value in row.items()}} for row in wanted.to_pylist()))
     for name in by_java, by_broker:
         assert read(engine.api, name, *columns).sort_by("id").to_pylist() == wanted.to_pylist(), name
+        assert all(each["valueEncoding"] == "schema" for each in engine.api.get(f"/topics/{name}/records")["records"]), "a record violates its schema"
 
 
 def test_an_update_leaves_the_bytes_of_other_members_alone(engine):

@@ -38,7 +38,7 @@ def follow(api, text, topic):
     assert commands, text
     printed = ""
     for command in commands:
-        words = shlex.split(command)
+        words = shlex.split(command.replace("${STROM_REGISTRY:?}", api.url))
         if words[:2] == ["schema", "infer"]:
             printed += adopt_schema(api, topic)
         else:

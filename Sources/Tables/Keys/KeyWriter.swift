@@ -1,8 +1,9 @@
 package import Encoding
 import Fields
-package import SchemaClient
+import JSONSchemas
 import SchemaCore
 import SchemaFormats
+package import SchemaClient
 
 /// The bytes of a key, and the value of the header that names its schema.
 package struct SerializedKey: Equatable {
@@ -22,17 +23,12 @@ package struct KeyWriter {
     private let message: [Int]
     private let escapesText: Bool
     private let converter: KeyConverter?
-    /// Nil unless the schema is a JSON Schema.
-    private let jsonSchema: JSON?
 
     init(_ form: KeyForm, _ schema: CompiledSchema?, message: [Int], escapesText: Bool) {
         self.form = form
         self.schema = schema
         self.message = message
         self.escapesText = escapesText
-        jsonSchema = schema.flatMap {
-            $0.type == .json ? JSON(reading: Array($0.registered.text.utf8)) : nil
-        }
         converter =
             schema.map {
                 KeyConverter($0.schema, message: message.isEmpty ? [0] : message, like: form.sample)
@@ -49,7 +45,8 @@ package struct KeyWriter {
     ///
     /// - Throws: a `DataError` if the encoding cannot represent the key.
     package func spell(_ key: JSON) throws -> SerializedKey {
-        let payload: [UInt8] = try payload(of: jsonSchema.map(key.withoutNulls) ?? key)
+        let payload: [UInt8] = try payload(
+            of: (schema?.schema as? JSONSchema)?.withoutNulls(key) ?? key)
         return form.isInHeader
             ? SerializedKey(payload, header: form.frame) : SerializedKey(form.frame + payload)
     }
@@ -71,18 +68,5 @@ package struct KeyWriter {
             try schema.encode(stored, message: message, into: &payload)
         }
         return payload
-    }
-}
-
-extension JSON {
-    /// Leaves out the members that are null, unless a JSON Schema requires them.
-    package func withoutNulls(by schema: JSON) -> JSON {
-        guard let members else { return self }
-        let required: [JSON] = schema["required"]?.items ?? []
-        return .object(
-            members.filter { $0.1 != .null || required.contains(.string($0.0)) }.map {
-                name, member in
-                (name, member.withoutNulls(by: schema["properties"]?[name] ?? .null))
-            })
     }
 }

@@ -118,16 +118,14 @@ struct RowPatch {
                 for (name, member) in value.members ?? [] where !shape.declares(name) {
                     object[name] = member.bytes
                 }
-            } else if column.kind == .record, let members = given.members, let old,
-                old.first == UInt8(ascii: "{")
+            } else if column.kind == .record, let members = given.members,
+                case let isObject = old?.first == UInt8(ascii: "{"), isObject || removesNulls
             {
                 object[column.fieldName] = try RowPatch(members, in: column).applied(
-                    toJSON: old, removesNulls: removesNulls)
+                    toJSON: (isObject ? old : nil) ?? Array("{}".utf8), removesNulls: removesNulls)
             } else {
-                let new: JSON =
-                    removesNulls && column.kind == .record ? value.withoutNulls(by: .null) : value
                 object[column.fieldName] =
-                    value.isNull && (removesNulls || old == nil) ? nil : new.bytes
+                    value.isNull && (removesNulls || old == nil) ? nil : value.bytes
             }
         }
         return object.bytes

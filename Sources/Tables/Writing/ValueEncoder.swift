@@ -162,7 +162,7 @@ final class ValueEncoder {
         } else {
             let message: [Int] = newest.type == .protobuf ? [0] : []
             try newest.encode(
-                isStruct ? value.withoutNulls(by: version.json ?? .null) : value, message: message,
+                (newest.schema as? JSONSchema)?.withoutNulls(value) ?? value, message: message,
                 into: &payload)
             try jsonDecoder?.check(payload)
         }

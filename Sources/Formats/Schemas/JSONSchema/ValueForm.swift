@@ -24,6 +24,8 @@ package struct ValueForm {
     package private(set) var origin: [Int] = []
     /// An object with the `title`, `format`, `connect.type` and `connect.parameters` of its subschemas.
     package private(set) var annotations: JSON = .null
+    /// The members that an object must have.
+    private(set) var required: [Name] = []
     /// The steps that it took to find it.
     package private(set) var cost: Int = 0
 
@@ -41,7 +43,9 @@ package struct ValueForm {
         case .string: kind = .string
         case .array where all.tupleLength == 0 && !all.schemas(ofItem: 0).isEmpty:
             kind = .array(items: all.schemas(ofItem: 0))
-        case .object: kind = object(all.members, in: table)
+        case .object:
+            kind = object(all.members, in: table)
+            for case (_, .required(let names)) in all.keywords { required += names }
         case _ where types.isSubset(of: .integer): kind = .integer
         case _ where types.isSubset(of: .number): kind = .number
         default: break

@@ -152,30 +152,11 @@ final class ValueEncoder implements Serializable {
                             + root.name()
                             + ", whose JSON Schema has types of Kafka Connect.");
         }
+        RequiredMembers required = new RequiredMembers(schema);
         return (value, out) -> {
             requireFinite(value);
-            out.writeBytes(
-                    new Json(withRequired(root.json(value), schema)).toString().getBytes(UTF_8));
+            out.writeBytes(new Json(required.addTo(root.json(value))).toString().getBytes(UTF_8));
         };
-    }
-
-    /** A null is left out of its object, unless the schema requires the member. */
-    private static Object withRequired(Object value, Json schema) {
-        if (!(value instanceof Map<?, ?> given)) {
-            return value;
-        }
-        Map<Object, Object> members = new LinkedHashMap<>(given);
-        members.replaceAll(
-                (name, member) ->
-                        withRequired(member, schema.get("properties").get((String) name)));
-        for (String name : schema.get("required").texts()) {
-            if (members.putIfAbsent(name, null) == null
-                    && !schema.get("properties").get(name).toString().contains("\"null\"")) {
-                throw new StromException(
-                        "Cannot write the column " + name + ": its field cannot be null.");
-            }
-        }
-        return members;
     }
 
     private static void requireFinite(Object value) {
