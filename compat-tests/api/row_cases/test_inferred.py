@@ -28,7 +28,7 @@ def test_the_printed_commands_give_a_topic_columns_for_all_its_records(api, tmp_
         strom(*shlex.split(command.replace("FILE", str(file))))
     first, second = read(api, "clicks", "n", "price", "day", "at", "spot", "tags", "any", "wall", "by id").to_pylist()
     assert first == {"n": 1, "price": 2.0, "day": date(2026, 12, 1), "at": datetime(2026, 12, 1, 9, 0, 0, 500000, UTC), "spot": {"x": 1, "y": None, "__extra": None},
-                     "tags": [], "any": "1", "wall": "2026-12-01 10:00", "by id": [("a", 0.5)]}
+                     "tags": [], "any": "1", "wall": datetime(2026, 12, 1, 10, tzinfo=UTC), "by id": [("a", 0.5)]}
     assert (second["price"], second["spot"]["y"], second["any"], dict(second["by id"])) == (2.5, True, '"one"', RECORDS[1]["by id"])
     assert read(api, "clicks", "large")[0].to_pylist() == [None, str(2**64 - 1)]
 
