@@ -46,7 +46,7 @@ def test_coordinator_failover():
 
 def test_limits_of_topologies(broker_with):
     """topologies that are malformed or too large are refused, and the largest are served"""
-    broker = broker_with(QUICK)
+    broker = broker_with([*QUICK, "offsets.commit.timeout.ms=60000"])
     c = serving(broker)
     t = c.create_topic(16, name="t")
     for parts, words in [
