@@ -55,7 +55,8 @@ import Testing
             "groups/{group}/reset/preview", "login", "logout", "moves/plan", "topics/{topic}/keys",
             "brokers/{broker}/configs/preview", "topics/{topic}/configs/preview",
             "topics/{topic}/delete-records/preview", "topics/{topic}/redrive/preview",
-            "topics/{topic}/lookups", "topics/{topic}/places",
+            "topics/{topic}/lookups", "topics/{topic}/places", "topics/{topic}/barrier",
+            "topics/{topic}/rows/preview",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }
