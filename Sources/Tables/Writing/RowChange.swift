@@ -8,7 +8,9 @@ package struct RowChange {
     }
 
     let kind: Kind
-    /// Values by the names of their columns. An update names only the columns that it sets.
+    /// Values by the names of their columns.
+    ///
+    /// An update names only the columns that it sets.
     let row: [(String, JSON)]
     /// The record of the row that an update or a delete changes; without it, the columns of the key identify the row.
     let position: RowPosition?

@@ -145,7 +145,8 @@ enum DefinitionCalls {
                 _ = try RegistryClient(OwnRegistry(call)).register(
                     schema, under: subject, normalize: false)
             } catch {
- guard case .refused(_, 409, _, let message) = error, table.modes.value == .latest else { throw error }
+                guard case .refused(_, 409, _, let message) = error, table.modes.value == .latest
+                else { throw error }
                 throw ApiError(
                     409, message,
                     advice:
