@@ -65,7 +65,7 @@ def test_a_topic_says_what_it_is_and_how_to_query_it(site, tab):
     tab.open("topics")
     tab.submit("Create topic", {"Name": "all-kinds", "Storage": "diskless.enable", "Lake table": "iceberg", "Lookups": "key"}, "Create")
     site.create("defined", ["tea"], configs={"strom.table.definition": "{}"})
-    for topic, kinds in ("all-kinds", ["diskless", "table", "indexed"]), ("defined", ["made by Flink"]):
+    for topic, kinds in ("all-kinds", ["diskless", "lake table", "indexed"]), ("defined", ["made by Flink"]):
         for route in f"topics?q={topic}", f"topics/{topic}/query":
             tab.open(route)
             for kind in kinds:
