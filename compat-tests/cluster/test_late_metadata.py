@@ -45,6 +45,13 @@ def gets_its_backlog(queue):
     assigned_member(queue).gets(counted(range(3)))
 
 
+def catch_up(late):
+    """Ends the hanging of a broker's metadata once it has noticed that, and waits until it answers clients again."""
+    until(lambda: refuses_clients(late), "the broker notices that it is late")
+    late.overcome("hanging")
+    until(lambda: not refuses_clients(late), "the broker has caught up")
+
+
 def offsets_in(node, topic):
     """The offsets of the records in the first segment."""
     with connect(to=node.bootstrap) as connection:
@@ -76,8 +83,7 @@ def test_a_late_broker_skips_and_deletes_nothing():
             assert to_late.produce(name, wire.batch([b"old"], timestamp=1000))["ErrorCode"] == 0
         for name in ["whole", "compacted"] * 3:
             put(to_late, name, b"key", b"value")
-        until(lambda: refuses_clients(late), "the broker notices that it is late")
-        late.overcome("hanging")
+        catch_up(late)
 
         until(lambda: offsets_in(late, "compacted")[0] > 0, "compaction goes on")
         until(lambda: connect(to=late.bootstrap).list_offset("expiring", -2)["Offset"] == 1, "retention goes on")
@@ -99,8 +105,7 @@ def test_a_late_broker_gives_no_record_up():
         assert create(to_first, next(NAMES), on=[first.node]) == 0
         assert queue.try_to_configure({"share.delivery.count.limit": 5, "errors.deadletterqueue.topic.name": "dlq.late"}) == 0
         worker.ask((0, 0, RELEASE), (1, 1, REJECT))
-        until(lambda: refuses_clients(late), "the broker notices that it is late")
-        late.overcome("hanging")
+        catch_up(late)
         worker.c.close()
 
         # If the broker has lost its leadership meanwhile, the rejection has failed, and that record comes again too.
