@@ -93,6 +93,15 @@ def test_a_table_that_cannot_be_made_leaves_no_topic(api):
     create_table(api, "unmade", status=409)
 
 
+def test_a_dry_run_refuses_what_would_fail_after_the_old_table_is_deleted(api):
+    create_table(api, "replaced")
+    for name in "replaced", "absent":
+        create_table(api, name, status=200, dryRun=True)
+        for more in {"configs": {"retention.ms": "soon"}}, {"configs": {"strom.merge": "partial", "cleanup.policy": "delete"}}, {"replicas": 2}:
+            create_table(api, name, status=400, dryRun=True, **more)
+    assert not {"absent", "replaced-replacement"} & {each["topic"] for each in api.get("/topics")["topics"]}
+
+
 def test_a_table_in_plain_json_keeps_its_names_and_takes_other_members(api):
     create_table(api, "shared", column("user-id", "string"), column("größe", "long"), format="plain-json", key=[])
     write(api, "shared", [json.dumps({"id": 1, "user-id": "u", "größe": 2, "country": "NO"})])

@@ -1,9 +1,11 @@
 import Administration
 import ClusterBroker
 import ClusterMetadata
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 import LakeColumns
 import SchemaClient
 import SchemaFormats
@@ -48,20 +50,43 @@ enum DefinitionCalls {
         let (partitions, replicas) = try TopicCalls.size(in: body)
         let isDryRun: Bool = try body["dryRun"].given?.flag() ?? false
         let registry: RegistryClient = RegistryClient(OwnRegistry(call))
-        // A dry run also serves the replacement of a table, whose subjects still exist.
-        for part in RecordPart.allCases where !isDryRun && call.broker.image.topics[topic] == nil {
+        func createTopic(_ name: String, onlyValidating: Bool) throws(ClientError) {
+            _ = try call.client.createTopic(
+                name, partitions: partitions, replicas: replicas,
+                configs: settings.sorted { $0.key < $1.key }.map { (key: $0, value: $1) },
+                onlyValidating: onlyValidating)
+        }
+        if isDryRun {
+            try validate(topic, with: settings) { try createTopic($0, onlyValidating: true) }
+            return .json(.object([("topic", .string(topic)), ("warning", .null)]))
+        }
+        for part in RecordPart.allCases where call.broker.image.topics[topic] == nil {
             try requireNoSubject(part.subject(of: topic), in: registry)
         }
-        if !isDryRun {
-            _ = try call.client.createTopic(
-                topic, partitions: partitions, replicas: replicas,
-                configs: settings.sorted { $0.key < $1.key }.map { (key: $0, value: $1) },
-                onlyValidating: false)
-        }
-        let warning: String? = isDryRun ? nil : try register(table, of: topic, in: registry, call)
+        try createTopic(topic, onlyValidating: false)
+        let warning: String? = try register(table, of: topic, in: registry, call)
         return .json(
             .object([("topic", .string(topic)), ("warning", JSON(warning))]),
-            status: isDryRun ? 200 : 201)
+            status: 201)
+    }
+
+    /// Throws unless a topic could be created, once one of the same name has been deleted for its replacement.
+    private static func validate(
+        _ topic: String, with settings: [String: String], by validate: (String) throws -> Void
+    ) throws {
+        do {
+            return try validate(topic)
+        } catch ClientError.refused(.topicAlreadyExists, _, _) {}
+        // The controller does not look further at a topic that exists, so it is asked about another name.
+        do {
+            try validate("\(topic.prefix(200))-replacement")
+        } catch ClientError.refused(.topicAlreadyExists, _, _),
+            ClientError.refused(.topicAuthorizationFailed, _, _)
+        {
+            do throws(SettingError) { _ = try TopicSettings.check(settings) } catch {
+                throw ApiError(400, error.message)
+            }
+        }
     }
 
     private static func requireNoSubject(_ subject: String, in registry: RegistryClient) throws {
