@@ -75,12 +75,15 @@ extension ImportTransaction {
         // The coordinator refuses to commit a transaction without records.
         guard known.state != "Empty" || known.producerEpoch.rawValue != epoch else { return }
         try commit(by: client)
-        // The caller's next query must see the records, which needs the markers in all partitions.
+    }
+
+    /// Waits a few seconds for the markers of a commit, which the caller's next query needs; false if some still lack.
+    func awaitMarkers(by client: KafkaClient) -> Bool {
         let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.markersMs)
-        while Instant.now() < deadline,
-            (try? client.describeTransaction(id))?.state == "PrepareCommit"
-        {
+        while (try? client.describeTransaction(id))?.state == "PrepareCommit" {
+            guard Instant.now() < deadline else { return false }
             Thread.sleep(milliseconds: 5)
         }
+        return true
     }
 }

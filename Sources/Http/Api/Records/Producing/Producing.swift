@@ -36,11 +36,14 @@ enum Producing {
         }
         delivery.placeKeys()
         let uncommitted: Int = records.count(where: RecordReader.isUncommitted)
-        let warning: String? =
-            uncommitted == 0
-            ? delivery.warning
-            : "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
-                + "now count as committed. To copy a topic, read it with isolation=read_committed."
+        var warnings: [String] = delivery.warning.map { [$0] } ?? []
+        if uncommitted > 0 {
+            warnings.append(
+                "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
+                    + "now count as committed. To copy a topic, read it with isolation=read_committed."
+            )
+        }
+        let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: " ")
         let transaction: String? =
             body["records"] == nil ? nil : try body.field("transaction", "text", \.string)
         return try send(delivery, to: leaders, in: transaction, warning: warning, call)
@@ -105,9 +108,18 @@ enum Producing {
     static func endImport(_ call: ApiCall) throws -> HttpAnswer {
         let body = try call.object("transaction", "commit")
         let commits = try body["commit"].flag()
-        try ImportTransaction(body["transaction"].text(), for: call).end(
-            commits: commits, by: call.client)
-        return .json(.object([("committed", .bool(commits))]))
+        let transaction: ImportTransaction = try ImportTransaction(
+            body["transaction"].text(), for: call)
+        try transaction.end(commits: commits, by: call.client)
+        var members: [(String, JSON)] = [("committed", .bool(commits))]
+        if commits, !transaction.awaitMarkers(by: call.client) {
+            members.append(
+                (
+                    "warning",
+                    .string("The records are committed, but readers do not see all of them yet.")
+                ))
+        }
+        return .json(.object(members))
     }
 
     private static func refusal(_ error: any Error, of index: Int) -> ApiError {

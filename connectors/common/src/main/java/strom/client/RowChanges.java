@@ -120,11 +120,11 @@ public final class RowChanges implements AutoCloseable {
     /** Commits or aborts what {@link #write} has returned. */
     public static void end(TopicTable table, String transaction, boolean commits) {
         if (transaction != null) {
-            table.api()
-                    .call(
-                            "POST",
-                            "/api/v1/imports/end",
-                            Map.of("transaction", transaction, "commit", commits));
+            Map<String, Object> body = Map.of("transaction", transaction, "commit", commits);
+            Json warning = table.api().call("POST", "/api/v1/imports/end", body).get("warning");
+            if (warning.value() != null) {
+                table.warn(warning.text());
+            }
         }
     }
 
