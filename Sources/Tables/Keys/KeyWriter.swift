@@ -46,7 +46,7 @@ package struct KeyWriter {
     /// - Throws: a `DataError` if the encoding cannot represent the key.
     package func spell(_ key: JSON) throws -> SerializedKey {
         let payload: [UInt8] = try payload(
-            of: (schema?.schema as? JSONSchema)?.withoutNulls(key) ?? key)
+            of: (schema?.schema as? JSONSchema).map(RowForms.init)?.withoutNulls(key) ?? key)
         return form.isInHeader
             ? SerializedKey(payload, header: form.frame) : SerializedKey(form.frame + payload)
     }

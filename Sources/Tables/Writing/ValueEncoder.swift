@@ -30,7 +30,7 @@ final class ValueEncoder {
         let compiled: CompiledSchema
         let converter: KeyConverter
         /// Nil unless it is a JSON Schema.
-        let json: JSON?
+        let json: RowForms?
         let avro: AvroRows?
     }
 
@@ -110,7 +110,8 @@ final class ValueEncoder {
             of: bytes, header: stored.fields == nil ? header : nil, at: record.timestamp ?? -1)
         let payload: ArraySlice<UInt8> = bytes.dropFirst(frameCount)
         let isNewest: Bool = own.compiled.registered.id == newest.registered.id
-        if hasFrames, stored.fields == nil, !isNewest, holds(own, patch.fieldValue),
+        // Avro tells only by writing the change whether a version holds it.
+        if hasFrames, stored.fields == nil, !isNewest, own.json?.declares(patch.fieldValue) ?? true,
             let changed = try? changing(payload, of: own, by: patch, as: own, isNewest: false)
         {
             record.value = bytes.prefix(frameCount) + changed
@@ -162,7 +163,7 @@ final class ValueEncoder {
         } else {
             let message: [Int] = newest.type == .protobuf ? [0] : []
             try newest.encode(
-                (newest.schema as? JSONSchema)?.withoutNulls(value) ?? value, message: message,
+                version.json?.withoutNulls(value) ?? value, message: message,
                 into: &payload)
             try jsonDecoder?.check(payload)
         }
@@ -188,8 +189,7 @@ final class ValueEncoder {
         if let known = versions[compiled.registered.id ?? 0] { return known }
         let version: Version = Version(
             compiled: compiled, converter: KeyConverter(compiled.schema),
-            json: compiled.type == .json
-                ? JSON(reading: Array(compiled.registered.text.utf8)) : nil,
+            json: (compiled.schema as? JSONSchema).map(RowForms.init),
             avro: try (compiled.schema as? AvroSchema).map { schema throws(DataError) in
                 try AvroRows(schema, unwraps: table.columns.unwraps)
             })
@@ -219,15 +219,6 @@ final class ValueEncoder {
             case let compiled = try schemas.schema(identifier), compiled.type == newest?.type
         else { throw DataError("its record has no schema of the topic") }
         return (try version(compiled), count)
-    }
-
-    /// Whether a version declares these members; Avro tells that only when they are written.
-    private func holds(_ version: Version, _ fields: JSON) -> Bool {
-        func declares(_ schema: JSON?, _ value: JSON) -> Bool {
-            schema != nil
-                && (value.members ?? []).allSatisfy { declares(schema?["properties"]?[$0], $1) }
-        }
-        return version.avro != nil || declares(version.json, fields)
     }
 
     private func changing(

@@ -61,7 +61,9 @@ import Testing
             JSON(
                 reading: Array(
                     #"{"n":null,"map":{"a":null,"b":{"x":null,"y":null}},"other":null}"#.utf8)))
-        #expect(schema.withoutNulls(row).text == #"{"map":{"a":null,"b":{"y":null}},"other":null}"#)
+        let forms = RowForms(of: schema)
+        #expect(forms.withoutNulls(row).text == #"{"map":{"a":null,"b":{"y":null}},"other":null}"#)
+        #expect(forms.declares(.object([("map", row["map"] ?? .null)])) && !forms.declares(row))
     }
 
     @Test(arguments: [
