@@ -1,0 +1,58 @@
+import Encoding
+import Fields
+import SchemaCore
+
+/// A column with what a writer needs of it: the name of its field, and its parts by the names that a row may give them.
+struct WrittenColumn {
+    let kind: Column.Kind
+    /// The name of its field in the newest schema that has it.
+    let fieldName: String
+    let parts: [WrittenColumn]
+    /// Names are compared as bytes, because `String` treats composed and decomposed accents as equal.
+    private var positions: [[UInt8]: Int] = [:]
+
+    /// Creates the struct whose fields are these columns.
+    init(kind: Column.Kind = .record, fieldName: String = "", parts: [Column]) {
+        self.kind = kind
+        self.fieldName = fieldName
+        self.parts = parts.map {
+            WrittenColumn(kind: $0.kind, fieldName: $0.sourceNames.last ?? $0.name, parts: $0.parts)
+        }
+        for (position, part) in parts.enumerated() {
+            for name in part.aliases + part.sourceNames { positions[Array(name.utf8)] = position }
+        }
+        for (position, part) in parts.enumerated() { positions[Array(part.name.utf8)] = position }
+    }
+
+    subscript(name: String) -> WrittenColumn? { positions[Array(name.utf8)].map { parts[$0] } }
+
+    /// Whether one of its fields, other than `__extra`, has this name in the schema.
+    func declares(_ name: String) -> Bool {
+        self[name].map { $0.kind != .extra && $0.fieldName.utf8.elementsEqual(name.utf8) } ?? false
+    }
+
+    /// Turns a value of the column into the JSON of its field.
+    func fieldValue(of value: JSON) throws(DataError) -> JSON {
+        switch (kind, value) {
+        // Readers get such a column as a text in JSON.
+        case (.json, .string(let text)), (.extra, .string(let text)):
+            return (try? JSON.read(Array(text.utf8), numbers: .exact)) ?? value
+        case (.record, .object(let members)): return try RowPatch(members, in: self).fieldValue
+        case (.union, .object(let members)):
+            let branches: [(String, JSON)] = try RowPatch(members, in: self).fields.filter {
+                !$1.isNull
+            }
+            guard branches.count <= 1 else {
+                throw DataError("only one branch of a union can have a value")
+            }
+            return branches.isEmpty ? .null : .object(branches)
+        case (.list, .array(let items)): return .array(try items.map(parts[0].fieldValue))
+        case (.map, .object(let members)):
+            return .object(
+                try members.map { name, member throws(DataError) in
+                    (name, try parts[1].fieldValue(of: member))
+                })
+        default: return value
+        }
+    }
+}
