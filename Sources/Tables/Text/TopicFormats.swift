@@ -47,11 +47,7 @@ package struct TopicFormats {
     }
 
     /// Whether a record replaces the row of its key.
-    package var isKeyed: Bool {
-        TopicDefinition(settings).isKeyed(
-            ifCompacted: settings["cleanup.policy"]?.split(whereSeparator: ", ".contains).contains(
-                "compact") == true)
-    }
+    package var isKeyed: Bool { TopicConfiguration(overrides: settings).isKeyed }
 
     /// Whether the brokers write a lake table of it.
     package var hasLakeTable: Bool { TopicDefinition(settings).lake != nil }

@@ -92,11 +92,6 @@ package struct TopicDefinition: Sendable, Equatable {
     /// The settings by which records become rows, which also hold for a topic without a lake table.
     package var rows: LakeTableConfiguration { lakeSettings ?? .defaults }
 
-    /// Whether a record replaces the row of its key, given whether the topic is compacted.
-    package func isKeyed(ifCompacted isCompacted: Bool) -> Bool {
-        keepsChanges || isMerged || rows.shape(isCompacted: isCompacted).isUpsert
-    }
-
     /// Returns the default that the topic's features give to another setting; it wins over the broker's.
     func impliedDefault(of name: String) -> String? {
         switch name {
@@ -126,7 +121,10 @@ package struct IndexDefinition: Sendable, Equatable {
 /// These facts also depend on `cleanup.policy`, whose default is a setting of the broker.
 extension TopicConfiguration {
     /// Whether the topic is keyed, which means that a record replaces the row of its key.
-    package var isKeyed: Bool { definition.isKeyed(ifCompacted: isCompacted) }
+    package var isKeyed: Bool {
+        definition.keepsChanges || definition.isMerged
+            || definition.rows.shape(isCompacted: isCompacted).isUpsert
+    }
 
     /// Returns a sentence about a combination of settings that is allowed, but probably not meant; nil if there is none.
     package func warning(about topic: String, isRescaled: Bool) -> String? {
