@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -99,7 +100,7 @@ final class Converter implements Serializable {
         List<Column> columns = ofRows(types, fields).declared().fields();
         return IntStream.range(0, fields.size())
                 .mapToObj(index -> new TableField(fields.get(index).path(), columns.get(index)))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** The column without the fields of structs that the type leaves out. */

@@ -8,13 +8,14 @@ import strom.client.TopicTable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The columns that a sink gets from an INSERT, and their fields. */
 record SinkColumns(List<Column> columns, List<TableField> fields) {
     static SinkColumns of(TopicTable table, ResolvedSchema schema) {
         List<Column> physical = schema.getColumns().stream().filter(Column::isPhysical).toList();
         return new SinkColumns(
-                physical, table.fields(physical.stream().map(Column::getName).toList()));
+                physical, table.fields(physical.stream().map(Column::getName).collect(Collectors.toList())));
     }
 
     /** The same with the metadata columns that an INSERT writes, behind the others. */

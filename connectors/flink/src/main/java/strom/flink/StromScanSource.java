@@ -30,6 +30,7 @@ import strom.client.TopicTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,7 +105,7 @@ class StromScanSource
         return new RowScan(
                 table,
                 mode,
-                Stream.concat(Converter.declared(types, fields).stream(), more.stream()).toList(),
+                Stream.concat(Converter.declared(types, fields).stream(), more.stream()).collect(Collectors.toList()),
                 condition,
                 limit,
                 new ScanOptions(
