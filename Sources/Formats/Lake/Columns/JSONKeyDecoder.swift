@@ -43,6 +43,7 @@ package final class JSONKeyDecoder: StoredRowDecoder {
         let text: [UInt8] = Array(key.dropFirst(key.first == 0 ? 5 : 0))
         var leaf: Int = RecordColumn.key.rawValue + 1
         cells.rows.removeAll()
+        cells.unfitLeaf = nil
         cells.rows.append(Int32(0), to: RecordColumn.partition.rawValue)
         cells.rows.append(Int32(0), to: RecordColumn.leaderEpoch.rawValue)
         cells.rows.append(Int64(0), to: RecordColumn.offset.rawValue)
@@ -57,5 +58,18 @@ package final class JSONKeyDecoder: StoredRowDecoder {
             guard value != .null, value != row[keyPosition + 1 + index] else { continue }
             replace(leaves, cells.rows, starts)
         }
+        let distance: Int = RecordColumn.error.rawValue - RecordColumn.key.rawValue
+        let reasons: [String] = row[keyPosition + columns.count + distance].reasons
+        let others: [String] = reasons.filter { !$0.hasPrefix("key: ") }
+        guard others != reasons, cells.unfitLeaf == nil else { return }
+        var error: RowGroup = RowGroup(fields: [RecordColumn.error.field])
+        if others.isEmpty {
+            error.appendNull(to: 0..<1)
+        } else {
+            let text: [UInt8] = Array(others.joined(separator: "; ").utf8)
+            unsafe error.append(text.span.bytes, to: 0)
+        }
+        error.endRow()
+        replace(0..<1, error, RowStarts(of: error))
     }
 }

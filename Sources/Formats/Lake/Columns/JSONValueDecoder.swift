@@ -54,11 +54,9 @@ package final class JSONValueDecoder: StoredRowDecoder {
         guard let text = text(of: stored) else { return }
         let unfit: Int?
         do { unfit = try decode(text) } catch { return }
-        let reasons: [String] = (stored[columns.count + 2].bytes ?? []).split(
-            separator: UInt8(ascii: ";")
-        )
-        .map { String(decoding: $0.drop { $0 == UInt8(ascii: " ") }, as: UTF8.self) }
-        .filter { $0.hasPrefix("key: ") || $0.hasPrefix("headers: ") }
+        let reasons: [String] = stored[columns.count + 2].reasons.filter {
+            $0.hasPrefix("key: ") || $0.hasPrefix("headers: ")
+        }
         describe(text, reasons: reasons + (unfit.map { [cells.rows.leaves[$0].unfitReason] } ?? []))
         var cursor: RowCursor = RowCursor(fields: fields)
         let starts: RowStarts = RowStarts(of: cells.rows)
@@ -117,6 +115,13 @@ package final class JSONValueDecoder: StoredRowDecoder {
 }
 
 extension RowValue {
+    /// The reasons in a value of `__error`.
+    var reasons: [String] {
+        (bytes ?? []).split(separator: UInt8(ascii: ";")).map {
+            String(decoding: $0.drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
+        }
+    }
+
     /// Whether it has members that its schema did not declare, at any depth.
     fileprivate func hasExtra(in column: Column) -> Bool {
         column.kind == .extra

@@ -83,12 +83,29 @@ struct MissingDefaults {
     {
         guard !entries.isEmpty || !jsonSchemaIDs.isEmpty else { return [] }
         let copies: [FieldNumbering] = FieldNumbering.all(in: table)
+        let leaves: [Leaf] = Leaf.all(of: table.fields)
+        let keyIDs: [Int] = leaves.filter { leaf in
+            leaf.path.contains { $0.hasPrefix("__key_decoded") }
+                && leaf.path.last?.hasPrefix("__extra") != true
+        }.map(\.id)
+        /// Whether a column of the decoded key is null in a row that has a key, as far as the statistics tell.
+        func mayLackKeys(_ file: DataFile) -> Bool {
+            func nullCount(_ id: Int) -> Int64? { file.columns.first { $0.id == id }?.nullCount }
+            guard jsonSchemaIDs[.key] != nil, file.isOwn else { return false }
+            return copies.contains { copy in
+                guard
+                    let keys = file.columns.first(where: { $0.id == copy.id(RecordColumn.key.id) }),
+                    keys.nullCount == nil || keys.nullCount != keys.valueCount
+                else { return false }
+                return keys.nullCount == nil
+                    || keyIDs.contains { nullCount($0) != keys.nullCount }
+            }
+        }
         var undecoded: Set<Int> = []
         var schemaIDs: [Int] = []
-        if jsonSchemaIDs[.key] != nil { undecoded = Set(copies.map { $0.id(RecordColumn.key.id) }) }
         if jsonSchemaIDs[.value] != nil {
             undecoded.formUnion(
-                Leaf.all(of: table.fields).filter {
+                leaves.filter {
                     $0.path.last == "__value" || $0.path.last?.hasPrefix("__extra") == true
                 }.map(\.id))
             schemaIDs = copies.map { $0.id(RecordColumn.schemaID.id) }
@@ -103,7 +120,7 @@ struct MissingDefaults {
         }
         return try folder.rewrites(in: table) { file in
             !file.isWritten(after: instant)
-                && (mayLackColumns(file)
+                && (mayLackKeys(file) || mayLackColumns(file)
                     || copies.contains { copy in
                         entries.contains { $0.mayBeMissing(in: file, copy) }
                     })
