@@ -29,13 +29,30 @@ def test_rows_that_the_lake_had_before_the_schema_get_each_new_column(api, mode)
     create(api, name := f"early_{mode}", 2, "strom.lake=iceberg", f"strom.lake.value={mode}")
     fill(api, name, *[{"price": 10, "ship": {"city": "Oslo"}}] * 3)
     strom(api.broker, "lake", "flush", name)
-    adopt_schema(api, name)
+    assert "null in the new columns until they are rewritten" in adopt_schema(api, name)
     assert in_lake(api, f"SELECT sum(price), count(__value) FROM {name}") == [(30, 0)]
     fill(api, name, {"price": 10, "tip": 2, "ship": {"city": "Bergen", "zip": "5003"}})
     strom(api.broker, "lake", "flush", name)
     adopt_schema(api, name)
     assert in_lake(api, f"SELECT sum(price), sum(tip), max(ship.zip), count(__extra) FROM {name}") == [(40, 2, "5003", 0)]
     assert strom(api.broker, "lake", "verify", name).split()[-1] == "ok"
+
+
+def test_so_do_its_keys_and_only_files_that_lack_a_column_are_rewritten(api):
+    create(api, "by_json", 1, "strom.lake=iceberg", "strom.lake.key=latest")
+    register(api, "by_json-key", {"type": "object", "properties": {"id": {"type": "integer"}}}, "JSON")
+    write(api, "by_json", [{"key": '{"id": 1, "shop": "a"}', "value": "v"}, {"key": '{"id": 2.5, "shop": "b"}', "value": "v"}])
+    strom(api.broker, "lake", "flush", "by_json")
+    assert in_lake(api, "SELECT count(__error) FROM by_json") == [(1,)]
+    adopt_schema(api, "by_json", "--key")
+    assert in_lake(api, "SELECT count(__error), max(COLUMNS('__key_decoded.*')['shop']) FROM by_json")[0][:2] == (0, "b")
+
+
+def test_inference_warns_if_it_cannot_ask_the_registry(api):
+    create(api, "unasked")
+    fill(api, "unasked", {"n": 1})
+    assert "may lack some" not in run(api.broker, "schema", "infer", "unasked", "--registry", api.url, code=0).stderr
+    assert "may lack some" in run(api.broker, "schema", "infer", "unasked", "--registry", api.url + "/api/v1", code=0).stderr
 
 
 def test_so_do_an_upsert_table_and_its_histories(api):

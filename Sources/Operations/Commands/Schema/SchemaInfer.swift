@@ -88,7 +88,7 @@ struct SchemaInfer: ParsableCommand {
             "\(commandLine("schema add", subject)) FILE --type json",
             "\(commandLine("config set --topic", topic)) strom.lake.\(part.rawValue)=latest",
         ]
-        if !key, try TopicFormats(of: topic, by: client).hasLakeTable {
+        if try TopicFormats(of: topic, by: client).hasLakeTable {
             steps.append(commandLine("lake flush", topic))
         }
         Notice.print("to make it the topic's, save it as FILE, and run these commands:")
@@ -97,9 +97,21 @@ struct SchemaInfer: ParsableCommand {
 
     /// The subject's newest version if that is a JSON Schema; the command also works without a registry.
     private func newestSchema(of subject: String) -> JSON? {
-        guard let newest = try? registry.client(options).schema(of: subject, version: nil),
-            newest.type == SchemaType.json.rawValue, newest.references.isEmpty
-        else { return nil }
+        let newest: RegisteredSchema
+        do { newest = try registry.client(options).schema(of: subject, version: nil) } catch {
+            if (error as? RegistryError)?.isMissing != true {
+                Notice.print(
+                    "warning: if the subject \(subject) has a version already, this proposal may lack some of its members: \(error)"
+                )
+            }
+            return nil
+        }
+        guard newest.type == SchemaType.json.rawValue, newest.references.isEmpty else {
+            Notice.print(
+                "warning: this proposal does not extend the newest version of \(subject), which is not a JSON Schema without references"
+            )
+            return nil
+        }
         return try? JSON.read(Array(newest.text.utf8), numbers: .exact)
     }
 
