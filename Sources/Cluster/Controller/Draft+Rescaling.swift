@@ -11,9 +11,6 @@ extension Draft {
         guard let topic = image.topics[name] else { throw .unknownTopic(name: name) }
         guard topic.scaling?.attempt?.children.upperBound != count else { return }
         try rules.checkRescaling(of: topic, to: Int(count))
-        guard Int(count) - topic.partitions.count < room - 8 else {
-            throw .policyViolation("Excessively large number of partitions per request.")
-        }
         let replicas: [[Int32]] = try replicas(
             for: Controller.Growth(name: name, count: count), of: topic)
         set(.firstEpoch(topic.scaling?.firstEpoch ?? 0), of: topic)

@@ -23,7 +23,8 @@ import Syscalls
 /// - If producers have put a key into several partitions, a scan gives a row in each, with a warning. A lookup gives the
 ///   one with the latest timestamp.
 ///
-/// The key index applies the same rule as records arrive. This class serves topics without an index, and filtered scans.
+/// The key index applies the same rule as records arrive. It answers lookups, filters that list whole keys, and unfiltered
+/// scans of a topic with `strom.changes`. This class serves every other scan.
 ///
 /// One pass brings the last offset of each key into a `KeyComparison`, first from the upsert table and then from the log.
 /// These offsets, the *winners*, are then grouped by *stretches* of the log, so that a page needs only one group in memory.

@@ -3,7 +3,11 @@
 /// This type is the only one that interprets the settings for those features. Other code asks `TopicImage.definition` or
 /// ``TopicConfiguration/definition``. It depends on the topic's overrides alone, so all brokers agree on it.
 ///
-/// A new topic feature gets a row in ``TopicSettings``, a property here, and its rules in the controller's `TopicRules`.
+/// A new topic feature goes into three places:
+///
+/// 1. Its setting is a row in ``TopicSettings``. The row's `clusterLevel` keeps it out of a cluster with older nodes.
+/// 2. Its meaning is a property here, which the initializer parses.
+/// 3. What it cannot be combined with goes into the controller's `TopicRules+Settings.swift`.
 package struct TopicDefinition: Sendable, Equatable {
     /// Who writes the topic's records, and what for.
     package enum Role: Sendable, Equatable {

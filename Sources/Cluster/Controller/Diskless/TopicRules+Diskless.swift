@@ -43,9 +43,9 @@ extension PartitionBacking {
     }
 
     /// The feature that a topic with this backing uses.
-    var feature: TopicFeature? {
+    var feature: RequiredLevel? {
         guard self == .wal else { return nil }
-        return TopicFeature(
+        return RequiredLevel(
             name: SupportedFeature.disklessVersion, level: 1, cause: TopicSettings.disklessName,
             clusterLevel: 2)
     }

@@ -1,8 +1,10 @@
 import ClusterMetadata
 package import Configuration
 
-/// A feature that the controller finalizes when the first topic uses it; nodes that lack it cannot join afterwards.
-package struct TopicFeature {
+/// The level of a feature flag that a topic needs.
+///
+/// The controller finalizes it when the first topic needs it, and nodes that lack it cannot join afterwards.
+package struct RequiredLevel {
     package let name: String
     package let level: Int16
     /// What has asked for it, for messages.
@@ -10,12 +12,12 @@ package struct TopicFeature {
     /// The level of `strom.cluster.version` that finalizing it needs.
     let clusterLevel: Int16
 
-    /// Returns the features that a topic with these settings uses, with the lower levels first.
-    package static func all(of topic: TopicConfiguration) -> [TopicFeature] {
-        var all: [TopicFeature] = PartitionBacking(topic.definition).feature.map { [$0] } ?? []
+    /// Returns the levels that a topic with these settings needs, with the lower ones first.
+    package static func all(of topic: TopicConfiguration) -> [RequiredLevel] {
+        var all: [RequiredLevel] = PartitionBacking(topic.definition).feature.map { [$0] } ?? []
         func add(_ name: String, level: Int16 = 1, for cause: String, from clusterLevel: Int16) {
             all.append(
-                TopicFeature(name: name, level: level, cause: cause, clusterLevel: clusterLevel))
+                RequiredLevel(name: name, level: level, cause: cause, clusterLevel: clusterLevel))
         }
         if topic.validation.isOn {
             let part: String = topic.validation.checksValues ? "value" : "key"
@@ -58,8 +60,8 @@ extension TopicRules {
     }
 
     /// Returns the features that must be finalized before a topic gets these settings.
-    func missingFeatures(of topic: String, _ settings: TopicConfiguration) -> [TopicFeature] {
-        TopicFeature.all(of: settings).filter { feature in
+    func missingFeatures(of topic: String, _ settings: TopicConfiguration) -> [RequiredLevel] {
+        RequiredLevel.all(of: settings).filter { feature in
             // An existing lake table keeps its shape, whatever the settings imply.
             image.features[feature.name, default: 0] < feature.level
                 && (feature.level == 1 || fixedShape(of: topic) == nil)

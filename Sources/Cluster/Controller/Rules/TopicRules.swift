@@ -9,7 +9,7 @@ import Configuration
 /// docs/reference/topic-features.md shows the answers for each pair of features.
 ///
 /// The controller does not see records. So during a topic's first rescaling, the leaders check that no row is in another
-/// partition than its key's hash names; see `PlacementCheck`. `Draft+Rescaling.swift` also limits the size of a request.
+/// partition than its key's hash names, and the rescaling does not switch while one is; see `PlacementCheck`.
 struct TopicRules {
     /// The settings that a topic is to have.
     struct Proposal {
@@ -82,7 +82,7 @@ struct TopicRules {
         guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
             throw .policyViolation("The schema registry needs _schemas to have one partition.")
         }
-        try checkNotMerged(topic)
+        try checkNeitherMergedNorInput(topic)
         let hasFixedKeys: Bool = isOnlyCompacted(topic) && topic.definition.partitioning.isHash
         guard !topic.definition.keepsChanges, !hasFixedKeys, topic.scaling?.visibleCount == nil
         else {
@@ -94,7 +94,7 @@ struct TopicRules {
 
     /// Throws unless a topic may be rescaled to so many partitions, which moves the rows of its keys there.
     func checkRescaling(of topic: TopicImage, to count: Int) throws(ClusterError) {
-        try checkNotMerged(topic)
+        try checkNeitherMergedNorInput(topic)
         let definition: TopicDefinition = topic.definition
         let present: Int = topic.partitions.count
         let obstacle: String? =
@@ -116,13 +116,15 @@ struct TopicRules {
                 "The topic has \(present) partition(s), so it can be rescaled to \(2 * present), \(3 * present) or another multiple."
             } else if present > Self.maxParents {
                 "A topic with more than \(Self.maxParents) partitions cannot be rescaled."
+            } else if count - present >= draft.room - 8 {
+                "Excessively large number of partitions per request."
             } else {
                 nil
             }
         if let obstacle { throw .policyViolation(obstacle) }
     }
 
-    private func checkNotMerged(_ topic: TopicImage) throws(ClusterError) {
+    private func checkNeitherMergedNorInput(_ topic: TopicImage) throws(ClusterError) {
         guard topic.definition.role != .plain else { return }
         throw .policyViolation(
             "A merged table and its input keep their number of partitions, because each row has the offset of its change."

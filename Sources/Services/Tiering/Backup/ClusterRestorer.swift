@@ -249,7 +249,7 @@ extension StoredCluster {
         }
         for overrides in image.topics.all.map({ image.overrides(of: .topic($0.name)) })
         where !overrides.isEmpty {
-            let used: [TopicFeature] = TopicFeature.all(
+            let used: [RequiredLevel] = RequiredLevel.all(
                 of: TopicConfiguration(overrides: overrides, broker: layers))
             levels.merge(used.map { ($0.name, $0.level) }, uniquingKeysWith: max)
         }
