@@ -71,11 +71,16 @@ extension KafkaClient {
             try ask(request, of: .broker(broker)).results.flatMap { topic in
                 topic.partitions.map { result in
                     let code: ErrorCode = ErrorCode(rawValue: result.errorCode)
+                    let message: String? =
+                        switch code {
+                        case .invalidReplicaAssignment:
+                            "The data directory \(directory) is cordoned."
+                        case .logDirNotFound: "Broker \(broker) has no data directory \(directory)."
+                        default: nil
+                        }
                     return PartitionOutcome(
-                        topic: topic.topicName, partition: result.partitionIndex,
-                        code: code,
-                        message: code == .invalidReplicaAssignment
-                            ? "The data directory \(directory) is cordoned." : nil)
+                        topic: topic.topicName, partition: result.partitionIndex, code: code,
+                        message: message)
                 }
             }
         }
