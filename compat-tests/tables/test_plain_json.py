@@ -38,14 +38,14 @@ def test_rows_that_the_lake_had_before_the_schema_get_each_new_column(api, mode)
     assert strom(api.broker, "lake", "verify", name).split()[-1] == "ok"
 
 
-def test_so_do_its_keys_and_only_files_that_lack_a_column_are_rewritten(api):
+def test_so_do_their_keys_which_then_are_no_longer_bad(api):
     create(api, "by_json", 1, "strom.lake=iceberg", "strom.lake.key=latest")
     register(api, "by_json-key", {"type": "object", "properties": {"id": {"type": "integer"}}}, "JSON")
     write(api, "by_json", [{"key": '{"id": 1, "shop": "a"}', "value": "v"}, {"key": '{"id": 2.5, "shop": "b"}', "value": "v"}])
     strom(api.broker, "lake", "flush", "by_json")
     assert in_lake(api, "SELECT count(__error) FROM by_json") == [(1,)]
     adopt_schema(api, "by_json", "--key")
-    assert in_lake(api, "SELECT count(__error), max(COLUMNS('__key_decoded.*')['shop']) FROM by_json")[0][:2] == (0, "b")
+    assert in_lake(api, "SELECT count(__error), min(__key_decoded.shop), max(__key_decoded.shop) FROM by_json") == [(0, "a", "b")]
 
 
 def test_inference_warns_if_it_cannot_ask_the_registry(api):
