@@ -12,7 +12,7 @@ import Syscalls
 
 /// Finds the offsets of the records that were the current rows of a partition at the end of a range.
 ///
-/// **Which row of a key is current?** At an offset of a partition, it is the key's last committed record below that offset:
+/// **Which row of a key is current?** At an offset of a partition of a keyed topic, it is the key's last committed record below that offset:
 ///
 /// - If that record is a tombstone, or a change event that deletes, the key has no row.
 /// - Two keys are the same if they mean the same, even if their bytes differ. `TopicKeys` decides that.
@@ -22,6 +22,9 @@ import Syscalls
 ///   record in the log replaces them. `OpenTable.olderRows` says when the table can be used.
 /// - If producers have put a key into several partitions, a scan gives a row in each, with a warning. A lookup gives the
 ///   one with the latest timestamp.
+///
+/// This class finds each key's last record. Before it, `OpenTable.read` leaves out moved keys, and after it,
+/// `RowPage.addCurrent` leaves out a last record that is a deleting event.
 ///
 /// The key index applies the same rule as records arrive. It answers lookups, filters that list whole keys, and unfiltered
 /// scans of a topic with `strom.changes`. This class serves every other scan.

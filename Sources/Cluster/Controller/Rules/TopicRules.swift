@@ -117,6 +117,7 @@ struct TopicRules {
             } else if present > Self.maxParents {
                 "A topic with more than \(Self.maxParents) partitions cannot be rescaled."
             } else if count - present >= draft.room - 8 {
+                // The new partitions and a few other records must fit into one batch of the metadata log.
                 "Excessively large number of partitions per request."
             } else {
                 nil
