@@ -1,6 +1,7 @@
 """A seeded history of inserts, updates and deletes by many writers, and the rows that every reader must then give."""
 
 import json
+import zlib
 
 import pyarrow
 from api.record_cases import base64_of, create, write
@@ -15,6 +16,10 @@ KINDS = {
     "append": ["strom.lake=iceberg"],
     "keyed": ["cleanup.policy=compact"],
     "indexed": ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg"],
+    "rescaled": ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg", "strom.keys.partitioner=crc32"],
+    # Each insert has all columns, so both engines give the rows of a keyed topic.
+    **{engine: ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg", "strom.keys.partitioner=crc32", f"strom.merge={engine}"]
+       for engine in ("last", "partial")},
 }
 #: The hashes of librdkafka's defaults and of Java's producer.
 OWNERS = {"librdkafka": "consistent_random", "java": "murmur2_random"}
@@ -45,7 +50,7 @@ class Owner(Writer):
     name = "owner"
 
     def write(self, rows):
-        write(self.api, self.topic, [{"key": self.format.key(id), "value": row and self.format.value(id, row)} for id, row in rows.items()],
+        write(self.api, self.table.input, [{"key": self.format.key(id), "value": row and self.format.value(id, row)} for id, row in rows.items()],
               partitioner=self.table.partitioner)
 
 
@@ -110,6 +115,7 @@ class Table:
         self.format = FORMATS[format](api, name)
         settings = [*KINDS[kind], *self.format.settings]
         self.is_keyed, self.has_index, self.has_lake = (each in settings for each in ("cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg"))
+        self.is_rescaled, self.input = kind == "rescaled", name + "__in" * any(each.startswith("strom.merge=") for each in settings)
         create(api, name, 4, *settings)
         #: The id and the values of each row.
         self.rows = []
@@ -128,6 +134,8 @@ class Table:
             assert is_refused
         else:
             assert not is_refused
+        if self.input != self.name:
+            self.await_writes()
         return not is_refused
 
     def insert(self, writer, ids):
@@ -165,7 +173,7 @@ class Table:
         until(lambda: self.api.post(f"/topics/{self.name}/barrier", {})["waitsFor"] is None, "the readers")
 
     def live(self, writers, check, restart=None):
-        """All writers take turns, before and after a change of the schema, an aborted transaction and a restart."""
+        """All writers take turns, before and after a change of the schema, an aborted transaction, a rescaling and a restart."""
         for turn in range(2):
             for writer in self.dice.sample(writers, len(writers)):
                 self.step(writer)
@@ -174,8 +182,10 @@ class Table:
             check()
             if turn == 0:
                 self.format.evolve(lambda: self.insert(Owner(self), IDS[:2]))
-                with open_transaction(self.api, self.name, [{"key": self.format.key(1), "value": self.format.value(1, self.values()), "partition": 0}]):
+                with open_transaction(self.api, self.input, [{"key": self.format.key(1), "value": self.format.value(1, self.values())}]):
                     assert f"open-{self.name}" in self.api.post(f"/topics/{self.name}/barrier", {})["waitsFor"]
+                if self.is_rescaled:
+                    run(self.api.broker, "topic", "rescale", self.name, "--partitions", "8", "--registry", self.api.url, code=0, seconds=180)
                 if restart:
                     restart()
                 self.await_writes()
@@ -188,6 +198,10 @@ class Table:
 
     def check_consumer(self, broker, reader):
         records = (current if self.is_keyed else consumed)(broker, self.name)
+        if self.is_rescaled:
+            # A moved key stays in its old partition until compaction removes it.
+            count = len(self.api.get(f"/topics/{self.name}")["partitions"])
+            records = [each for each in records if zlib.crc32(each.key()) % count == each.partition()]
         decoded = [self.format.decode(each.key(), each.value()) for each in records]
         self.assert_rows([(id, *map(row.get, self.format.columns)) for id, row in decoded], reader)
 

@@ -10,8 +10,10 @@ from .formats import FORMATS
 from .model import KINDS, OWNERS, Command, Owner, Records, Rows, Table
 
 SHORT = {("plain_json", "indexed"), ("avro", "keyed")}
+#: Debezium's events need a keyed topic, and only Avro and JSON can be merged field by field.
+IMPOSSIBLE = {("debezium", "append"), *((format, "partial") for format in ("text", "protobuf", "connect_json", "debezium"))}
 CASES = [pytest.param(format, kind, marks=[pytest.mark.smoke] * ((format, kind) in SHORT))
-         for format in FORMATS for kind in KINDS if (format, kind) != ("debezium", "append")]
+         for format in FORMATS for kind in KINDS if (format, kind) not in IMPOSSIBLE]
 
 
 def live(api, name, format, kind, owner, seed, restart=None):
