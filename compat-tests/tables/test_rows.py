@@ -143,6 +143,16 @@ def test_keys_in_two_partitions_are_deleted_by_the_index_or_get_a_warning_whose_
         assert current(api.broker, name) == []
 
 
+@pytest.mark.parametrize("delete", [delete_by_command, delete_by_console])
+def test_a_key_in_json_is_deleted_in_the_layout_of_its_producer_also_where_its_partition_is_clear(api, delete):
+    for number, (partitions, setting) in enumerate([(1, COMPACT), (4, "strom.keys.partitioner=crc32"), (1, "strom.merge=last")]):
+        create(api, name := f"{delete.__name__}_{number}", partitions, *{COMPACT, setting})
+        write(api, name + "__in" * ("merge" in setting), [{"key": json.dumps({"id": n}), "value": "{}"} for n in range(8)], partitioner="consistent_random")
+        until(lambda: len(current(api.broker, name)) == 8, "the rows")
+        assert not delete(api, name, [f'{{"id":{n}}}' for n in range(8)])
+        until(lambda: current(api.broker, name) == [], "the deletion")
+
+
 def test_a_named_partition_and_a_topic_without_rows_by_key_keep_their_placement(api):
     keys = [f"k{n}" for n in range(20)]
     for name, settings in {"log": [], "java": [], "pinned": [COMPACT]}.items():

@@ -23,7 +23,7 @@ package final class ClientKeyPlacer {
     private static let sampledRecords: Int = 50
     private static let sampledPartitions: Int = 16
 
-    /// Examines the topic's keys; nil if the producer's own hash is right for them, or if the user may not read them.
+    /// Examines the topic's keys; nil if the producer's own hash and the given bytes are right for them, or if the user may not read them.
     ///
     /// `schemas` is called only if the index has keys with a schema.
     package init?(
@@ -31,8 +31,7 @@ package final class ClientKeyPlacer {
         schemas: @escaping () throws -> PartSchemas
     ) throws {
         let described: MetadataResponse.Topics = try client.topic(formats.topic)
-        guard formats.isKeyed || formats.isRefused, !described.isMerged,
-            KeyPartitioner(rawValue: described.partitioner) == nil, described.partitions.count > 1,
+        guard formats.isKeyed || formats.isRefused,
             try client.features().contains(where: \.isStrom)
         else { return nil }
         topic = formats.topic
@@ -43,16 +42,20 @@ package final class ClientKeyPlacer {
             return nil
         }
         index = formats.hasIndex || formats.isRefused ? reader : nil
+        let declared: KeyPartitioner? = KeyPartitioner(rawValue: described.partitioner)
+        let isHashKnown: Bool = declared != nil || described.partitions.count == 1
         var forms: KeyForms = KeyForms()
-        do { try Self.sample(topic, by: client, into: &forms) } catch let error as ClientError {
+        do {
+            try Self.sample(topic, by: client, ignoringPartitions: isHashKnown, into: &forms)
+        } catch let error as ClientError {
             if case .refused(.topicAuthorizationFailed, _, _) = error { return nil }
             warning = Self.warning(about: topic, because: error.message)
         }
-        placer = KeyPlacer(partitionCount: described.partitions.count, declared: nil, forms)
+        placer = KeyPlacer(partitionCount: described.partitions.count, declared: declared, forms)
         if index == nil, !placer.isUniform { warning = KeyPlacer.warning(about: topic) }
-        guard warning != nil || !forms.isEmpty && (index != nil || !placer.isLikeJava) else {
-            return nil
-        }
+        let mayMove: Bool = !isHashKnown && (index != nil || placer.partitioner != .murmur2)
+        guard warning != nil || !forms.isEmpty && (mayMove || placer.hasLayout || !placer.isUniform)
+        else { return nil }
     }
 
     /// Returns the destinations of each record's key.
@@ -78,7 +81,10 @@ package final class ClientKeyPlacer {
         "the keys of topic \(topic) cannot all be examined, so a write may not replace the row of its key: \(reason)"
     }
 
-    private static func sample(_ topic: String, by client: KafkaClient, into forms: inout KeyForms)
+    private static func sample(
+        _ topic: String, by client: KafkaClient, ignoringPartitions: Bool,
+        into forms: inout KeyForms
+    )
         throws
     {
         let leaders: TopicLeaders = try TopicLeaders(of: topic, by: client)
@@ -91,7 +97,10 @@ package final class ClientKeyPlacer {
             partition, record in
             guard let key = record.key else { return }
             _ = try keys.identity(of: key, in: record)
-            forms.note(keys.form, KeyTraits(of: key, keys.form, in: partition, of: count))
+            // After a rescaling, the old partitions still have the keys that have moved.
+            forms.note(
+                keys.form,
+                KeyTraits(of: key, keys.form, in: partition, of: ignoringPartitions ? 1 : count))
         }
     }
 }

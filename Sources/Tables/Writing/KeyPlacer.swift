@@ -50,8 +50,8 @@ package struct KeyPlacer {
             + "the row of its key; `strom topic repair-keys \(topic)` gives them one"
     }
 
-    /// Whether it writes each key that is given as bytes as Java's producer would.
-    var isLikeJava: Bool { partitioner == .murmur2 && layout == nil }
+    /// Whether it gives keys in plain JSON the blanks and the order of the stored ones.
+    var hasLayout: Bool { layout != nil }
 
     /// Returns where a key belongs that the topic does not have yet.
     package func destination(of key: SerializedKey) -> Destination {

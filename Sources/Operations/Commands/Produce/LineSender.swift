@@ -22,7 +22,7 @@ struct LineSender {
     private let key: [UInt8]?
     private let client: KafkaClient
     private let producer: RecordProducer
-    /// Nil unless the topic's rows may lie elsewhere than the producer's own hash would put their keys.
+    /// Nil unless the topic's rows may have their keys in other partitions or other bytes than the producer would give them.
     private let placer: ClientKeyPlacer?
     /// The records that wait for the placer, which looks up many keys at once.
     private var waiting: [(record: ProducedRecord, number: Int)] = []

@@ -102,9 +102,10 @@ final class Delivery {
         let chosen: [Int] = entries.indices.filter {
             entries[$0].record.key != nil && entries[$0].record.partition == nil
         }
-        guard !chosen.isEmpty, leaders.partitions.count > 1,
-            let topic = call.broker.image.topics[leaders.name],
-            !topic.definition.partitioning.isHash, call.broker.configuration(of: topic).isKeyed,
+        let image: MetadataImage = call.broker.image
+        guard !chosen.isEmpty,
+            let topic = image.topics[image.mergedTable(of: leaders.name) ?? leaders.name],
+            call.broker.configuration(of: topic).isKeyed,
             (try? call.requireRead(of: topic.name)) != nil
         else { return }
         do {
