@@ -122,7 +122,7 @@ def test_an_update_shows_no_masked_field():
 
 
 def delete_by_command(api, topic, keys):
-    return run(api.broker, "produce", topic, "-K", ":", "--empty-is-null", text="".join(f"{key}:\n" for key in keys), code=0).stderr
+    return run(api.broker, "produce", topic, "-K", "|", "--empty-is-null", text="".join(f"{key}|\n" for key in keys), code=0).stderr
 
 
 def delete_by_console(api, topic, keys):
