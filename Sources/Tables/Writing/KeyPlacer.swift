@@ -45,9 +45,11 @@ package struct KeyPlacer {
     }
 
     /// The warning for a writer that cannot look keys up in a topic that is not uniform.
+    ///
+    /// A repair would not help it: that leaves each key where its newest record is, unless the topic names a hash.
     package static func warning(about topic: String) -> String {
         "the keys of topic \(topic) are encoded or partitioned in several ways, so a write may not replace "
-            + "the row of its key; `strom topic repair-keys \(topic)` gives them one"
+            + "the row of its key; after `\(commandLine("config set --topic", topic)) strom.index=key`, it finds that row"
     }
 
     /// Whether it gives keys in plain JSON the blanks and the order of the stored ones.
