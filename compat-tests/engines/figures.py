@@ -1,6 +1,6 @@
-"""What rows cost: the broker's CPU for Arrow beside Parquet and for a keyed table, the bytes after pushdown, Flink's keyed writes, and its delta join.
+"""What rows cost: the broker's CPU for Arrow beside Parquet and for a keyed table, the bytes after pushdown, keyed writes, and Flink's delta join.
 
-    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|keyed|bytes|join]
+    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|keyed|writes|bytes|join]
 
 It fails if a size misses its goal, or the joins differ. Times are only printed, and need an idle machine.
 With the broker of the last release in $STROM_BEFORE, the keyed writes are compared with those of that release.
@@ -18,18 +18,19 @@ from typing import NamedTuple
 from api.record_cases import request, served, write
 from api.row_cases import Topic, read
 from bench.orders import AVRO_TYPES, Order, as_avro, order
-from build import FLINK_21, FLINK_VERSIONS
+from build import FLINK_21, FLINK_VERSIONS, SPARK_VERSIONS
 from lake.column_cases.table import zigzag
 from lib.cluster import until
 from lib.commands import strom
 
-from .shells import FORCE, REGULAR, RELEASED, Flink, brokers, released_connector
+from .shells import FORCE, REGULAR, RELEASED, Flink, Spark, brokers, released_connector
 
 FIELDS = dict(zip(Order._fields, AVRO_TYPES))
 #: The columns of a join's result besides the id, and where they come from.
 JOINED = {f"{side}_{field}": f"{side}.{field}" for side in "ab" for field in Order._fields[1:]}
 #: The options of a table that a job fills. Neither an index nor compaction takes the broker's time there.
 UNINDEXED = "WITH ('strom.index' = '', 'topic.min.compaction.lag.ms' = '86400000')"
+SPARK_KEY = "TBLPROPERTIES ('primary.key' = 'id', "
 #: Each join runs on so many rows first, so that neither pays for loading and compiling Flink's classes.
 WARMING_ROWS = 20_000
 
@@ -37,10 +38,10 @@ WARMING_ROWS = 20_000
 class Cost(NamedTuple):
     seconds: float
     broker: float
-    flink: float
+    engine: float
 
     def __str__(self):
-        return "{:.1f} s, with {:.1f} CPU seconds of the broker and {:.1f} of Flink".format(*self)
+        return "{:.1f} s, with {:.1f} CPU seconds of the broker and {:.1f} of the engine".format(*self)
 
 
 def fill(api, name, orders, *settings, more=0):
@@ -93,7 +94,6 @@ def measure_keyed(orders):
             records, snapshot = (cpu_seconds(api, lambda: sum(map(len, read(api, "orders", stream=True, all_records=way)))) for way in (True, False))
             rounds.append((records, snapshot, snapshot / records, cpu_seconds(api, place) / len(some) * 1e6))
     print("CPU seconds: {:.2f} for all records, {:.2f} for the current rows, {:.2f} ×; {:.1f} µs to place a key".format(*map(statistics.median, zip(*rounds))))
-    measure_writes(orders)
 
 
 def measure_bytes(orders):
@@ -112,10 +112,11 @@ def measure_bytes(orders):
     assert sent <= 0.03 * stored
 
 
-def cost(flink, work):
-    """The seconds that some work takes, and the CPU seconds of the broker and of Flink's JobManager and TaskManagers."""
+def cost(engine, work):
+    """The seconds that some work takes, and the CPU seconds of the broker and of Spark, or of Flink's JobManager and TaskManagers."""
     def clocks():
-        return time.monotonic(), cpu_time(flink.api.broker), sum(map(cpu_time, flink.servers.processes))
+        processes = engine.servers.processes if isinstance(engine, Flink) else [engine.process]
+        return time.monotonic(), cpu_time(engine.api.broker), sum(map(cpu_time, processes))
 
     before = clocks()
     work()
@@ -133,22 +134,28 @@ def await_records(job, topic, count):
 
 
 def measure_writes(orders):
-    """Flink copies the orders into a keyed table, with today's jar and broker, and with those of the last release."""
-    def copy(jar, program):
-        with brokers(1, has_logins=True, program=program) as cluster, Flink(cluster, FLINK_21, jar=jar) as flink:
-            fill(flink.api, "orders", orders)
-            rounds = []
-            for name in "warming", "round1", "round2", "round3":
-                with flink.start(f"CREATE TABLE {name} (PRIMARY KEY (id) NOT ENFORCED) {UNINDEXED} AS {query}", has_checkpoints=False) as job:
-                    rounds.append(await_records(job, name, len(orders)))
+    """Each engine copies the orders into a keyed table, with today's jar and broker, and with those of the last release."""
+    def in_flink(flink, name):
+        # A primary key must not be nullable.
+        query = f"SELECT COALESCE(id, 0) AS id, {', '.join(Order._fields[1:])} FROM orders"
+        with flink.start(f"CREATE TABLE {name} (PRIMARY KEY (id) NOT ENFORCED) {UNINDEXED} AS {query}", has_checkpoints=False) as job:
+            return await_records(job, name, len(orders))
+
+    def in_spark(spark, name):
+        spark.batch(f"CREATE TABLE {name} {UNINDEXED.replace('WITH (', SPARK_KEY)} AS SELECT * FROM orders LIMIT 0")
+        return cost(spark, lambda: spark.batch(f"INSERT INTO {name} SELECT * FROM orders"))
+
+    def copies(shell, version, copy, jar=None, program=None):
+        with brokers(1, has_logins=True, program=program) as cluster, shell(cluster, version, jar=jar) as engine:
+            fill(engine.api, "orders", orders)
+            rounds = [copy(engine, name) for name in ("warming", "round1", "round2", "round3")]
             return Cost(*map(statistics.median, zip(*rounds[1:])))
 
-    # A primary key must not be nullable.
-    query = f"SELECT COALESCE(id, 0) AS id, {', '.join(Order._fields[1:])} FROM orders"
-    print(f"keyed writes: {(today := copy(None, None))}")
-    if program := os.environ.get("STROM_BEFORE"):
-        released = copy(released_connector(), program)
-        print(f"keyed writes of {RELEASED}: {released}; today's take {today.seconds / released.seconds:.2f} × the time")
+    for name, way in {"flink": (Flink, FLINK_21, in_flink), "spark": (Spark, SPARK_VERSIONS[-1], in_spark)}.items():
+        print(f"keyed writes in {name}: {(today := copies(*way))}")
+        if program := os.environ.get("STROM_BEFORE"):
+            released = copies(*way, released_connector(name), program)
+            print(f"those of {RELEASED}: {released}; today's take {today.seconds / released.seconds:.2f} × the time")
 
 
 def fill_sides(flink, prefix, orders):
@@ -198,7 +205,7 @@ def measure_join(orders):
 
 
 def main():
-    figures = {"cpu": measure_cpu, "keyed": measure_keyed, "bytes": measure_bytes, "join": measure_join}
+    figures = {"cpu": measure_cpu, "keyed": measure_keyed, "writes": measure_writes, "bytes": measure_bytes, "join": measure_join}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--only", choices=figures, action="append")

@@ -24,7 +24,7 @@ from lib.strom import ROOT
 from .jvms import SessionCluster, java
 
 HERE = Path(__file__).parent
-RELEASED = "a78bd698"
+RELEASED = "850bf901"
 #: The user of the connectors and of the tests' HTTP calls. The tests' own producers use a listener without logins.
 LOGIN = {"username": "ann", "password": "se=cret;7"}
 # Flink's settings for a delta join and a regular one, and its hint for a scan that ends.
@@ -106,13 +106,13 @@ def connector(engine):
 
 
 @functools.cache
-def released_connector():
-    """Flink's jar of the last release."""
+def released_connector(engine="flink", commit=RELEASED):
+    """The jar of a release."""
     folder = scratch()
-    subprocess.run(["tar", "-x"], input=subprocess.check_output(["git", "archive", RELEASED, "connectors"], cwd=ROOT), cwd=folder, check=True)
+    subprocess.run(["tar", "-x"], input=subprocess.check_output(["git", "archive", commit, "connectors"], cwd=ROOT), cwd=folder, check=True)
     (folder / "connectors/.jars").symlink_to(build.HERE / ".jars")
-    subprocess.run([folder / "connectors/build.py", folder, "flink"], check=True)
-    return folder / "strom-flink.jar"
+    subprocess.run([folder / "connectors/build.py", folder, engine], check=True)
+    return folder / f"strom-{engine}.jar"
 
 
 def scratch():
@@ -232,12 +232,12 @@ class Job(contextlib.AbstractContextManager):
 
 
 class Spark(Shell):
-    def __init__(self, cluster, version):
+    def __init__(self, cluster, version, **options):
         self.access = {"url": cluster.nodes[0].admin} | LOGIN
         super().__init__(cluster, "spark", version, {
             "spark.master": "local[2]", "spark.ui.enabled": "false", "spark.sql.shuffle.partitions": 2, "spark.log.level": "WARN",
             "spark.driver.host": "127.0.0.1", "spark.sql.datetime.java8API.enabled": "true",
-            "spark.sql.catalog.strom": "strom.spark.StromCatalog", **{f"spark.sql.catalog.strom.{name}": value for name, value in self.access.items()}})
+            "spark.sql.catalog.strom": "strom.spark.StromCatalog", **{f"spark.sql.catalog.strom.{name}": value for name, value in self.access.items()}}, **options)
 
     def sql(self, statement):
         return self.ask(statement=statement)
