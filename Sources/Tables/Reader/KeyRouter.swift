@@ -13,7 +13,8 @@ import TableWriting
 
 /// Runs a `KeyPlacer` with what the broker knows of a topic's keys, and with its index and its lake table.
 ///
-/// Unless all keys are known to have one encoding and one hash, the index is asked for each key.
+/// Unless all keys are known to have one encoding and one hash, the index is asked for each key. It is also asked for
+/// plain JSON, whose layout does not tell the order of inner members, or which of them may be missing.
 struct KeyRouter {
     private let table: OpenTable
     private let forms: KeyForms
@@ -36,8 +37,24 @@ struct KeyRouter {
             declared: KeyPartitioner(
                 rawValue: table.configuration.definition.partitioning.rawValue),
             forms)
-        asksIndex = mayLookUp && !(isComplete && placer.isUniform)
+        asksIndex = mayLookUp && (!isComplete || !placer.isUniform || placer.hasLayout)
         warning = mayLookUp || placer.isUniform ? nil : KeyPlacer.warning(about: table.topic.name)
+    }
+
+    /// Returns why a key that was serialized from its columns may miss its row.
+    ///
+    /// The index knows all layouts of an object in JSON, but compares other JSON and the texts of times by their bytes.
+    func warning(about all: [[KeyPlacer.Destination]]) -> String? {
+        guard warning == nil, table.modes.key == .latest else { return warning }
+        let hasTimes: Bool = table.keyColumns.contains { $0.column.kind == .timestamptz }
+        let isAmbiguous: Bool = all.joined().map(\.key.bytes).contains { key in
+            key.first == UInt8(ascii: "[")
+                || key.first == UInt8(ascii: "\"") && key.contains { $0 >= 0x80 }
+        }
+        guard hasTimes || isAmbiguous else { return nil }
+        return
+            "producers can spell a key of topic \(table.topic.name) in several ways, so a write by that key may not replace its row; "
+            + "an update or a delete by the row's partition and offset always does"
     }
 
     /// Returns the answer of POST /places.
@@ -49,7 +66,9 @@ struct KeyRouter {
                 "by must name the whole key of topic \(table.topic.name): \(table.keyNames.joined(separator: ", "))"
             )
         }
-        let places: [JSON] = try destinations(of: question.values, by: names).map { all in
+        let found: [[KeyPlacer.Destination]] = try destinations(of: question.values, by: names)
+        let warning: String? = names == ["__key"] ? self.warning : self.warning(about: found)
+        let places: [JSON] = found.map { all in
             .array(
                 all.map {
                     .object([

@@ -53,7 +53,7 @@ package struct KeyPlacer {
     }
 
     /// Whether it gives keys in plain JSON the blanks and the order of the stored ones.
-    var hasLayout: Bool { layout != nil }
+    package var hasLayout: Bool { layout != nil }
 
     /// Returns where a key belongs that the topic does not have yet.
     package func destination(of key: SerializedKey) -> Destination {
@@ -64,13 +64,9 @@ package struct KeyPlacer {
     /// The same for the key of a record, whose JSON gets the layout that the topic's keys have.
     package func destination(ofKeyIn record: ProducedRecord) -> Destination {
         let bytes: [UInt8] = record.key ?? []
-        guard record.keyHeader == nil, let layout,
-            let identity = unsafe KeyIdentity.bytes(ofJSON: bytes.span.bytes),
-            let json = try? JSON.read(bytes, numbers: .exact),
-            let usual = layout.form?.text(of: json, escapesText: layout.escapesText),
-            unsafe KeyIdentity.bytes(ofJSON: usual.span.bytes) == identity
-        else { return destination(of: SerializedKey(bytes, header: record.keyHeader)) }
-        return destination(of: SerializedKey(usual))
+        let usual: [UInt8]? =
+            record.keyHeader == nil ? unsafe layout?.text(ofKey: bytes.span.bytes) : nil
+        return destination(of: SerializedKey(usual ?? bytes, header: record.keyHeader))
     }
 
     /// Returns where the index has rows of a key; `usual` is where the key would belong without them.

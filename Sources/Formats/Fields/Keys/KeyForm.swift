@@ -58,14 +58,41 @@ package struct KeyForm: Equatable, Sendable {
                 value == .null || members.contains { $0.name == name }
             })
         else { return nil }
+        let hasBlanks: Bool = isLikePython
         return Self.replace(members, in: pattern) { member in
-            let text: String = (given.first { $0.name == member.name }?.value ?? .null).text
+            let value: JSON = given.first { $0.name == member.name }?.value ?? .null
+            let text: String = hasBlanks ? Self.textWithBlanks(of: value) : value.text
             guard escapesText else { return Array(text.utf8) }
             return text.utf16.flatMap { unit -> [UInt8] in
                 unit < 0x80
                     ? [UInt8(unit)]
                     : Array(("\\u" + String(Int(unit) | 0x10000, radix: 16).dropFirst()).utf8)
             }
+        }
+    }
+
+    /// Whether a blank follows the colon of its first member, as in the JSON that Python writes.
+    var isLikePython: Bool {
+        guard let start = unsafe Self.members(of: pattern.span.bytes).first?.value.lowerBound else {
+            return false
+        }
+        return pattern[..<start].suffix(2).elementsEqual(": ".utf8)
+    }
+
+    /// Whether the keys of both forms have the same members, in any order.
+    func hasMembers(of other: KeyForm) -> Bool {
+        let (own, others) = unsafe (
+            Self.members(of: pattern.span.bytes), Self.members(of: other.pattern.span.bytes)
+        )
+        return Set(own.map(\.name)) == Set(others.map(\.name))
+    }
+
+    private static func textWithBlanks(of value: JSON) -> String {
+        switch value {
+        case .array(let items): "[\(items.map(textWithBlanks).joined(separator: ", "))]"
+        case .object(let members):
+            "{\(members.map { "\(JSON.string($0).text): \(textWithBlanks(of: $1))" }.joined(separator: ", "))}"
+        default: value.text
         }
     }
 
@@ -82,7 +109,11 @@ package struct KeyForm: Equatable, Sendable {
         var members: [Member] = []
         repeat {
             let name: Range<Int> = scanner.name()
-            members.append((text.extracting(name).string, scanner.value()))
+            let spelling: String = text.extracting(name).string
+            let unescaped: String? =
+                spelling.utf8.contains(UInt8(ascii: "\\"))
+                ? JSON(reading: Array("\"\(spelling)\"".utf8))?.string : nil
+            members.append((unescaped ?? spelling, scanner.value()))
         } while scanner.hasMore(before: "}")
         return members
     }

@@ -57,9 +57,25 @@ package struct KeyForms: Sendable {
         fileprivate var fits: [Int64] = KeyPartitioner.allCases.map { _ in 0 }
         fileprivate var traits: KeyTraits = []
 
-        /// Whether characters outside ASCII are written as escapes.
+        /// Whether characters outside ASCII are written as escapes; while no key has one, Python's layout suggests it.
         package var escapesText: Bool {
-            traits.contains(.escapedText) && !traits.contains(.plainText)
+            !traits.contains(.plainText)
+                && (traits.contains(.escapedText) || form?.isLikePython == true)
+        }
+
+        /// Returns a key in plain JSON as these keys are laid out; nil if it is so already, or if it has other members.
+        package func text(ofKey key: RawSpan) -> [UInt8]? {
+            guard let form, let identity = KeyIdentity.bytes(ofJSON: key),
+                case let given = KeyForm(like: key), given.hasMembers(of: form),
+                let json = try? JSON.read(key.array, numbers: .exact)
+            else { return nil }
+            let ways: KeyTraits = [.escapedText, .plainText]
+            let own: KeyTraits = KeyTraits(of: key, given, in: 0, of: 1).intersection(ways)
+            guard given != form || !traits.isDisjoint(with: ways) && !own.isSubset(of: traits),
+                let usual = form.text(of: json, escapesText: escapesText),
+                unsafe KeyIdentity.bytes(ofJSON: usual.span.bytes) == identity
+            else { return nil }
+            return usual
         }
 
         /// The hashes that explain all its keys.
