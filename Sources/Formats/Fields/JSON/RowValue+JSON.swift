@@ -24,7 +24,7 @@ extension RowValue {
         zip(parts, columns).flatMap { value, column -> [(String, JSON)] in
             guard value != .null else { return [] }
             guard column.kind != .extra else {
-                return JSON(reading: value.bytes ?? [])?.members ?? []
+                return (try? JSON.read(value.bytes ?? [], numbers: .exact))?.members ?? []
             }
             return [
                 (String(decoding: column.keys.first ?? [], as: UTF8.self), value.json(in: column))

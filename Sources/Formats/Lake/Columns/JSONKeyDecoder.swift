@@ -59,17 +59,8 @@ package final class JSONKeyDecoder: StoredRowDecoder {
             replace(leaves, cells.rows, starts)
         }
         let distance: Int = RecordColumn.error.rawValue - RecordColumn.key.rawValue
-        let reasons: [String] = row[keyPosition + columns.count + distance].reasons
-        let others: [String] = reasons.filter { !$0.hasPrefix("key: ") }
-        guard others != reasons, cells.unfitLeaf == nil else { return }
-        var error: RowGroup = RowGroup(fields: [RecordColumn.error.field])
-        if others.isEmpty {
-            error.appendNull(to: 0..<1)
-        } else {
-            let text: [UInt8] = Array(others.joined(separator: "; ").utf8)
-            unsafe error.append(text.span.bytes, to: 0)
-        }
-        error.endRow()
-        replace(0..<1, error, RowStarts(of: error))
+        let error: RowValue = row[keyPosition + columns.count + distance]
+        guard cells.unfitLeaf == nil else { return }
+        error.replaceReasons(by: error.reasons.filter { !$0.hasPrefix("key: ") }, replace)
     }
 }

@@ -53,9 +53,12 @@ package final class JSONValueDecoder: StoredRowDecoder {
         let stored: [RowValue] = positions.map { row[$0] }
         guard let text = text(of: stored) else { return }
         let unfit: Int?
-        do { unfit = try decode(text) } catch { return }
-        let reasons: [String] = stored[columns.count + 2].reasons.filter {
+        let storedError: RowValue = stored[columns.count + 2]
+        let reasons: [String] = storedError.reasons.filter {
             $0.hasPrefix("key: ") || $0.hasPrefix("headers: ")
+        }
+        do { unfit = try decode(text) } catch {
+            return storedError.replaceReasons(by: reasons + ["value: \(error)"], replace)
         }
         describe(text, reasons: reasons + (unfit.map { [cells.rows.leaves[$0].unfitReason] } ?? []))
         var cursor: RowCursor = RowCursor(fields: fields)
@@ -120,6 +123,22 @@ extension RowValue {
         (bytes ?? []).split(separator: UInt8(ascii: ";")).map {
             String(decoding: $0.drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
         }
+    }
+
+    /// Gives a stored row other reasons, if this value of its `__error` does not have exactly those.
+    func replaceReasons(
+        by others: [String], _ replace: (Range<Int>, borrowing RowGroup, RowStarts) -> Void
+    ) {
+        let text: [UInt8] = Array(others.joined(separator: "; ").utf8)
+        guard text != bytes ?? [] else { return }
+        var error: RowGroup = RowGroup(fields: [RecordColumn.error.field])
+        if text.isEmpty {
+            error.appendNull(to: 0..<1)
+        } else {
+            unsafe error.append(text.span.bytes, to: 0)
+        }
+        error.endRow()
+        replace(0..<1, error, RowStarts(of: error))
     }
 
     /// Whether it has members that its schema did not declare, at any depth.
