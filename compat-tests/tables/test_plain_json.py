@@ -48,6 +48,26 @@ def test_so_do_their_keys_which_then_are_no_longer_bad(api):
     assert in_lake(api, "SELECT count(__error), min(__key_decoded.shop), max(__key_decoded.shop) FROM by_json") == [(0, "a", "b")]
 
 
+def test_older_rows_keep_the_digits_of_their_members_or_say_why_they_have_no_columns(api):
+    create(api, "digits", 1, "strom.lake=iceberg")
+    write(api, "digits", ["no JSON", '{"n": 1}'])
+    strom(api.broker, "lake", "flush", "digits")
+    adopt_schema(api, "digits")
+    assert in_lake(api, "SELECT count(*) FROM digits WHERE __error LIKE 'value: %'") == [(1,)]
+    fill(api, "digits", {"n": 1, "serial": 10**25 + 1})
+    strom(api.broker, "lake", "flush", "digits")
+    adopt_schema(api, "digits")
+    assert in_lake(api, "SELECT max(serial) FROM digits") == [(str(10**25 + 1),)]
+
+
+def test_inference_leaves_out_the_members_that_a_table_has_no_room_for(api):
+    create(api, "wide")
+    for first in 0, 30:
+        fill(api, "wide", {f"group{n}": {f"m{each}": 1 for each in range(100)} for n in range(first, first + 30)})
+        assert "leaves out" in adopt_schema(api, "wide")
+        assert read(api, "wide", "group0.m0").column(0)[0].as_py() == 1
+
+
 def test_inference_warns_if_it_cannot_ask_the_registry(api):
     create(api, "unasked")
     fill(api, "unasked", {"n": 1})

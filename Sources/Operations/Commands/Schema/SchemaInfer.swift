@@ -65,8 +65,16 @@ struct SchemaInfer: ParsableCommand {
             )
         }
         let subject: String = part.subject(of: topic)
-        let schema: JSON = shape.schema(extending: newestSchema(of: subject))
+        let old: JSON? = newestSchema(of: subject)
+        var budget: ColumnBudget = ColumnBudget()
+        let schema: JSON = budget.fit(shape.schema(extending: old), extending: old)
         try Output.print(verbatim: Self.lines(of: schema))
+        if budget.omittedCount > 0 {
+            Notice.print(
+                "warning: this proposal leaves out \(Count.of(budget.omittedCount, "member")), to stay at about \(ColumnBudget.maxCount) columns; "
+                    + "readers get them in __extra"
+            )
+        }
         if counts.other > 0 {
             Notice.print(
                 "warning: of \(counts.json + counts.other) \(part.rawValue)s, \(counts.other) are not JSON, and would be bad records"
