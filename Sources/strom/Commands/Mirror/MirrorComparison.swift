@@ -58,6 +58,9 @@ struct MirrorComparison {
             let originals = try source.topicsByName()
             var gaps: [String] = []
             for topic in topics where originals[topic]?.isMergeInput == false {
+                if originals[topic]?.isRescaled == true {
+                    gaps.append(MirroredTopics.warning(aboutRescaled: topic))
+                }
                 let changes = try MirroredSettings(of: topic, in: source) { _ in }
                     .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }
                 guard !changes.isEmpty else { continue }

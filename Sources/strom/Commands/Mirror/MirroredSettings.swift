@@ -8,24 +8,33 @@ struct MirroredSettings {
     typealias Config = DescribeConfigsResponse.Results.Configs
 
     private let configs: [Config]
+    private let isMerged: Bool
 
     /// Reads the topic's settings, and reports each override that will not be copied.
     init(of topic: String, in source: KafkaClient, _ notify: (String) -> Void) throws(ClientError) {
         let all = try MirrorSide.old.needing("DESCRIBE_CONFIGS on topic \(topic)") {
             () throws(ClientError) in try source.configs(of: .topic(topic))
         }
-        let isMerged: Bool = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
+        isMerged = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
         let known: Set<String> = Self.known.union(isMerged ? Self.merging : [])
-        let copied = known.union(MirroredValidation.keys)
+        let copied = known.union(MirroredValidation.keys + Self.ofTable)
         for config in all where config.isOfTopic && !copied.contains(config.name) {
             notify("the setting \(config.name) of topic \(topic) is not copied")
         }
-        configs = all.filter { known.contains($0.name) }
+        configs = all.filter {
+            known.contains($0.name) || $0.isOfTopic && Self.ofTable.contains($0.name)
+        }
     }
 
-    /// The topic's own overrides, without inherited defaults.
-    var own: [(key: String, value: String)] {
-        configs.filter(\.isOfTopic).compactMap { config in config.value.map { (config.name, $0) } }
+    /// The overrides with which a copy is created.
+    ///
+    /// Those of ``ofTable`` follow one by one, so that a cluster at a lower feature level still gets the records.
+    var initial: [(key: String, value: String)] {
+        configs.filter {
+            $0.isOfTopic
+                && (!Self.ofTable.contains($0.name) || isMerged && Self.merging.contains($0.name))
+        }
+        .compactMap { config in config.value.map { (config.name, $0) } }
     }
 
     /// Returns the changes that give the copy the original's settings; a nil value removes an override.
@@ -67,6 +76,19 @@ struct MirroredSettings {
     private static let merging: [String] =
         [TopicSettings.mergeName, TopicSettings.deletesName, "strom.lake.unwrap"]
         + TopicSettings.defaultsOfMerged.keys
+
+    /// The settings that say how records become rows, and what may be written or deleted.
+    ///
+    /// They are copied only if the original sets them, so a copy can have an index or a lake table of its own.
+    private static let ofTable: [String] =
+        [
+            "key", "value", "mode", "unwrap", "unwrap.placeholder", "numeric.scale", "vectors",
+            "mapping",
+        ]
+        .map { "\(TopicSettings.lakeName).\($0)" } + [
+            IndexedField.setting, TopicSettings.changesName, TopicSettings.deletesName,
+            TopicSettings.partitionerName, TopicSettings.protectionName, "strom.table.definition",
+        ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.
     private static let known = Set(

@@ -72,11 +72,7 @@ struct MirroredTopics {
                 leftOut.append(name)
                 continue
             }
-            if topic.isRescaled {
-                notify(
-                    "topic \(name) was rescaled, so its copy can have a key in two partitions; "
-                        + "run `strom topic repair-keys` on it after the finish")
-            }
+            if topic.isRescaled { notify(Self.warning(aboutRescaled: name)) }
             if try !follow(topic, with: present[name], notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
                 leftOut.append(name)
@@ -86,6 +82,12 @@ struct MirroredTopics {
         let names: Set<String> = Set(copies.map(\.name))
         differences = differences.filter { names.contains($0.key) }
         return copies
+    }
+
+    /// The original removes a moved key from its old partition without a tombstone, so the copy keeps it there.
+    static func warning(aboutRescaled name: String) -> String {
+        "topic \(name) was rescaled, so its copy can keep the old row of a moved key, even of one that was deleted since; "
+            + "run `strom topic repair-keys` on it after the finish"
     }
 
     /// Says why a topic must not be copied; nil if it may be.
@@ -136,7 +138,7 @@ struct MirroredTopics {
         _ name: String, like original: MetadataResponse.Topics, _ notify: (String) -> Void
     ) throws(ClientError) -> Uuid {
         try MirrorSide.new.checkMissing(name, in: target)
-        let configs = try MirroredSettings(of: name, in: source, notify).own
+        let configs = try MirroredSettings(of: name, in: source, notify).initial
         compared[name] = nil
         return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
             try target.createTopic(
