@@ -4,9 +4,10 @@ import json
 from decimal import Decimal
 
 import pytest
-from api.record_cases import request, write
+from api.record_cases import request, served, write
 from api.row_cases import Topic, read
 from keyed import rows
+from lib.commands import strom
 
 from . import change
 
@@ -100,6 +101,20 @@ def test_a_dry_run_refuses_what_would_fail_after_the_old_table_is_deleted(api):
         for more in {"configs": {"retention.ms": "soon"}}, {"configs": {"strom.merge": "partial", "cleanup.policy": "delete"}}, {"replicas": 2}:
             create_table(api, name, status=400, dryRun=True, **more)
     assert not {"absent", "replaced-replacement"} & {each["topic"] for each in api.get("/topics")["topics"]}
+
+
+def test_a_user_who_may_not_write_the_schemas_leaves_no_topic():
+    with served("allow.everyone.if.no.acl.found=true", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as api:
+        strom(api.broker, "acl", "add", "--allow-principal", "User:ANONYMOUS", "--operation", "create", "--operation", "read", "--topic", "half")
+        create_table(api, "half", status=403)
+        api.get("/topics/half", status=404)
+
+
+def test_a_table_in_plain_json_can_share_its_keys_with_other_producers(api):
+    create_table(api, "shared_keys", column("n", "int"), format="plain-json", partitions=3, configs={"strom.lake.key": "latest"})
+    write(api, "shared_keys", [{"key": json.dumps({"id": id}), "value": json.dumps({"id": id, "n": 0})} for id in range(6)])
+    change(api, "shared_keys", *({"insert": {"id": id, "n": 1}} for id in range(6)))
+    assert rows(api, "shared_keys", "id", "n") == ([(id, 1) for id in range(6)], "")
 
 
 def test_a_table_in_plain_json_keeps_its_names_and_takes_other_members(api):

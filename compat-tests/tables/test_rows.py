@@ -3,11 +3,11 @@
 import json
 
 import pytest
-from api.record_cases import create, served, write
+from api.record_cases import create, register, served, write
 from api.row_cases import INDEXED, Topic, read, record, tuples
 from keyed import rows, trim
 from lib.cluster import until
-from lib.commands import run
+from lib.commands import run, strom
 
 from . import adopt_schema, change, consumed, current, follow, positions
 
@@ -119,6 +119,60 @@ def test_an_update_shows_no_masked_field():
         assert api.post("/topics/cards/rows/preview", {"rows": [row]})["records"] is None
         change(api, "cards", row)
         assert [each.value() for each in current(api.broker, "cards")] == [topic.value({"id": 1, "n": 1, "card": "4111"})]
+
+
+@pytest.mark.parametrize("format", ["json", "plain-json"])
+def test_a_new_version_does_not_make_an_update_tell_about_a_masked_value(format):
+    with served("strom.api.masked.fields=cards:value.card") as api:
+        columns = [{"name": name, "type": "long"} for name in ("id", "card")]
+        api.put("/topics/cards/table", {"columns": columns, "key": ["id"], "format": format}, 201)
+        change(api, "cards", {"insert": {"id": 1, "card": 1}}, {"insert": {"id": 2, "card": 9}})
+        strom("schema", "config", "cards-value", "--compatibility", "none", "--registry", api.url)
+        guess = {"if": {"required": ["n"]}, "then": {"properties": {"card": {"maximum": 5}}}}
+        register(api, "cards-value", {"type": "object", "properties": {name: {"type": "integer"} for name in ("id", "card", "n")}} | guess, "JSON")
+        answers = [api.send("POST", "/topics/cards/rows/preview", {"rows": [{"update": {"id": id, "n": 1}}]})[0] for id in (1, 2)]
+        assert answers == [409 if format == "json" else 200] * 2
+
+
+def test_an_update_that_would_undo_an_earlier_change_is_refused(api):
+    Topic(api, "twice", {"id": "long", "a": "long", "b": "long"}, *INDEXED, key=["id"]).write([{"id": 1, "a": 0, "b": 0}])
+    first, second = {"update": {"id": 1, "a": 1}}, {"update": {"id": 1, "b": 1}}
+    for earlier in first, {"delete": {"id": 1}}, {"insert": {"id": 1, "a": 1, "b": 0}}:
+        assert "rows[1]: an earlier change" in change(api, "twice", earlier, second, status=409)["message"]
+    transaction = change(api, "twice", first, transaction=api.post("/imports", {})["transaction"])["transaction"]
+    assert "earlier calls" in change(api, "twice", second, transaction=transaction, status=409)["message"]
+    api.post("/imports/end", {"transaction": transaction, "commit": True})
+    assert rows(api, "twice", "a", "b")[0] == [(1, 0)]
+
+
+@pytest.mark.parametrize("key", [{"stadt": "Köln"}, {"größe": "ß"}, {"shop": {"id": 1, "tags": [1, 2]}}], ids=["value", "name", "nested"])
+def test_a_key_that_python_wrote_is_replaced_and_deleted_by_every_writer(api, key):
+    name = f"dumped_{len(json.dumps(key))}"
+    create(api, name, 4, COMPACT)
+    write(api, name, [{"key": json.dumps(key), "value": '{"n": 1}'}])
+    adopt_schema(api, name)
+    adopt_schema(api, name, "--key")
+    (stored,) = consumed(api.broker, name)
+    for spelling in json.dumps(key), json.dumps(key, ensure_ascii=False, separators=(",", ":")):
+        run(api.broker, "produce", name, "-K", "|", text=f'{spelling}|{{"n": 2}}\n', code=0)
+    change(api, name, {"insert": {f"__key_{each}": value for each, value in key.items()} | {"n": 3}})
+    assert [(each.partition(), each.key(), json.loads(each.value())["n"]) for each in current(api.broker, name)] == [(stored.partition(), stored.key(), 3)]
+
+
+def test_a_key_with_a_time_gets_a_warning(api):
+    create(api, "timed", 1, *INDEXED)
+    write(api, "timed", [{"key": '{"at": "2026-12-01 10:00:00+01"}', "value": '{"n": 1}'}])
+    adopt_schema(api, "timed")
+    adopt_schema(api, "timed", "--key")
+    assert "several ways" in change(api, "timed", {"delete": {"at": "2026-12-01T09:00:00Z"}})["warning"]
+
+
+def test_a_member_named_like_the_key_is_left_alone(api):
+    create(api, "shadow", 1, *INDEXED)
+    write(api, "shadow", [{"key": "a", "value": '{"__key": "mine", "n": 1}'}])
+    adopt_schema(api, "shadow")
+    change(api, "shadow", {"update": {"__key": "YQ==", "n": 2}}, {"insert": {"__key": "Yg==", "n": 3}})
+    assert [json.loads(each.value()).get("__key") for each in current(api.broker, "shadow")] == ["mine", None]
 
 
 def delete_by_command(api, topic, keys):

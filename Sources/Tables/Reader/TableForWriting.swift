@@ -31,6 +31,7 @@ struct TableForWriting: WritableTable {
     var configuration: TopicConfiguration { table.configuration }
     var columns: TableColumns { table.columns }
     var modes: ColumnModes { table.modes }
+    var hasMasks: Bool { !table.masks.isEmpty }
     var valueColumns: [Column] { table.valueColumns }
     var keyColumns: [(name: String, column: Column)] { table.keyColumns }
     var twinColumns: [Column] { table.twins.map(\.value) }
@@ -45,7 +46,8 @@ struct TableForWriting: WritableTable {
         all: [[KeyPlacer.Destination]], warning: String?
     ) {
         let router: KeyRouter = try KeyRouter(table)
-        return (try router.destinations(of: keys, by: table.keyNames), router.warning)
+        let all: [[KeyPlacer.Destination]] = try router.destinations(of: keys, by: table.keyNames)
+        return (all, router.warning(about: all))
     }
 
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]] {

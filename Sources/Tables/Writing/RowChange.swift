@@ -15,6 +15,9 @@ package struct RowChange {
     /// The record of the row that an update or a delete changes; without it, the columns of the key identify the row.
     let position: RowPosition?
 
+    /// Whether it is an update that finds its row by the key.
+    package var isUpdateByKey: Bool { kind == .update && position == nil }
+
     /// Reads `{"insert": ROW}`, or `{"update": ROW}` or `{"delete": ROW}` with an optional `partition` and `offset`.
     package init(_ json: JSON) throws(TableWriteError) {
         let names: [String] = json.members?.map(\.0) ?? []

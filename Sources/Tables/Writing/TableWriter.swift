@@ -21,6 +21,11 @@ package final class TableWriter {
     private let twinNames: Set<String>
     private var encoder: ValueEncoder?
 
+    private struct PlacedKey: Hashable {
+        let partition: Int32?
+        let bytes: [UInt8]?
+    }
+
     /// The header with which a change of a merged table names the fields that it sets.
     private static let columnsHeader: String = "strom.columns"
 
@@ -63,6 +68,7 @@ package final class TableWriter {
             }
         }
         let stored: [RowPosition: StoredRecord] = try table.rows(at: Set(positions.joined()))
+        var changedKeys: Set<PlacedKey> = []
         return try changes.enumerated().map { index, change in
             try Self.naming(index) {
                 let records: [ProducedRecord] =
@@ -70,6 +76,17 @@ package final class TableWriter {
                     ? try newRecords(for: change, to: destinations[index])
                     : try changedRecords(for: change, at: positions[index], among: stored)
                 try records.forEach(checkSize)
+                guard !stored.isEmpty else { return records }
+                for record in records
+                where !changedKeys.insert(PlacedKey(partition: record.partition, bytes: record.key))
+                    .inserted
+                    && change.kind == .update
+                {
+                    throw TableWriteError(
+                        .conflict,
+                        "an earlier change of this call has changed its row, and the update would undo that",
+                        advice: "Combine the two changes, or send the update in a later call.")
+                }
                 return records
             }
         }
@@ -130,7 +147,7 @@ package final class TableWriter {
     /// Whether a name is that of a column of the key, and of no other field of the value.
     private func isOfKey(_ name: String) throws -> Bool {
         try keyNames.contains { $0.contains(name) }
-            && (twinNames.contains(name) || !values().hasColumn(name))
+            && (name == "__key" || twinNames.contains(name) || !values().hasColumn(name))
     }
 
     /// The records of an insert, or of a delete by key.
@@ -140,7 +157,8 @@ package final class TableWriter {
         var record: ProducedRecord = ProducedRecord(key: nil, value: nil, headers: [])
         if change.kind == .insert {
             let row: [(String, JSON)] = try change.row.filter { name, _ in
-                try values().hasColumn(name) || !(isKeyed ? isOfKey(name) : name == "__key")
+                // A member of the value that is named `__key` has a column with another name.
+                try name != "__key" && (values().hasColumn(name) || !(isKeyed && isOfKey(name)))
             }
             record.value = try values().value(of: row)
         }

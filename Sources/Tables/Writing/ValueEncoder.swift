@@ -105,6 +105,18 @@ final class ValueEncoder {
         }
         guard newest.type != .protobuf else { throw Self.unwritable(table.name) }
         let patch: RowPatch = try RowPatch(row, in: shape)
+        // Whether a masked value fits another version would tell about that value to anybody who can register one.
+        if table.hasMasks, !hasFrames, let jsonDecoder {
+            let old: [UInt8] = stored.fields?.bytes ?? record.value ?? []
+            try jsonDecoder.check(patch.fieldValue.bytes)
+            record.headers.removeAll { $0.name == RecordPart.value.header }
+            record.value = try patch.applied(
+                toJSON: Array(old.dropFirst(old.first == 0 ? 5 : 0)), removesNulls: false)
+            return record
+        }
+        guard !table.hasMasks || stored.fields == nil else {
+            throw maskedRefusal("only its lake table has this row")
+        }
         let bytes: [UInt8] = try stored.fields.map(value(ofFields:)) ?? record.value ?? []
         let (own, frameCount) = try version(
             of: bytes, header: stored.fields == nil ? header : nil, at: record.timestamp ?? -1)
@@ -117,12 +129,24 @@ final class ValueEncoder {
             record.value = bytes.prefix(frameCount) + changed
             return record
         }
+        if table.hasMasks, !isNewest,
+            (try? newest.schema.incompatibilities(readingAny: own.compiled.schema))?.isEmpty != true
+        {
+            throw maskedRefusal(
+                "the newest version of its schema is not backward compatible with that of this row")
+        }
         let changed: [UInt8] = try changing(
             payload, of: own, by: patch, as: version(newest), isNewest: true)
         let keepsFrame: Bool = hasFrames && isNewest && stored.fields == nil
         if !keepsFrame { record.headers.removeAll { $0.name == RecordPart.value.header } }
         record.value = (keepsFrame ? Array(bytes.prefix(frameCount)) : frame(of: newest)) + changed
         return record
+    }
+
+    private func maskedRefusal(_ reason: String) -> TableWriteError {
+        TableWriteError(
+            .conflict, "topic \(table.name) has masked fields, and \(reason)",
+            advice: "Insert the whole row instead of updating it.")
     }
 
     // MARK: New values

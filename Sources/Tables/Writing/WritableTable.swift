@@ -13,6 +13,8 @@ package protocol WritableTable {
     var configuration: TopicConfiguration { get }
     var columns: TableColumns { get }
     var modes: ColumnModes { get }
+    /// Whether some fields of its records are hidden from the caller.
+    var hasMasks: Bool { get }
     /// The columns of the value, without those that were dropped.
     var valueColumns: [Column] { get }
     /// The columns of the decoded key with their names in calls; empty if keys are only bytes.

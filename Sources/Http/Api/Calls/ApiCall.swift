@@ -119,8 +119,11 @@ final class ApiCall {
     }
 
     /// Throws unless the caller may read a topic.
-    func requireRead(of topic: String) throws {
-        guard !request.permissions.allows(.read, onTopic: topic) else { return }
+    func requireRead(of topic: String) throws { try require(.read, onTopic: topic) }
+
+    /// Throws unless the caller has a permission on a topic.
+    func require(_ operation: AclOperation, onTopic topic: String) throws {
+        guard !request.permissions.allows(operation, onTopic: topic) else { return }
         throw ClientError.refused(
             .topicAuthorizationFailed, subject: "topic \(topic)", message: nil)
     }

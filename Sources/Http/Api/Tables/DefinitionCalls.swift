@@ -9,6 +9,7 @@ import KafkaProtocol
 import LakeColumns
 import SchemaClient
 import SchemaFormats
+import Security
 import TableReading
 import TableWriting
 
@@ -56,6 +57,8 @@ enum DefinitionCalls {
                 configs: settings.sorted { $0.key < $1.key }.map { (key: $0, value: $1) },
                 onlyValidating: onlyValidating)
         }
+        // The registry would refuse the schemas, when the topic exists already.
+        try call.require(.write, onTopic: topic)
         if isDryRun {
             try validate(topic, with: settings) { try createTopic($0, onlyValidating: true) }
             return .json(.object([("topic", .string(topic)), ("warning", .null)]))
@@ -111,8 +114,12 @@ enum DefinitionCalls {
             }
         } catch {
             for subject in registered { try? registry.delete(subject, only: nil, permanent: false) }
-            try? call.client.deleteTopic(topic)
-            throw ApiError(error.status, "cannot register the schemas of \(topic): \(error)")
+            let isDeleted: Bool = (try? call.client.deleteTopic(topic)) != nil
+            throw ApiError(
+                error.status, "cannot register the schemas of \(topic): \(error)",
+                advice: isDeleted
+                    ? nil
+                    : "The empty topic could not be deleted again. Delete it before you try again.")
         }
         let subject: String = RecordPart.value.subject(of: topic)
         // The registry lets no version give a type to a member that an open object has allowed.

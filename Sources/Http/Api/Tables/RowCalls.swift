@@ -26,9 +26,11 @@ enum RowCalls {
     }
 
     /// Checks and encodes all changes of a call, before any of them is written.
-    private static func encode(_ body: JSON, _ call: ApiCall) throws -> (
-        records: [ProducedRecord], warning: String?
-    ) {
+    private static func encode(_ body: JSON, _ call: ApiCall, in transaction: String? = nil) throws
+        -> (
+            records: [ProducedRecord], warning: String?
+        )
+    {
         guard let items = body["rows"]?.items, items.count <= Delivery.maxRecords else {
             throw ApiError(400, "rows must be a list of at most \(Delivery.maxRecords)")
         }
@@ -36,6 +38,17 @@ enum RowCalls {
             do throws(TableWriteError) { return try RowChange(json) } catch {
                 throw ApiError(400, "rows[\(index)]: \(error.message)")
             }
+        }
+        // The index does not have the rows of an open transaction.
+        if let transaction, try !ImportTransaction(transaction, for: call).sequences.isEmpty,
+            let index = changes.firstIndex(where: \.isUpdateByKey)
+        {
+            throw ApiError(
+                409,
+                "rows[\(index)]: an update by key cannot see the earlier calls of its import, and could undo them",
+                advice:
+                    "Send all updates by key in the first call, or give the row's partition and offset."
+            )
         }
         let writer: TableWriter = TableWriter(of: try TableReader(for: call).forWriting())
         return (Array(try writer.records(for: changes).joined()), writer.warning)
@@ -45,7 +58,7 @@ enum RowCalls {
         let body: JSON = try call.body()
         _ = try BodyValue(body).object(["rows", "transaction"])
         let transaction: String? = try body.field("transaction", "text", \.string)
-        let (records, warning) = try encode(body, call)
+        let (records, warning) = try encode(body, call, in: transaction)
         let leaders: TopicLeaders = try TopicLeaders(
             forWritingTo: call.parameters[0], by: call.client)
         let delivery: Delivery = Delivery(to: leaders, call)
