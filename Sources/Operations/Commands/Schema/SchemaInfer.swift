@@ -66,12 +66,12 @@ struct SchemaInfer: ParsableCommand {
         }
         let subject: String = part.subject(of: topic)
         let old: JSON? = newestSchema(of: subject)
-        var budget: ColumnBudget = ColumnBudget()
+        var budget: MemberBudget = MemberBudget()
         let schema: JSON = budget.fit(shape.schema(extending: old), extending: old)
         try Output.print(verbatim: Self.lines(of: schema))
         if budget.omittedCount > 0 {
             Notice.print(
-                "warning: this proposal leaves out \(Count.of(budget.omittedCount, "member")), to stay at about \(ColumnBudget.maxCount) columns; "
+                "warning: this proposal leaves out \(Count.of(budget.omittedCount, "member")), to stay at about \(MemberBudget.maxCount) columns; "
                     + "readers get them in __extra"
             )
         }

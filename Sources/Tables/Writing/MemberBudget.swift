@@ -3,7 +3,7 @@ package import Encoding
 /// Leaves new members out of a proposed JSON Schema where a table would get too many columns.
 ///
 /// A broker gives no columns at all to a schema that is too wide, whereas it keeps an undeclared member in `__extra`.
-package struct ColumnBudget {
+package struct MemberBudget {
     /// How many members were left out.
     package private(set) var omittedCount: Int = 0
     private var room: Int = .max
