@@ -100,6 +100,11 @@ extension AvroSchema {
                 throw DataError("\(types[target].title) lacks a symbol")
             }
             payload.append(long: number)
+        case (.int, .long), (.long, .long):
+            let (number, overflows) = try reader.long().multipliedReportingOverflow(
+                by: Int64(types[target].factor(from: from) ?? 1))
+            guard !overflows else { throw DataError("it is out of range") }
+            payload.append(long: number)
         case (.int, .float), (.long, .float):
             payload.append(littleEndian: UInt64(Float(try reader.long()).bitPattern), count: 4)
         case (.int, .double), (.long, .double):
@@ -139,6 +144,35 @@ extension AvroSchema {
         }
     }
 
+    /// Whether every value of a `writer`'s type, apart from null, can be rewritten as one of this schema's.
+    package func holds(_ given: Int, of writer: AvroSchema, as wanted: Int) -> Bool {
+        var seen: Set<[Int]> = []
+        func holds(_ given: Int, as wanted: Int, depth: Int) -> Bool {
+            guard seen.insert([given, wanted]).inserted else { return true }
+            let choices: [Int] = types[wanted].kind == .union ? types[wanted].parts : [wanted]
+            let branches: [Int] =
+                writer.types[given].kind == .union ? writer.types[given].parts : [given]
+            return branches.map { writer.types[$0] }.allSatisfy { from in
+                guard from.kind != .null else { return true }
+                let fitting: [Int] = choices.filter { types[$0].takes(from) }
+                guard depth < SchemaLimits.depth,
+                    let target = fitting.first(where: { types[$0].label == from.label })
+                        ?? fitting.first
+                else { return false }
+                return from.symbols.allSatisfy { types[target].positions[$0] != nil }
+                    && zip(from.parts, types[target].parts).allSatisfy {
+                        holds($0, as: $1, depth: depth + 1)
+                    }
+                    && from.fields.allSatisfy { field in
+                        position(of: field, in: target).map {
+                            holds(field.type, as: types[target].fields[$0].type, depth: depth + 1)
+                        } ?? false
+                    }
+            }
+        }
+        return holds(given, as: wanted, depth: 0)
+    }
+
     /// Items may take no bytes, so their count needs a limit of its own.
     private static func block(in reader: inout PayloadReader) throws(DataError) -> Int {
         let count: Int = try reader.block()
@@ -148,12 +182,20 @@ extension AvroSchema {
 }
 
 extension AvroType {
+    /// How many of its units one unit of another time has; nil unless it is the same kind of time, and at least as fine.
+    fileprivate func factor(from other: AvroType) -> Int? {
+        guard case .time(let own)? = logical, case .time(let given)? = other.logical else {
+            return nil
+        }
+        return own.factor(from: given)
+    }
+
     /// Whether it keeps the meaning of another type's values, as far as their own kinds tell.
     fileprivate func takes(_ other: AvroType) -> Bool {
         switch (logical, other.logical) {
         case (.decimal(let precision, let scale)?, .decimal(let otherPrecision, let otherScale)?):
             guard scale == otherScale, precision >= otherPrecision else { return false }
-        default: guard logical == other.logical else { return false }
+        default: guard logical == other.logical || factor(from: other) != nil else { return false }
         }
         return switch (other.kind, kind) {
         case (.int, .long), (.int, .float), (.int, .double), (.long, .float), (.long, .double),

@@ -41,6 +41,15 @@ package enum TimeFormat: UInt8, CaseIterable, Sendable {
         }
     }
 
+    /// How many of its units one unit of another format has; nil unless that means the same, and is no finer.
+    func factor(from other: TimeFormat) -> Int? {
+        guard hasDate == other.hasDate, hasZone == other.hasZone,
+            (self == .date) == (other == .date),
+            places >= other.places
+        else { return nil }
+        return (other.places..<places).reduce(1) { factor, _ in 10 * factor }
+    }
+
     /// The days of the years 1 to 9999, counted from 1970.
     private static var days: ClosedRange<Int> { -719_162...2_932_896 }
 
