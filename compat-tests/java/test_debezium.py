@@ -1,19 +1,23 @@
 """Runs docs/tutorials/debezium-to-flink.md with PostgreSQL, Kafka Connect, Debezium and Flink, and then kills its servers under load.
 
-A second test alters a source table at random. Both need Java 17 or newer, PostgreSQL's server, curl and jq.
+A second test alters a source table at random, and a third fills merged tables. All need Java 17 or newer, PostgreSQL's server, curl and jq.
 """
 
+import contextlib
 import json
 import re
 import shutil
 import sys
 import tempfile
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import build
 import pytest
 from confluent_kafka.schema_registry import SchemaRegistryClient
+from keyed import rows as table_rows
 from lake.table_cases.judges import NEVER, http, status, strom
+from lib.api import Api
 from lib.cluster import free_ports, until
 from lib.lake import catalog
 from lib.pages import Command, Page, Shell
@@ -115,29 +119,61 @@ def follows(things: Things, broker: Broker, topic: str) -> None:
     assert 0 < differences <= alerts < 100
 
 
-@pytest.mark.long
-@pytest.mark.timeout(3600)
-@pytest.mark.parametrize("example", ["shop", "lake"])
-def test_a_table_equals_its_altered_source_or_names_the_difference(seed: int, example: str) -> None:
+@contextlib.contextmanager
+def capturing() -> Iterator[tuple[Postgres, Broker, Callable[[str, str, dict[str, str]], None]]]:
+    """The tutorial's database, a broker, and a function that starts a named connector like one of the examples."""
     install("postgresql", "curl")
     jars.install()
     with tempfile.TemporaryDirectory(prefix="strom-debezium-") as folder, Postgres.started() as postgres, Broker(http(), seconds=60) as broker:
         ports = {"9092": broker.port, "9644": broker.admin.rpartition(":")[2], "8083": next(free_ports(1)), "5432": postgres.port}
         shell = Shell(Path(folder).resolve(), {usual: str(port) for usual, port in ports.items()})
+
+        def connect(name: str, example: str, settings: dict[str, str]) -> None:
+            (shell.folder / f"{name}.json").write_text(json.dumps(json.loads((shell.folder / f"{example}.json").read_text()) | {"slot.name": name} | settings))
+            shell.run(Command(f"until curl -sf -X PUT localhost:{ports['8083']}/connectors/{name}/config --json @{name}.json > /dev/null; do sleep 1; done"))
+            until(lambda: postgres.run(f"SELECT 1 FROM pg_replication_slots WHERE active AND slot_name = '{name}'"), "Debezium streams", 120, pause=0.5)
+
         try:
             furnish(shell)
             postgres.run((shell.folder / "shop.sql").read_text(), "postgres")
-            things = Things(postgres, seed, keeps_nulls=example == "shop")
-            postgres.run("GRANT SELECT ON things TO debezium; ALTER PUBLICATION shop ADD TABLE things")
-            SchemaRegistryClient({"url": f"http://{broker.admin}"}).set_compatibility(level="NONE")
-            # A topic that is not compacted takes the truncations, which have no key.
-            settings = {"cleanup.policy": "delete", "strom.lake.numeric.scale": str(SCALE), **dict([NEVER[1].split("=")])}
-            connector = json.loads((shell.folder / f"{example}.json").read_text()) | {"table.include.list": "public.things", "skipped.operations": "none"}
-            (shell.folder / "things.json").write_text(json.dumps(connector | {f"topic.creation.default.{name}": value for name, value in settings.items()}))
             shell.run(Command("kafka/bin/connect-distributed.sh connect.properties >> connect.log 2>&1 &"))
-            shell.run(Command(f"until curl -sf -X PUT localhost:{ports['8083']}/connectors/things/config --json @things.json > /dev/null; do sleep 1; done"))
-            until(lambda: postgres.run("SELECT 1 FROM pg_replication_slots WHERE active"), "Debezium streams", 120, pause=0.5)
-            follows(things, broker, f"{example}.public.things")
+            yield postgres, broker, connect
         finally:
             shell.print_logs()
             shell.close()
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("example", ["shop", "lake"])
+def test_a_table_equals_its_altered_source_or_names_the_difference(seed: int, example: str) -> None:
+    with capturing() as (postgres, broker, connect):
+        things = Things(postgres, seed, keeps_nulls=example == "shop")
+        postgres.run("GRANT SELECT ON things TO debezium; ALTER PUBLICATION shop ADD TABLE things")
+        SchemaRegistryClient({"url": f"http://{broker.admin}"}).set_compatibility(level="NONE")
+        # A topic that is not compacted takes the truncations, which have no key.
+        settings = {"cleanup.policy": "delete", "strom.lake.numeric.scale": str(SCALE), **dict([NEVER[1].split("=")])}
+        connect("things", example, {"table.include.list": "public.things", "skipped.operations": "none"}
+                | {f"topic.creation.default.{name}": value for name, value in settings.items()})
+        follows(things, broker, f"{example}.public.things")
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600)
+def test_merged_tables_merge_the_rows_of_debeziums_events() -> None:
+    """The example `lake` writes Avro, and `shop` Connect's JSON. No tombstone follows a delete, whose event has only the key."""
+    tables = {"summed": ("lake", "aggregate:sum(v)", [(1, 8, "note", 20000)]), "newest": ("lake", "versioned:v", [(1, 5, "note", 20000)]),
+              "enveloped": ("shop", "versioned:v", [(1, 5, "note", 20000)])}
+    with capturing() as (postgres, broker, connect):
+        postgres.run("CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL, note text, long text); ALTER TABLE items ALTER long SET STORAGE EXTERNAL;"
+                     "GRANT SELECT ON items TO debezium; ALTER PUBLICATION shop ADD TABLE items")
+        for name, (example, engine, _) in tables.items():
+            strom(broker, "topic", "create", name, "--partitions", "2", "--config", f"strom.merge={engine}", "--config", "strom.lake.unwrap=debezium")
+            route = {"type": "org.apache.kafka.connect.transforms.RegexRouter", "regex": ".*", "replacement": f"{name}__in"}
+            connect(name, example, {"table.include.list": "public.items", "topic.prefix": name, "tombstones.on.delete": "false", "transforms": "route"}
+                    | {f"transforms.route.{key}": value for key, value in route.items()})
+        postgres.run("INSERT INTO items VALUES (1, 5, 'note', repeat('x', 20000)), (2, 1, 'gone', ''); UPDATE items SET v = 3, note = NULL WHERE id = 1;"
+                     "DELETE FROM items WHERE id = 2")
+        for name, (_, _, wanted) in tables.items():
+            until(lambda: [(*row[:3], len(row[3])) for row in table_rows(Api(broker), name, "id", "v", "note", "long")[0]] == wanted, f"the rows of {name}", 120)  # noqa: B023
+        assert "skipped" not in strom(broker, "cluster", "status")

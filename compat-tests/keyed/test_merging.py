@@ -19,6 +19,8 @@ from lib.commands import run, said, strom
 from . import rows
 
 OPTIONAL = ["null", "long"]
+#: A table as Strom 0.4.0 has created it.
+UNCHECKED = "strom.merge.validation=false"
 FIELDS = {"id": "long", "v": OPTIONAL, "n": OPTIONAL, "m": OPTIONAL}
 
 
@@ -130,7 +132,7 @@ def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):
     create(api, "wide", 1, "strom.merge=partial")
     assert send(api, "wide", ("k", {"name": "Ada"}), ("k", {"city": "Oslo", "name": None}), ("k", {"name": "ignored", "city": None}, "city"),
                 ("k", None, "name"), ("k", None), ("other", None, "name")) == [
-        {"name": "Ada"}, {"name": "Ada", "city": "Oslo"}, {"name": "Ada", "city": None}, {"name": None, "city": None}, None]
+        {"name": "Ada"}, {"name": "Ada", "city": "Oslo"}, {"name": "Ada", "city": None}, None, None]
 
 
 def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
@@ -142,7 +144,7 @@ def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
     send(api, "versions", ("k", topic.value({"id": 1, "total": Decimal("1.25")})), ("k", later({"id": 1, "total": Decimal("-3.50"), "city": "Oslo"})),
          ("k", topic.value({"id": 1, "total": Decimal("0.05")})), ("k", topic.value({"id": 1, "total": Decimal("-9999.99")})))
     assert rows(api, "versions", "total", "city")[0] == [(Decimal("-2.20"), "Oslo")]
-    assert "the sum does not fit" in status(api)
+    until(lambda: "the sum does not fit" in status(api), "the alert")
 
 
 def test_a_row_of_json_takes_a_schema_that_it_fits(api):
@@ -154,8 +156,9 @@ def test_a_row_of_json_takes_a_schema_that_it_fits(api):
 
 
 def test_a_function_of_a_field_that_no_schema_has_raises_the_alert(api):
-    topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)")
-    assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == [] and "field vists: strom.merge names it" in status(api)
+    topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)", UNCHECKED)
+    assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == []
+    until(lambda: "field vists: strom.merge names it" in status(api), "the alert")
 
 
 @pytest.mark.parametrize("has_schema", [False, True])
@@ -199,9 +202,9 @@ def test_an_input_keeps_the_changes_that_are_not_merged(api):
 
 
 def test_a_change_that_cannot_be_merged_is_skipped_with_an_alert(api):
-    create(api, "counted", 1, "strom.merge=aggregate:sum(n)")
+    create(api, "counted", 1, "strom.merge=aggregate:sum(n)", UNCHECKED)
     assert send(api, "counted", ("k", {"n": 1}), ("k", "no JSON"), ("k", {"n": "text"}), ("k", {"n": 0.5})) == [{"n": 1}, {"n": 1.5}]
-    assert "the change at offset 2 of counted-0 was skipped: field n: sum needs a number" in status(api)
+    until(lambda: "offset 1 of counted-0 was skipped: it is neither a JSON object nor has it a schema; so were 1 more, the last at offset 2" in status(api), "the alert")
 
 
 def test_the_alert_of_a_skipped_change_has_nothing_of_its_content(api):
@@ -211,7 +214,7 @@ def test_the_alert_of_a_skipped_change_has_nothing_of_its_content(api):
         "listed": lambda frame: {"value": frame + b"\x02", "headers": [("strom.columns", b"secret-column")]},
     }
     for (name, change), schema, kind in zip(changes.items(), (digits, record("Row", n="long")), ("JSON", "AVRO")):
-        create(api, name, 1, "strom.merge=partial")
+        create(api, name, 1, "strom.merge=partial", UNCHECKED)
         write(api, f"{name}__in", [{"key": "k"} | change(register(api, f"{name}-value", schema, kind)[1])])
         until(lambda: f"offset 0 of {name}-0 was skipped" in status(api), "the alert")  # noqa: B023
     assert "secret" not in status(api) and "secret" not in api.broker.last_words()

@@ -60,8 +60,10 @@ package struct NodeAlert: Sendable, Equatable {
         case divergedTable
         /// The index of a topic with `strom.index` cannot be written.
         case failingIndex
-        /// A partition of a merged table has stopped, or has skipped a change that it could not merge.
+        /// A partition of a merged table has stopped, or an aggregate names a field that its rows lack.
         case failingMerge
+        /// A merged table has skipped changes that it could not merge, or its schemas will make it skip some.
+        case skippedChanges
         /// A new partition of a rescaling cannot copy its keys.
         case failingRescaling
         /// No `strom mirror` feeds a copied topic, or its copying keeps failing.
@@ -107,7 +109,8 @@ extension NodeAlert.Kind {
     /// Whether the node works as it is, so that the alert is a suggestion and fails no check of health.
     package var isSuggestion: Bool {
         [
-            .openControllers, .maskedTables, .looseTrust, .unlistedSuites, .ineffectiveAcl,
+            .skippedChanges, .openControllers, .maskedTables, .looseTrust, .unlistedSuites,
+            .ineffectiveAcl,
             .replacedDirectory, .cordonedDirectory, .unsortedLists, .crossingZones,
         ].contains(self)
     }

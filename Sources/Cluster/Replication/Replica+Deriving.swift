@@ -113,6 +113,12 @@ extension Replica {
         if isClosed == true { requestSync() }
     }
 
+    /// What a change in this input has lately added to its merged table, on average; only a leader learns of it.
+    package var mergedRowBytes: Int {
+        get { state.withLock { $0.mergedRowBytes } }
+        set { state.withLock { $0.mergedRowBytes = newValue } }
+    }
+
     /// Whether the log has a producer's batch already.
     package func has(_ header: RecordBatchHeader) -> Bool {
         state.withLock { $0.log?.producers.repeated(header) != nil }

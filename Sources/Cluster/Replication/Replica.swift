@@ -70,6 +70,7 @@ package final class Replica: Sendable {
         var heldTombstones: Offset = Offset(rawValue: .max)
         /// The table of this input has committed the changes before this offset; only a leader learns of it.
         var mergedEnd: Offset = .zero
+        var mergedRowBytes: Int = 0
         var writeAdmission: WriteAdmission = .open
         /// The last compaction has removed the moved keys of a rescaling to so many partitions.
         var sweptCount: Int?

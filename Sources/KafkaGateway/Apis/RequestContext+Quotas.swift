@@ -1,5 +1,6 @@
 import ClusterController
 package import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaProtocol
 import Relaying
@@ -22,6 +23,16 @@ extension RequestContext {
     /// The quota of a key that counts for the client, if there is any.
     package func quota(_ key: QuotaKey) -> ClientQuota? {
         image.quotas.isEmpty ? nil : image.quotas.quota(key, of: client)
+    }
+
+    /// Counts against the producer's quota what the rows of a merged table take beyond the changes in a batch.
+    ///
+    /// A small change of a large row writes that row again. Rows are made later and elsewhere, so each change counts with
+    /// the average size of its partition's last rows.
+    mutating func charge(rowsOf batch: AppendedBatch, _ byteCount: Int, in input: Replica) {
+        guard let quota = quota(.producerByteRate) else { return }
+        let extra: Int = batch.baseOffset.distance(to: batch.end) * input.mergedRowBytes - byteCount
+        if extra > 0 { throttle(loop.quotas.charge(Double(extra), to: quota, now: loop.now)) }
     }
 
     /// How many partitions the client may make or delete now; what is used of it is counted by

@@ -10,6 +10,10 @@ package enum TableAction: Int8, Sendable {
     case resume
     /// The leader of derived partitions tells how far they have come.
     case report
+    /// Ends the alert about the changes that a merged table has skipped.
+    case acknowledge
+    /// Lets each partition that has stopped before a change skip that change.
+    case skip
 }
 
 extension ControlTableRequest {

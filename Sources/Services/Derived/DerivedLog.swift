@@ -2,6 +2,7 @@ import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import MergeEngines
 import ServiceToolkit
 import Syscalls
 
@@ -21,6 +22,9 @@ final class DerivedLog {
     var check: PlacementCheck?
     /// How far the tier had a child's parent when this leader began.
     var tieredEnd: Offset?
+    /// How many changes were merged lately, and the size of their rows.
+    private var lately: (changeCount: Int, byteCount: Int) = (0, 0)
+    private var lastByteCount: Int = 0
     /// The appends that may not be committed yet, oldest first.
     private var appends: [(end: Offset, byteCount: Int)] = []
 
@@ -35,6 +39,14 @@ final class DerivedLog {
     /// The size of what is not known to be committed.
     var byteCount: Int { appends.reduce(0) { $0 + $1.byteCount } }
 
+    /// What a change has lately added to the log on average, which its producer's quota must cover.
+    var rowBytes: Int { lately.byteCount / max(lately.changeCount, 1) }
+
+    /// Counts the last append for ``rowBytes``; earlier ones count half with each page.
+    func note(changeCount: Int) {
+        lately = (lately.changeCount / 2 + changeCount, lately.byteCount / 2 + lastByteCount)
+    }
+
     /// Forgets what is committed, and returns false if the log has changed otherwise than by ``append(_:_:now:)``.
     func follow(_ replica: Replica, _ ends: LeaderEnds) -> Bool {
         guard replica === self.replica, ends.epoch == epoch, ends.end == end else { return false }
@@ -42,6 +54,19 @@ final class DerivedLog {
         appends.removeAll { $0.end <= ends.highWatermark }
         newRows = appends.isEmpty ? [:] : newRows.filter { $1.offset >= ends.highWatermark }
         return true
+    }
+
+    /// Reads a committed row; it is empty if compaction or retention has removed its record.
+    func row(at offset: Offset) throws(ReadError) -> MergedRow {
+        var row: MergedRow = MergedRow()
+        guard offset >= replica.leaderEnds?.start ?? .zero else { return row }
+        let page: CommittedPage = try CommittedPage(
+            replica.readCommitted(at: offset, in: epoch, maxBytes: 1))
+        _ = try page.forEachRecord(from: offset) { record, _, own in
+            if own == offset { row = MergedRow(record) }
+            return false
+        }
+        return row
     }
 
     /// Appends batches that have ended, with the rows that they contain.
@@ -57,6 +82,7 @@ final class DerivedLog {
             return false
         }
         end = batches.next
+        lastByteCount = batches.byteCount
         appends.append(
             (end, rows.reduce(batches.byteCount) { $0 + $1.key.count + $1.value.byteCount }))
         if newRows.isEmpty { newRows = rows } else { newRows.merge(rows) { _, new in new } }

@@ -151,6 +151,7 @@ final class SourceFollower {
             asked.leaderEpoch = turn.report.sourceEpoch
             asked.offset = min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue
             asked.committedEnd = turn.report.committedEnd
+            asked.rowBytes = Int32(clamping: turn.log.rowBytes)
             return asked
         }
         let response: ReadSourceResponse? =
@@ -236,8 +237,9 @@ final class SourceFollower {
             batches = try page.copies(
                 placedBy: PartitionKeyFilter(
                     hash, partition: partition.index, of: Int(attempt.children.upperBound)))
-        } else {
-            try await merger.merge(page, with: oldRows, into: &batches, &merged)
+        } else if let input = derivation.input {
+            guard try await merger.merge(page, of: input, with: oldRows, into: &batches, &merged)
+            else { return }
         }
         // Once the input has another leader, the table may have reported the end at which it has stopped.
         let source: PartitionImage? = runner.broker.image.topics[derivation.source.id]?
@@ -246,7 +248,7 @@ final class SourceFollower {
         guard source?.leaderEpoch == partition.source.leaderEpoch,
             try log.append(batches, merged.rows, now: runner.broker.wallTime)
         else { return }
-        merger.noteAppend(of: merged, to: log.replica.partition)
+        if let input = derivation.input { merger.noteAppend(of: merged, from: page, of: input) }
     }
 
     // MARK: Telling
@@ -266,7 +268,8 @@ final class SourceFollower {
         context.note(lag: (topic, lag), of: link)
         let troubled: [Turn] = turns.filter { $0.report.problem != nil }
         let raised: [NodeAlert] =
-            troubled.compactMap { $0.report.alert(of: derivation) } + merger.alerts(of: topic)
+            troubled.compactMap { $0.report.alert(of: derivation) }
+            + merger.conclude(partitions.map(\.index), of: derivation)
         context.alerts.set(raised, owner: self, log: context.log)
         if derivation.attempt != nil {
             let isIndexed: Bool =

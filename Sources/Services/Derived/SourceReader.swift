@@ -53,6 +53,7 @@ struct SourceReader {
             let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch
         else { return }
         replica.hold(.changes(from: Offset(rawValue: asked.committedEnd)))
+        replica.mergedRowBytes = Int(asked.rowBytes)
         let resumed: Offset = Offset(rawValue: input.resumption(of: asked.index).offset)
         guard ends.end < resumed else { return }
         var batches: DerivedBatches = DerivedBatches(from: ends.end)

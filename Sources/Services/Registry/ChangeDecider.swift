@@ -72,6 +72,12 @@ final class ChangeDecider: Sendable {
             return try await prepare(until: change.time.upperBound) ? nil : .answered(.unprepared)
         }
         guard !decision.batches.isEmpty else { return .answered(decision.answer) }
+        let image: MetadataImage = runner.broker.image
+        if !image.derivedTopics.isEmpty,
+            let refusal = change.refusal(of: decision, by: image, copy.use { $0.registry })
+        {
+            return .answered(refusal)
+        }
         if let topicProblem = log.topicProblem { throw topicProblem }
         try checkRoom(for: change)
         if replica.status.endOffset == end {

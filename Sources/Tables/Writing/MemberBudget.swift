@@ -1,4 +1,5 @@
 package import Encoding
+import Fields
 
 /// Leaves new members out of a proposed JSON Schema where a table would get too many columns.
 ///

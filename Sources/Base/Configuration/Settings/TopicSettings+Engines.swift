@@ -6,6 +6,9 @@ extension TopicSettings {
     package static let definitionName: String = "strom.table.definition"
     package static let partitionerName: String = "strom.keys.partitioner"
     package static let mergeName: String = "strom.merge"
+    package static let mergeValidationName: String = "strom.merge.validation"
+    package static let mergeErrorsName: String = "strom.merge.errors"
+    package static let rememberDeletesName: String = "strom.merge.remember.deletes"
 
     static let engines: [Setting] = [
         Setting(
@@ -21,6 +24,19 @@ extension TopicSettings {
         Setting(
             mergeName, .string, "", update: .clusterWide, from: 3,
             "Makes a new topic a merged table, whose rows the brokers build from the changes in the topic TOPIC__in: \(MergeEngine.forms)."
+        ),
+        Setting(
+            mergeValidationName, .boolean, "false", update: .clusterWide, from: 4,
+            "If true, a merged table refuses changes and schemas that it could never merge, instead of skipping the changes later. A new merged table gets true."
+        ),
+        Setting(
+            mergeErrorsName, .string, "skip", in: .oneOf(["skip", "stop"]), update: .clusterWide,
+            from: 4,
+            "What a merged table does with an acknowledged change that it cannot merge: skip it with an alert, or stop that partition before it."
+        ),
+        Setting(
+            rememberDeletesName, .boolean, "false", update: .clusterWide, from: 4,
+            "If true, a table with strom.merge=versioned keeps the last version of a deleted row for delete.retention.ms, and ignores changes with a lower one."
         ),
         Setting(
             partitionerName, .string, "auto",

@@ -18,6 +18,10 @@ package final class MergeInput: Sendable, Equatable {
 
     /// The name of the merged table.
     package let table: String
+    /// What each partition of the table has skipped since an operator last acknowledged that.
+    package let skipped: [Int32: SkippedChanges]
+    /// For each partition, the offset of the change that it may skip although the table has `strom.merge.errors=stop`.
+    package let passes: [Int32: Int64]
     private let resumptions: [Int32: Resumption]
 
     /// What follows the table's name in that of its input.
@@ -27,16 +31,22 @@ package final class MergeInput: Sendable, Equatable {
     package init?(overrides: [String: String]) {
         guard let table = overrides[TopicState.mergedTableName] else { return nil }
         self.table = table
-        var found: [Int32: Resumption] = [:]
-        for (name, text) in overrides where name.hasPrefix(TopicState.resumptionPrefix) {
-            let numbers: [Int64] = text.split(separator: " ").compactMap { Int64($0) }
-            guard numbers.count == 2,
-                let partition = Int32(name.dropFirst(TopicState.resumptionPrefix.count))
-            else { continue }
-            found[partition] = Resumption(
-                lossCount: Int32(clamping: numbers[0]), offset: numbers[1])
+        func byPartition<Value>(_ prefix: String, _ read: (String) -> Value?) -> [Int32: Value] {
+            var found: [Int32: Value] = [:]
+            for (name, text) in overrides where name.hasPrefix(prefix) {
+                if let partition = Int32(name.dropFirst(prefix.count)) {
+                    found[partition] = read(text)
+                }
+            }
+            return found
         }
-        resumptions = found
+        skipped = byPartition(TopicState.skippedPrefix, SkippedChanges.init)
+        passes = byPartition(TopicState.passPrefix) { Int64($0) }
+        resumptions = byPartition(TopicState.resumptionPrefix) { text in
+            let numbers: [Int64] = text.split(separator: " ").compactMap { Int64($0) }
+            return numbers.count == 2
+                ? Resumption(lossCount: Int32(clamping: numbers[0]), offset: numbers[1]) : nil
+        }
     }
 
     /// The last resumption of a partition; one without any has accepted no loss.
@@ -46,5 +56,6 @@ package final class MergeInput: Sendable, Equatable {
 
     package static func == (left: MergeInput, right: MergeInput) -> Bool {
         left.table == right.table && left.resumptions == right.resumptions
+            && left.skipped == right.skipped && left.passes == right.passes
     }
 }

@@ -32,7 +32,15 @@ package struct TopicDefinition: Sendable, Equatable {
         case allow, refuse, ignore
     }
 
+    /// The settings that begin with `strom.merge.`.
+    package struct MergeOptions: Sendable, Equatable {
+        package var validates: Bool = false
+        package var stopsAtErrors: Bool = false
+        package var remembersDeletes: Bool = false
+    }
+
     package var role: Role = .plain
+    package private(set) var mergeOptions: MergeOptions = MergeOptions()
     /// Whether the broker's write-ahead log in the object store makes records durable, so that the disk is a cache.
     package var isDiskless: Bool = false
     /// The rack whose brokers lead a diskless topic; nil for any.
@@ -63,6 +71,10 @@ package struct TopicDefinition: Sendable, Equatable {
         } else if let input = MergeInput(overrides: overrides) {
             role = .input(input)
         }
+        mergeOptions = MergeOptions(
+            validates: flag(TopicSettings.mergeValidationName),
+            stopsAtErrors: text(TopicSettings.mergeErrorsName) == "stop",
+            remembersDeletes: flag(TopicSettings.rememberDeletesName))
         isDiskless = flag(TopicSettings.disklessName)
         disklessRack = text(TopicSettings.disklessRackName)
         isMirror = flag(TopicSettings.mirrorName)
@@ -81,6 +93,14 @@ package struct TopicDefinition: Sendable, Equatable {
 
     /// Whether the topic is a merged table, whose records only its leaders write.
     package var isMerged: Bool { if case .merged = role { true } else { false } }
+
+    /// Whether the topic is a merged table whose changes and schemas are checked before they are acknowledged.
+    package var checksChanges: Bool {
+        switch role {
+        case .merged(.versioned?), .merged(.fields?): mergeOptions.validates
+        default: false
+        }
+    }
 
     /// Nil unless the topic is the input of a merged table.
     package var mergeInput: MergeInput? { if case .input(let input) = role { input } else { nil } }

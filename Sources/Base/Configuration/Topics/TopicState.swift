@@ -19,9 +19,11 @@ package struct TopicState: Sendable, Equatable {
     package static let attemptName: String = "strom.rescaling"
     static let epochName: String = "strom.rescaling.epoch"
     private static let erasedName: String = "strom.erased"
-    /// These two are followed by a number.
+    /// These are followed by a number.
     static let stepPrefix: String = "strom.rescaled."
     static let resumptionPrefix: String = "strom.merge.resumed."
+    static let skippedPrefix: String = "strom.merge.skipped."
+    static let passPrefix: String = "strom.merge.pass."
 
     init(_ overrides: [String: String] = [:]) {
         closing = overrides[Self.closingName].flatMap { Int64($0) }
@@ -33,7 +35,9 @@ package struct TopicState: Sendable, Equatable {
     /// Whether an override holds a part of the state.
     package static func owns(_ name: String) -> Bool {
         [closingName, divergedKeysName, mergedTableName, attemptName, epochName, erasedName]
-            .contains(name) || name.hasPrefix(stepPrefix) || name.hasPrefix(resumptionPrefix)
+            .contains(name)
+            || [stepPrefix, resumptionPrefix, skippedPrefix, passPrefix].contains(
+                where: name.hasPrefix)
     }
 
     /// A new value for one part of the state.
@@ -45,6 +49,8 @@ package struct TopicState: Sendable, Equatable {
         case firstEpoch(Int32)
         case step(TopicScaling.Step)
         case resumption(MergeInput.Resumption, partition: Int32)
+        case skipped(SkippedChanges?, partition: Int32)
+        case pass(offset: Int64, partition: Int32)
 
         /// The override that stores it; a nil value removes that override.
         package var override: (name: String, value: String?) {
@@ -56,6 +62,8 @@ package struct TopicState: Sendable, Equatable {
             case .firstEpoch(let epoch): (epochName, "\(epoch)")
             case .step(let step): ("\(stepPrefix)\(step.children.upperBound)", step.text)
             case .resumption(let new, let partition): ("\(resumptionPrefix)\(partition)", new.text)
+            case .skipped(let new, let partition): ("\(skippedPrefix)\(partition)", new?.text)
+            case .pass(let offset, let partition): ("\(passPrefix)\(partition)", "\(offset)")
             }
         }
     }

@@ -17,9 +17,11 @@ package struct SchemaValidation: Sendable, Equatable {
     package var checksValues: Bool = false
     /// Whether what is checked must also fit its schema.
     package var checksPayloads: Bool = false
+    /// Whether the topic is the input of a merged table that checks its changes; only the table's settings say so.
+    package var checksChanges: Bool = false
     package var keyStrategy: Strategy = .topicName
     package var valueStrategy: Strategy = .topicName
 
-    /// Whether anything is checked.
+    /// Whether any schema is checked.
     package var isOn: Bool { checksKeys || checksValues }
 }

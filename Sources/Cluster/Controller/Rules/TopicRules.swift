@@ -45,6 +45,9 @@ struct TopicRules {
             draft.configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
         if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
             defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
+            if image.clusterVersion >= 4 {
+                defaults.append((TopicSettings.mergeValidationName, "true"))
+            }
         }
         do throws(SettingError) {
             let overrides: [String: String] = try TopicSettings.check(

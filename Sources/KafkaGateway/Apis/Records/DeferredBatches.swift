@@ -68,7 +68,7 @@ final class DeferredBatches {
         let check = BatchCheck(
             frame.extracting(range), for: topic,
             named: context.image.mergedTable(of: topic.name) ?? topic.name,
-            configuration.validation,
+            configuration.validation, mergedInto: configuration.checkingTable(in: context.image),
             maxExpandedBytes: BatchRules(configuration, in: context).maxExpandedBytes
         ) { verdict.give($0) }
         var partition = asked
@@ -113,12 +113,11 @@ extension DeferredBatches.Batch {
         case .passed: return nil
         case .refused(let error):
             warn("refusing records that fail schema validation", in: context)
-            var refusal = ProduceRefusal(error)
-            // Many clients show only the message and not the per-record errors, so it repeats the first of those.
-            if let first = error.problems.first {
-                refusal.message = "Record \(first.index) of the batch is invalid. \(first.message)"
-            }
-            return refusal
+            return refusal(error)
+        case .unmergeable(let problems):
+            warn(
+                "refusing records of a merged table. \(problems.first?.message ?? "")", in: context)
+            return refusal(.records(problems))
         case .undecided(let reason):
             warn("records cannot be validated. \(reason)", in: context)
             // Producers send the batch again after this code, and know that nothing was stored.
@@ -128,9 +127,34 @@ extension DeferredBatches.Batch {
         }
     }
 
+    private func refusal(_ error: RecordBatchError) -> ProduceRefusal {
+        var refusal = ProduceRefusal(error)
+        // Many clients show only the message and not the per-record errors, so it repeats the first of those.
+        if let first = error.problems.first {
+            refusal.message = "Record \(first.index) of the batch is invalid. \(first.message)"
+        }
+        return refusal
+    }
+
     private func warn(_ message: String, in context: RequestContext) {
         context.loop.warnings.warn(
             about: "\(message) \(topic.name)", now: context.loop.now, message,
             ["topic": topic.name, "peer": "\(context.connection.peerAddress)"])
+    }
+}
+
+extension TopicConfiguration {
+    /// The merged table that checks this topic's records as its changes, if there is one.
+    fileprivate func checkingTable(in image: MetadataImage) -> TopicDefinition? {
+        guard let name = definition.mergeInput?.table, let table = image.topics[name]?.definition
+        else { return nil }
+        return table.checksChanges ? table : nil
+    }
+
+    /// What the validator must check in this topic's records; nil for nothing.
+    func neededValidation(in image: MetadataImage) -> SchemaValidation? {
+        var needed: SchemaValidation = validation
+        needed.checksChanges = checkingTable(in: image) != nil
+        return needed.isOn || needed.checksChanges ? needed : nil
     }
 }

@@ -355,6 +355,9 @@ extension Produce.Pending {
                         isIdempotent: sequenced != nil)
                 }
                 note(batch, in: replica, at: position, &entry)
+                if admission.isInput {
+                    context.charge(rowsOf: batch, asked.records.byteCount, in: replica)
+                }
             } catch {
                 guard error.awaitsVerdict, case .success(let topic) = found else { throw error }
                 let batches = deferred ?? DeferredBatches(in: context.loop)

@@ -16,7 +16,7 @@ enum ProducedBatch {
         fileprivate let partitioner: KeyPartitioner?
         fileprivate let scaling: TopicScaling?
         fileprivate let isMerged: Bool
-        fileprivate let isInput: Bool
+        let isInput: Bool
 
         init(_ topic: TopicConfiguration, in context: RequestContext) {
             rules = BatchRules(topic, in: context)
@@ -24,7 +24,7 @@ enum ProducedBatch {
             scaling = topic.definition.state.scaling
             isMerged = topic.definition.isMerged
             isInput = topic.definition.mergeInput != nil
-            validation = topic.validation.isOn ? topic.validation : nil
+            validation = topic.neededValidation(in: context.image)
         }
     }
 

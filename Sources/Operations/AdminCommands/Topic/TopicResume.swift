@@ -10,18 +10,26 @@ import ServiceMessages
 struct TopicResume: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "resume",
-        abstract: "Let a merged table go on after its input has lost records.",
+        abstract: "Let a merged table go on, and acknowledge the changes that it has skipped.",
         discussion: """
             A partition of a merged table stops when its input loses records, as in an
             unclean election. This command accepts the loss. The table keeps the changes
             that it has merged, and never gets the others.
 
+            The command also ends the alert about changes that the table could not merge.
+            With strom.merge.errors=stop, a partition stops before such a change instead,
+            and --skip lets it pass that one change.
+
             EXAMPLES
               strom topic resume profiles
+              strom topic resume profiles --skip
             """)
 
     @Argument(help: "The merged table.")
     var topic: String
+
+    @Flag(help: "Skip the change before which each partition has stopped.")
+    var skip: Bool = false
 
     @OptionGroup var options: ClientOptions
 
@@ -29,9 +37,14 @@ struct TopicResume: ParsableCommand {
         try options.announceCluster()
         let client: KafkaClient = try options.client()
         let wait: Wait = client.wait()
-        let stopped: [Int32] = try client.control(.describe, topic: topic).partitions.filter(
-            \.isStopped
-        ).map(\.index)
+        let before: ControlTableResponse = try client.control(.describe, topic: topic)
+        var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
+        // An older controller has no count, and does not know the action.
+        if before.skippedCount > 0 { _ = try client.control(.acknowledge, topic: topic) }
+        if skip {
+            stopped += try client.control(.skip, topic: topic).partitions.filter { !$0.isStopped }
+                .map(\.index)
+        }
         while let first = try client.control(.resume, topic: topic).partitions.first(
             where: \.isStopped)
         {
@@ -41,8 +54,16 @@ struct TopicResume: ParsableCommand {
         }
         guard !options.json else {
             return try Output.print(
-                .object([("topic", .string(topic)), ("resumed", .array(stopped.map { JSON($0) }))]))
+                .object([
+                    ("topic", .string(topic)), ("resumed", .array(stopped.map { JSON($0) })),
+                    ("acknowledged", .int(before.skippedCount)),
+                ]))
         }
-        try Output.print(["\(topic): \(Count.of(stopped.count, "partition")) resumed"])
+        let acknowledged: String =
+            before.skippedCount > 0
+            ? ", \(Count.of(Int(before.skippedCount), "skipped change")) acknowledged" : ""
+        try Output.print([
+            "\(topic): \(Count.of(stopped.count, "partition")) resumed\(acknowledged)"
+        ])
     }
 }

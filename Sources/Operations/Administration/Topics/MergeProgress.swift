@@ -8,7 +8,7 @@ package struct MergeProgress {
     package let input: String
     /// The offsets that it lacks; nil if the end of a partition is not known.
     package let lag: Int64?
-    /// The partitions that do not advance, with the reasons.
+    /// The partitions that do not advance, with the reasons, and the number of skipped changes.
     package let problems: [String]
 
     /// Nil unless the topic is a merged table.
@@ -25,13 +25,17 @@ package struct MergeProgress {
                 else { return nil }
                 return max(0, end - own.upperBound)
             }.total
-        let stopped: [String]? = (try? client.control(.describe, topic: table.name))?.partitions.map
-        {
+        let known: ControlTableResponse? = try? client.control(.describe, topic: table.name)
+        var stopped: [String] = (known?.partitions ?? []).map {
             "partition \($0.index) has stopped: \($0.problem ?? "its input has lost records")"
+        }
+        if let count = known?.skippedCount, count > 0 {
+            stopped.append(
+                "\(count) change(s) could not be merged; `strom cluster status` says why")
         }
         let inputs = (try? client.topic(input, fresh: true))?.partitions ?? []
         problems =
-            (stopped ?? [])
+            stopped
             + inputs.compactMap { partition in
                 let own = table.partitions.first { $0.partitionIndex == partition.partitionIndex }
                 let name: String = "partition \(partition.partitionIndex) of \(input)"

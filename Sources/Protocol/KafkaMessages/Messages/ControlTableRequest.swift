@@ -15,6 +15,7 @@ package struct ControlTableRequest: RequestMessage {
     package var partitionCount: Int32 = 0
     package var validateOnly: Bool = false
     package var reports: [Reports] = []
+    package var skipped: [Skipped] = []
 
     package init() {}
 
@@ -25,7 +26,13 @@ package struct ControlTableRequest: RequestMessage {
         partitionCount = reader.int32()
         validateOnly = reader.bool()
         reports = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: skipped = reader.structs(true, version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -35,7 +42,12 @@ package struct ControlTableRequest: RequestMessage {
         writer.int32(partitionCount)
         writer.bool(validateOnly)
         writer.structs(reports, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !skipped.isEmpty {
+            writer.begin(0, &tags)
+            writer.structs(skipped, true, version)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `reports` holds.
@@ -81,6 +93,26 @@ package struct ControlTableRequest: RequestMessage {
             writer.bool(isSettled)
             writer.bool(isStopped)
             writer.optionalString(problem, true, nullable: true)
+            writer.noTags(true)
+        }
+    }
+
+    /// What one of `skipped` holds.
+    package struct Skipped: Fields {
+        package var index: Int32 = 0
+        package var changes: String = ""
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            index = reader.int32()
+            changes = reader.string(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(index)
+            writer.string(changes, true)
             writer.noTags(true)
         }
     }

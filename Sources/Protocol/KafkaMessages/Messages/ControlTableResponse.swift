@@ -16,6 +16,7 @@ package struct ControlTableResponse: ResponseMessage {
     package var phase: String = ""
     package var isPutOff: Bool = false
     package var partitions: [Partitions] = []
+    package var skippedCount: Int64 = 0
 
     package init() {}
 
@@ -28,7 +29,13 @@ package struct ControlTableResponse: ResponseMessage {
         phase = reader.string(true)
         isPutOff = reader.bool()
         partitions = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: skippedCount = reader.int64()
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -40,7 +47,12 @@ package struct ControlTableResponse: ResponseMessage {
         writer.string(phase, true)
         writer.bool(isPutOff)
         writer.structs(partitions, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if skippedCount != 0 {
+            writer.begin(0, &tags)
+            writer.int64(skippedCount)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `partitions` holds.

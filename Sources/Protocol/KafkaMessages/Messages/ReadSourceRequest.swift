@@ -38,6 +38,7 @@ package struct ReadSourceRequest: RequestMessage {
         package var leaderEpoch: Int32 = 0
         package var offset: Int64 = 0
         package var committedEnd: Int64 = 0
+        package var rowBytes: Int32 = 0
 
         package init() {}
 
@@ -46,7 +47,13 @@ package struct ReadSourceRequest: RequestMessage {
             leaderEpoch = reader.int32()
             offset = reader.int64()
             committedEnd = reader.int64()
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: rowBytes = reader.int32()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -54,7 +61,12 @@ package struct ReadSourceRequest: RequestMessage {
             writer.int32(leaderEpoch)
             writer.int64(offset)
             writer.int64(committedEnd)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if rowBytes != 0 {
+                writer.begin(0, &tags)
+                writer.int32(rowBytes)
+                writer.end(&tags)
+            }
         }
     }
 }

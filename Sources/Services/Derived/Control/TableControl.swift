@@ -88,13 +88,21 @@ final class TableControl: Sendable {
             }
             draft.cancelRescaling(of: topic)
             progress = TableProgress()
-        case .resume:
+        case .resume, .acknowledge, .skip:
             guard let derivation, derivation.input != nil else {
                 throw .invalidRequest("The topic is no merged table, or is still a mirror.")
             }
-            progress.resume(derivation, in: &draft, now: now)
+            if request.action == TableAction.resume.rawValue {
+                progress.resume(derivation, in: &draft, now: now)
+            } else if request.action == TableAction.skip.rawValue {
+                try draft.pass(
+                    progress.description(of: topic.id, in: draft.image, now: now), of: derivation)
+            } else {
+                draft.acknowledgeSkips(of: derivation)
+            }
         case .report:
             progress.note(request.reports, at: now)
+            if let derivation { draft.note(request.skipped, of: derivation) }
             if let derivation,
                 let event = progress.proceed(derivation, in: &draft, now: now, wallTime)
             {
@@ -103,6 +111,12 @@ final class TableControl: Sendable {
             return ControlTableResponse()
         case nil: throw .invalidRequest("The action is not known.")
         }
-        return progress.description(of: topic.id, in: draft.image, now: now)
+        var response: ControlTableResponse = progress.description(
+            of: topic.id, in: draft.image, now: now)
+        response.skippedCount =
+            draft.image.input(of: topic.name)?.definition.mergeInput?.skipped.values.reduce(0) {
+                $0 + $1.count
+            } ?? 0
+        return response
     }
 }

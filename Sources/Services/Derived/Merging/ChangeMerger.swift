@@ -1,8 +1,10 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import MergeEngines
 import SchemaCore
 import SchemaRegistry
 import SchemaService
@@ -15,9 +17,9 @@ struct MergedPage {
     /// The last row of each key that has changed.
     var rows: [[UInt8]: MergedRow] = [:]
     var changeCount: Int = 0
-    var skippedCount: Int = 0
-    /// The last change that could not be merged.
-    var skipped: (offset: Offset, reason: String)?
+    var skipped: SkippedChanges?
+    /// The change before which the page has ended, because the table has `strom.merge.errors=stop`.
+    var obstacle: SkippedChanges?
 }
 
 /// Turns the pages of a merged table's input into rows, with the old rows and the schemas that this needs.
@@ -25,27 +27,46 @@ final class ChangeMerger {
     private let runner: ServiceRunner
     private let context: DerivingContext
     private var rule: (settings: TopicConfiguration, rule: MergeRule)?
-    /// The last change that each partition has skipped.
-    private var skipped: [Int32: (alert: NodeAlert, time: Instant)] = [:]
-    /// When to retry each partition whose index is being built; it is skipped until then, so that the others need not wait.
+    /// The revision of this broker's registry when the rule last got its schemas.
+    private var revision: Int?
+    private var notes: SkipNotes = SkipNotes()
+    /// The change before which each partition has stopped.
+    private var obstacles: [Int32: SkippedChanges] = [:]
+    /// When to retry each partition that has stopped, or whose index is being built; it is skipped until then, so that the others need not wait.
     private var resting: [Int32: Instant] = [:]
 
     /// A page ends early when its rows have this size.
     private static let maxPageBytes: Int = 4 << 20
-    /// How long the alert stays after a skipped change.
-    private static let alertMs: Int64 = 3_600_000
+    private static let restMs: Int64 = 1000
 
     init(_ runner: ServiceRunner, _ context: DerivingContext) {
         self.runner = runner
         self.context = context
     }
 
-    func alerts(of table: String) -> [NodeAlert] {
-        let recent: [NodeAlert] = skipped.sorted { $0.key < $1.key }.compactMap {
-            runner.now.milliseconds(since: $1.time) < Self.alertMs ? $1.alert : nil
+    /// Tells the controller of skipped changes, and returns the alerts of some partitions.
+    func conclude(_ partitions: [Int32], of derivation: Derivation) -> [NodeAlert] {
+        guard let input = derivation.input else { return [] }
+        let image: MetadataImage = runner.broker.image
+        if let request = notes.request(about: derivation.topic, input, image, now: runner.now),
+            context.control.answer(request, on: runner.broker) == nil
+        {
+            runner.broker.askController(request) { _ in }
         }
-        guard let doubt = rule?.rule.doubt else { return recent }
-        return recent + [
+        let table: String = input.table
+        var alerts: [NodeAlert] = partitions.compactMap { notes.alert(of: $0, input, image) }
+        if let conflict = rule?.rule.conflict {
+            alerts.append(
+                NodeAlert(
+                    .skippedChanges, subject: "schemas of \(table)",
+                    problem:
+                        "the schemas of \(table) do not suit its \(TopicSettings.mergeName): \(conflict.error)",
+                    advice:
+                        "Some changes cannot be merged until you register a version in Avro or JSON Schema that has the fields of all others."
+                ))
+        }
+        guard let doubt = rule?.rule.doubt else { return alerts }
+        return alerts + [
             NodeAlert(
                 .failingMerge, subject: "functions of \(table)",
                 problem: "the \(TopicSettings.mergeName) of \(table) names \(doubt)",
@@ -60,9 +81,17 @@ final class ChangeMerger {
         guard derivation.input != nil else { return OldRows() }
         let settings: TopicConfiguration = runner.broker.configuration(of: derivation.topic)
         if rule?.settings != settings {
-            rule = MergeRule(of: derivation.topic.name, settings).map { (settings, $0) }
+            rule = MergeRule(
+                of: derivation.topic.name, settings.definition, settings.validation.valueStrategy,
+                maxRowBytes: settings.maxMessageBytes
+            ).map { (settings, $0) }
+            revision = nil
         }
-        rule?.rule.schemas.expire()
+        // A new version may begin or end a conflict among the schemas.
+        if let rule = rule?.rule, let revision, revision != registry?.revision {
+            _ = try await loadSchemas(for: rule)
+        }
+        rule?.rule.expireSchemas()
         guard !pages.isEmpty, rule?.rule.needsOldRows == true else { return OldRows() }
         let now: Instant = runner.now
         let ready: [SourcePage] = pages.filter { resting[$0.partition] ?? now <= now }
@@ -77,59 +106,96 @@ final class ChangeMerger {
             }
         }
         let old: OldRows = try await OldRows(
-            of: keys, in: ready.map(\.partition), of: derivation.topic.name, runner)
+            of: keys, in: Dictionary(uniqueKeysWithValues: ready.map { ($0.partition, $0.log) }),
+            of: derivation.topic.name, readsTombstones: rule?.rule.remembersDeletes == true, runner)
         for partition in old.lagging {
-            resting[partition] = runner.now.advanced(byMilliseconds: 1000)
+            resting[partition] = runner.now.advanced(byMilliseconds: Self.restMs)
         }
         return old
     }
 
-    /// Merges the changes of a page up to the first whose old row is not known.
+    private var registry: RegistryService? { runner.broker.service(RegistryService.self) }
+
+    /// Gives a rule the registry's latest schemas, or returns why that is not possible.
+    private func loadSchemas(for rule: MergeRule) async throws -> String? {
+        guard let registry else { return "this node is no broker" }
+        let result = try await runner.result { registry.schemas(on: runner.broker, $0) }
+        revision = registry.revision
+        switch result {
+        case .success(let schemas): rule.use(schemas)
+        case .failure(let answer): return answer.message
+        }
+        return nil
+    }
+
+    /// Merges the changes of a page up to the first whose old row is not known, and returns whether they may be appended.
     func merge(
-        _ page: SourcePage, with old: OldRows, into batches: inout DerivedBatches,
+        _ page: SourcePage, of input: MergeInput, with old: OldRows,
+        into batches: inout DerivedBatches,
         _ merged: inout MergedPage
-    ) async throws {
+    ) async throws -> Bool {
         guard let rule = rule?.rule else {
             throw ReadError.permanent("this broker does not know its \(TopicSettings.mergeName)")
         }
-        while try !merge(page, by: rule, old, &batches, &merged) {
-            guard let registry = runner.broker.service(RegistryService.self) else { return }
-            switch try await runner.result(of: { registry.schemas(on: runner.broker, $0) }) {
-            case .success(let schemas): rule.use(schemas)
-            case .failure(let answer):
-                throw ReadError.permanent("the schema registry is not available: \(answer.message)")
+        let partition: Int32 = page.partition
+        if resting[partition] ?? runner.now <= runner.now {
+            while try !merge(
+                page, by: rule, old, passing: input.passes[partition], &batches, &merged)
+            {
+                if let reason = try await loadSchemas(for: rule) {
+                    throw ReadError.permanent("the schema registry is not available: \(reason)")
+                }
+                batches = DerivedBatches(from: page.log.end)
+                merged = MergedPage()
             }
-            batches = DerivedBatches(from: page.log.end)
-            merged = MergedPage()
+            if let obstacle = merged.obstacle { obstacles[partition] = obstacle }
         }
-        if batches.next == page.log.end, let failure = old.failure { throw failure }
+        if batches.next == page.log.end {
+            if merged.obstacle != nil {
+                resting[partition] = runner.now.advanced(byMilliseconds: Self.restMs)
+            }
+            if let obstacle = obstacles[partition], obstacle.first == page.log.end.rawValue {
+                throw ReadError.permanent(
+                    "the change at offset \(obstacle.first) cannot be merged: \(obstacle.reason); "
+                        + "`strom topic resume \(input.table) --skip` passes it")
+            }
+            if let failure = old.failure { throw failure }
+        }
+        return merged.skipped.map { notes.admit($0, in: partition, input, runner.broker.image) }
+            ?? true
     }
 
     /// Returns false if the registry must be asked first.
     private func merge(
-        _ page: SourcePage, by rule: MergeRule, _ old: OldRows, _ batches: inout DerivedBatches,
-        _ merged: inout MergedPage
+        _ page: SourcePage, by rule: MergeRule, _ old: OldRows, passing passed: Int64?,
+        _ batches: inout DerivedBatches, _ merged: inout MergedPage
     ) throws(ReadError) -> Bool {
         precondition(
             batches.next == page.log.end && merged.changeCount == 0, "a page is merged twice")
+        let needsOldRows: Bool = rule.needsOldRows
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
-            let key: [UInt8] = rule.needsOldRows ? record.key?.array ?? [] : []
+            let key: [UInt8] = needsOldRows ? record.key?.array ?? [] : []
             let before: MergedRow? =
-                rule.needsOldRows
+                needsOldRows
                 ? merged.rows[key] ?? page.log.newRows[key] ?? old.rows[key] : MergedRow()
             guard let before else { return record.key == nil }
             batches.codec = header.attributes.compression ?? .none
             let time: Int64 = header.timestamp(ofDelta: record.timestampDelta)
             do {
-                var row: MergedRow? = try rule.apply(
-                    record, to: before, at: offset, timestamp: time, into: &batches)
+                var row: MergedRow? = batches.add(
+                    try rule.apply(record, to: before), of: record, at: offset, timestamp: time)
                 row?.offset = offset
-                if rule.needsOldRows, let row { merged.rows[key] = row }
+                if needsOldRows, let row { merged.rows[key] = row }
             } catch let error as DataError {
-                merged.skippedCount += 1
-                merged.skipped = (offset, error.withoutContent)
+                let change: SkippedChanges = SkippedChanges(
+                    at: offset.rawValue, reason: error.withoutContent)
+                guard !rule.table.mergeOptions.stopsAtErrors || offset.rawValue == passed else {
+                    merged.obstacle = change
+                    return false
+                }
+                merged.skipped = change.following(merged.skipped)
             } catch {
                 lacksSchema = true
             }
@@ -141,20 +207,32 @@ final class ChangeMerger {
     }
 
     /// Counts the changes of a page whose rows were appended.
-    func noteAppend(of page: MergedPage, to partition: TopicPartition) {
-        precondition(
-            (page.skipped == nil) == (page.skippedCount == 0), "a skipped change has no reason")
-        context.count(changes: page.changeCount, skipped: page.skippedCount)
-        guard let (offset, reason) = page.skipped else { return }
-        let index: Int32 = partition.partition.rawValue
-        let alert: NodeAlert = NodeAlert(
-            .failingMerge, subject: "changes of \(partition)",
-            problem:
-                "the change at offset \(offset) of \(partition) was skipped: \(reason.prefix(300))",
-            advice:
-                "`strom consume \(partition.topic)\(MergeInput.suffix) --partition \(index) --offset \(offset)` shows it. "
-                + "Correct its producer, and send it again. The alert ends an hour after the last such change."
-        )
-        skipped[index] = (alert, runner.now)
+    func noteAppend(of merged: MergedPage, from page: SourcePage, of input: MergeInput) {
+        page.log.note(changeCount: merged.changeCount)
+        context.count(changes: merged.changeCount, skipped: Int(merged.skipped?.count ?? 0))
+        if let skipped = merged.skipped { notes.add(skipped, in: page.partition, input) }
+    }
+}
+
+extension DerivedBatches {
+    /// Adds the record that a change has led to, and returns the new row; nil if the old row stays.
+    fileprivate mutating func add(
+        _ outcome: MergeOutcome, of change: borrowing Record, at offset: Offset, timestamp: Int64
+    ) -> MergedRow? {
+        switch outcome {
+        case .ignored: return nil
+        case .taken(let row):
+            add(like: change, at: offset, timestamp: timestamp, value: change.value)
+            return row
+        case .merged(let row, let headers):
+            if let value = row.value {
+                unsafe add(
+                    like: change, at: offset, timestamp: timestamp, value: value.span.bytes,
+                    headers: headers)
+            } else {
+                add(like: change, at: offset, timestamp: timestamp, value: nil, headers: headers)
+            }
+            return row
+        }
     }
 }

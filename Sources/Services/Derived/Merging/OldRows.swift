@@ -1,32 +1,11 @@
 import ClusterBroker
-import Encoding
+import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import KeyIndex
-import SchemaFormats
+import MergeEngines
 import ServiceMessages
 import ServiceToolkit
-
-/// A row of a merged table.
-struct MergedRow {
-    /// Nil if the key has no row.
-    var value: [UInt8]?
-    /// The header that names the value's schema, if it has one.
-    var schemaHeader: [UInt8]?
-    var offset: Offset = .none
-
-    /// The approximate size of the row in memory.
-    var byteCount: Int { 128 + (value?.count ?? 0) }
-}
-
-extension Record {
-    /// The value of the last header with this name.
-    func header(named name: [UInt8]) -> [UInt8]? {
-        var last: [UInt8]?
-        forEachHeader { if $0.name.equals(name) { last = $0.value?.array ?? [] } }
-        return last
-    }
-}
 
 /// The rows that the index of a merged table has for the keys of a round's changes.
 ///
@@ -40,17 +19,21 @@ struct OldRows {
     private(set) var lagging: [Int32] = []
 
     private static let maxBytes: Int = 16 << 20
-    static let schemaHeader: [UInt8] = Array(RecordPart.value.header.utf8)
 
     init() {}
 
     /// Looks the keys up in these partitions, which this broker leads.
-    init(of keys: [[UInt8]], in partitions: [Int32], of topic: String, _ runner: ServiceRunner)
+    ///
+    /// The index does not have the headers of tombstones, so with `readsTombstones` those are read from the logs.
+    init(
+        of keys: [[UInt8]], in logs: [Int32: DerivedLog], of topic: String, readsTombstones: Bool,
+        _ runner: ServiceRunner
+    )
         async throws
     {
         var request: LookUpKeysRequest = LookUpKeysRequest()
         request.topic = topic
-        request.partitions = partitions
+        request.partitions = logs.keys.sorted()
         request.timeoutMs = 1000
         var rest: ArraySlice<[UInt8]> = keys[...]
         var byteCount: Int = 0
@@ -78,9 +61,14 @@ struct OldRows {
             for (number, key) in rest.prefix(Int(response.answeredKeys)).enumerated() {
                 var row: MergedRow = MergedRow()
                 if let hit = hits.first, hit.keyIndex == number {
-                    _ = Record.show(key: nil, body: hit.body) { record in
-                        row.value = record.value?.array
-                        row.schemaHeader = record.header(named: Self.schemaHeader)
+                    _ = Record.show(key: nil, body: hit.body) { row = MergedRow($0) }
+                    if readsTombstones, hit.body.isEmpty, let log = logs[hit.partition] {
+                        do throws(ReadError) {
+                            row = try log.row(at: Offset(rawValue: hit.offset))
+                        } catch {
+                            failure = error
+                            return
+                        }
                     }
                 }
                 hits = hits.drop { $0.keyIndex == number }

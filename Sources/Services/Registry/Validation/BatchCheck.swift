@@ -12,6 +12,8 @@ package final class BatchCheck: Sendable {
         case passed
         /// Sending it again would not help.
         case refused(RecordBatchError)
+        /// A merged table could never merge these records; the reasons have nothing of their content.
+        case unmergeable([RecordProblem])
         /// The producer should send the batch again, for this reason.
         case undecided(String)
     }
@@ -20,6 +22,8 @@ package final class BatchCheck: Sendable {
     let topicID: Uuid
     let topicName: String
     let validation: SchemaValidation
+    /// The merged table that checks the records as its changes.
+    let table: TopicDefinition?
     let maxExpandedBytes: Int
     /// The validator calls this at most once, on any thread.
     let done: @Sendable (Verdict) -> Void
@@ -27,12 +31,14 @@ package final class BatchCheck: Sendable {
     /// Copies a batch for a topic whose subjects are named after `name`; its records may expand to `maxExpandedBytes` bytes.
     package init(
         _ batch: RawSpan, for topic: TopicImage, named name: String, _ validation: SchemaValidation,
-        maxExpandedBytes: Int, done: @escaping @Sendable (Verdict) -> Void
+        mergedInto table: TopicDefinition? = nil, maxExpandedBytes: Int,
+        done: @escaping @Sendable (Verdict) -> Void
     ) {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
         topicID = topic.id
         topicName = name
         self.validation = validation
+        self.table = table
         self.maxExpandedBytes = maxExpandedBytes
         self.done = done
     }

@@ -1,4 +1,5 @@
 import KafkaProtocol
+import MergeEngines
 import SchemaCore
 import SchemaFormats
 import SchemaRegistry
@@ -67,11 +68,14 @@ struct BatchScan: ~Copyable {
         writer.room = min(maxBytes, SchemaLimits.decodedSize)
     }
 
-    /// Judges a batch, and adds to the schemas that have passed.
-    mutating func verdict(on check: BatchCheck, _ schemas: inout PassedSchemas)
+    /// Judges a batch, and adds to the schemas that have passed; with a `rule`, each record must also be a change that it can merge.
+    mutating func verdict(
+        on check: BatchCheck, _ schemas: inout PassedSchemas, merging rule: MergeRule?
+    )
         throws(Interruption) -> BatchCheck.Verdict
     {
         var problems: [RecordProblem] = []
+        var flaws: [RecordProblem] = []
         var interruption: Interruption?
         var index: Int32 = 0
         var expanded: Int = 0
@@ -90,20 +94,39 @@ struct BatchScan: ~Copyable {
                 do throws(Interruption) {
                     if let sentence = try problem(of: record, &schemas) {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
+                    } else if let sentence = try flaw(of: record, by: rule) {
+                        flaws.append(RecordProblem(index: index, reason: .schema(sentence)))
                     }
                 } catch {
                     interruption = error
                     progress.passedCount = index
                 }
-                return interruption == nil && problems.count < RecordProblem.maxNamed
+                return interruption == nil && problems.count + flaws.count < RecordProblem.maxNamed
             }
         } catch {
             return .refused(error)
         }
         // One bad record is enough, also if there is no time for the others.
         guard problems.isEmpty else { return .refused(.records(problems)) }
+        guard flaws.isEmpty else { return .unmergeable(flaws) }
         if let interruption { throw interruption }
         return .passed
+    }
+
+    private mutating func flaw(of record: borrowing Record, by rule: MergeRule?)
+        throws(Interruption) -> String?
+    {
+        guard let rule else { return nil }
+        hold(4 * (record.value?.byteCount ?? 0))
+        do {
+            try rule.check(record)
+            return nil
+        } catch let error as DataError {
+            return
+                "The change cannot be merged: \(error.withoutContent.prefix(Self.maxReasonBytes))."
+        } catch {
+            throw .behind
+        }
     }
 
     private mutating func problem(of record: borrowing Record, _ schemas: inout PassedSchemas)

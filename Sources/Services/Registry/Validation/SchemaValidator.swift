@@ -4,6 +4,7 @@ import ClusterMetadata
 package import Configuration
 import Encoding
 package import KafkaProtocol
+import MergeEngines
 import Scheduling
 import SchemaClient
 import SchemaRegistry
@@ -14,7 +15,7 @@ import Telemetry
 /// Decides whether the records that producers send have the schemas that their topics ask for.
 ///
 /// An event loop only compares records with the schemas that have passed before (``known(in:_:)``). Every other batch,
-/// and each whose payloads are checked, is a ``BatchCheck`` on another thread.
+/// and each whose payloads are checked or go into a merged table, is a ``BatchCheck`` on another thread.
 package final class SchemaValidator: Sendable {
     private struct Cache {
         /// The revision of the registry's copy for which it holds.
@@ -49,6 +50,7 @@ package final class SchemaValidator: Sendable {
     /// Checks of ids have their own queue, so they never wait for payloads; large payloads are decoded one at a time.
     private let lanes: (ids: TopicQueues, payloads: TopicQueues, large: TopicQueues)
     private let cache: Lock<Cache>
+    private let mergeChecks: MergeChecks
     /// The limit for the cache, and for one payload as JSON.
     private let maxBytes: Int
     private let stops = Tally()
@@ -63,6 +65,7 @@ package final class SchemaValidator: Sendable {
         self.runner = runner
         self.alerts = alerts
         self.memory = memory
+        mergeChecks = MergeChecks(copy)
         maxBytes = context.memory.ceiling / 16
         lanes = (
             TopicQueues(.serial, context.execution),
@@ -74,7 +77,7 @@ package final class SchemaValidator: Sendable {
 
     /// The schemas whose records a topic takes without a ``BatchCheck``; nil if there are none.
     package func known(in topic: Uuid, _ validation: SchemaValidation) -> KnownSchemas? {
-        guard !validation.checksPayloads else { return nil }
+        guard !validation.checksPayloads, !validation.checksChanges else { return nil }
         return passed(in: topic, validation, at: copy.figures.revision)?.known
     }
 
@@ -82,7 +85,8 @@ package final class SchemaValidator: Sendable {
     package func begin(_ check: BatchCheck) {
         add(
             Attempt(
-                check: check, topic: check.topicID, checksPayloads: check.validation.checksPayloads,
+                check: check, topic: check.topicID,
+                checksPayloads: check.validation.checksPayloads || check.table != nil,
                 start: runner.now))
     }
 
@@ -147,7 +151,10 @@ package final class SchemaValidator: Sendable {
                 alerts.noteUnchecked(pattern, in: check.topicName)
             }
         }
-        return try scan.verdict(on: check, &schemas)
+        return try mergeChecks.with(ruleFor: check, hasCaughtUp: hasCaughtUp) {
+            rule throws(BatchScan.Interruption) in
+            try scan.verdict(on: check, &schemas, merging: rule)
+        }
     }
 
     /// Has the batch judged again when the copy has caught up, unless there is no hope of that.

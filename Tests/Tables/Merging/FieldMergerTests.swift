@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Deriving
+@testable import MergeEngines
 
 @Suite struct FieldMergerTests {
     @Test func `partial takes the members that are not null`() throws {
@@ -23,6 +23,27 @@ import Testing
         try key.apply(#"{"a":1,"b":2}"#)
         try key.apply(nil, ["strom.columns": "a"])
         #expect(key.json == #"{"a":null,"b":2}"#)
+    }
+
+    @Test func `a delete with columns removes a row of which only the key would remain`() throws {
+        let key = try MergedKey("partial")
+        try key.apply(#"{"id":1,"a":1,"b":2,"c":null}"#)
+        try key.apply(nil, ["strom.columns": "a"])
+        #expect(key.json == #"{"id":1,"a":null,"b":2}"#)
+        #expect(try key.apply(nil, ["strom.columns": "b"]))
+        #expect(key.json == nil)
+    }
+
+    @Test func `the row of an event is merged, without its placeholders`() throws {
+        let key = try MergedKey("aggregate:sum(n)", ["strom.lake.unwrap": "debezium"])
+        try key.apply(#"{"before":null,"after":{"n":1,"text":"long"},"op":"c"}"#)
+        try key.apply(
+            #"{"before":{"n":9},"after":{"n":2,"text":"__debezium_unavailable_value"},"op":"u"}"#)
+        #expect(key.json == #"{"before":null,"after":{"n":3,"text":"long"},"op":"u"}"#)
+        try key.apply(#"{"before":{"n":2},"after":null,"op":"d"}"#)
+        try key.apply(#"{"after":{"n":5},"op":"c"}"#)
+        #expect(key.json == #"{"after":{"n":5},"op":"c"}"#)
+        #expect(try key.flaw(of: Array(#"{"n":1}"#.utf8)) == .noEvent)
     }
 
     @Test func `aggregate applies each function, and takes the other members`() throws {
@@ -92,7 +113,7 @@ import Testing
 
     @Test func `an unknown schema is no flaw until the registry has caught up`() throws {
         let key = try MergedKey("partial")
-        key.rule.schemas.expire()
+        key.rule.expireSchemas()
         #expect(throws: ValueSchemas.Outdated.self) { try key.apply(bytes: [0, 0, 0, 0, 9, 0, 0]) }
     }
 }

@@ -8,7 +8,7 @@ import SchemaFormats
 import SchemaRegistry
 import Testing
 
-@testable import Deriving
+@testable import MergeEngines
 
 /// One key of the merged table `t`, to which a rule applies changes.
 final class MergedKey {
@@ -40,7 +40,9 @@ final class MergedKey {
     }
 
     private static func rule(_ settings: [String: String]) throws -> MergeRule {
-        try #require(MergeRule(of: "t", TopicConfiguration(overrides: settings)))
+        let limit = TopicConfiguration(overrides: settings).maxMessageBytes
+        return try #require(
+            MergeRule(of: "t", TopicDefinition(settings), .topicName, maxRowBytes: limit))
     }
 
     /// The row as text.
@@ -56,25 +58,21 @@ final class MergedKey {
     func apply(bytes: [UInt8]?, _ headers: [String: String] = [:]) throws -> Bool {
         var builder = RecordBatchBuilder()
         let list: Headers = headers.map { (name: $0.key, value: Array($0.value.utf8)) }
-        builder.append(timestamp: 1, key: Array("k".utf8), value: bytes, headers: list)
+        builder.append(timestamp: 1, key: Array(#"{"id":1}"#.utf8), value: bytes, headers: list)
         let buffer = builder.finish()
         let batch = try RecordBatch(atFrontOf: buffer.bytes)
-        var batches = DerivedBatches(from: .zero)
-        var outcome: Result<MergedRow?, any Error> = .success(nil)
+        var outcome: Result<MergeOutcome, any Error> = .success(.ignored)
         try batch.forEachRecord { change in
-            do {
-                outcome = .success(
-                    try rule.apply(change, to: row, at: .zero, timestamp: 1, into: &batches))
-            } catch {
+            do { outcome = .success(try rule.apply(change, to: row)) } catch {
                 outcome = .failure(error)
             }
             return true
         }
-        let hasRecord = batches.next > .zero
-        let new = try outcome.get()
-        #expect(hasRecord == (new != nil))
-        row = new ?? row
-        return hasRecord
+        switch try outcome.get() {
+        case .ignored: return false
+        case .taken(let new), .merged(let new, _): row = new
+        }
+        return true
     }
 
     /// Applies changes in turn, and returns for each whether the table gets a record.

@@ -1,4 +1,4 @@
-import SchemaCore
+package import SchemaCore
 
 /// The reasons for skipping a change that an alert may give.
 ///
@@ -9,6 +9,11 @@ enum MergeFlaw: String {
     case connectJSON = "it is Connect's JSON with a schema; set schemas.enable=false, or use Avro"
     case protobuf = "it is Protobuf, and only Avro and JSON can be merged by fields"
     case mixedFormats = "one of the change and the row is Avro, and the other JSON"
+    case noAvro = "it has no schema id, and the table's schema is Avro"
+    case foreignSchema =
+        "its schema is not in the table's subject, as confluent.value.subject.name.strategy names it"
+    case noWideVersion = "no version of the schema has the fields and types of all others"
+    case noEvent = "it is no change event of Debezium with a row in after"
     case unusableSchema = "its schema is not in the registry, or cannot be used"
     case noSchema = "the row has no schema"
     case noRecord = "its schema is no record"
@@ -33,7 +38,7 @@ extension DataError {
     var flaw: MergeFlaw? { MergeFlaw(rawValue: reason) }
 
     /// A description that has nothing of the record's content.
-    var withoutContent: String {
+    package var withoutContent: String {
         flaw == nil ? "it or the merged row does not fit its schema" : description
     }
 }

@@ -75,11 +75,34 @@ struct JSONRow {
         return row
     }
 
-    var names: [String] { members.map(\.name) }
-
-    func hasValue(_ name: String) -> Bool {
-        members.contains { $0.name == name && $0.value != nil }
+    /// Returns the row in this change event of Debezium, without the members that have the placeholder.
+    func after(placeholder: [UInt8]?) throws(DataError) -> JSONRow {
+        guard let value = members.last(where: { $0.name == "after" })?.value,
+            var row = try? JSONRow(Array(text[value]))
+        else { throw DataError(.noEvent) }
+        row.members.removeAll { [text = row.text] member in
+            guard let value = member.value, text[value.lowerBound] == UInt8(ascii: "\"") else {
+                return false
+            }
+            return Self.characters(of: text[value]) == placeholder?[...]
+        }
+        return row
     }
+
+    /// Returns this change event with another row, and without the old row of one source.
+    func event(after row: JSONRow) -> JSONRow {
+        var event: JSONRow = self
+        for (place, member) in members.enumerated() {
+            if member.name == "before" { event.members[place].value = nil }
+            if member.name == "after" { event.members[place].value = event.append(row.bytes[...]) }
+        }
+        return event
+    }
+
+    /// The names of the members that are not null.
+    var namesWithValues: [String] { members.filter { $0.value != nil }.map(\.name) }
+
+    var names: [String] { members.map(\.name) }
 
     /// Takes the named members of a change, or those that are not null; without a change, the named ones become null.
     mutating func merge(

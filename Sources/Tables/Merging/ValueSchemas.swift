@@ -17,6 +17,7 @@ final class ValueSchemas: SchemaSupplier {
     private let strategy: SchemaValidation.Strategy
     private var known: PartSchemas?
     private var isCurrent: Bool = false
+    private var listed: [CompiledSchema]?
 
     init(of topic: String, _ strategy: SchemaValidation.Strategy) {
         self.topic = topic
@@ -26,6 +27,7 @@ final class ValueSchemas: SchemaSupplier {
     func use(_ registry: RecordSchemas) {
         known = PartSchemas(.value, of: topic, strategy, registry.catalog)
         isCurrent = true
+        listed = nil
     }
 
     /// Notes that further changes have been read.
@@ -46,6 +48,15 @@ final class ValueSchemas: SchemaSupplier {
         do throws(RegistryError) { return try schemas.schema(identifier) } catch {
             throw error.isUnusable ? refusal(DataError(.unusableSchema)) : Outdated()
         }
+    }
+
+    /// Whether a schema is a version of one of the table's subjects.
+    func owns(_ identifier: SchemaIdentifier) throws -> Bool { try schemas.owns(identifier) }
+
+    /// The known versions of the subject that is named after the table, the oldest first; none under another strategy.
+    var ownVersions: [CompiledSchema] {
+        if listed == nil, strategy == .topicName { listed = try? known?.versions() }
+        return listed ?? []
     }
 
     /// The versions of a schema's subject, the newest first.

@@ -5,49 +5,37 @@ import SchemaClient
 import SchemaCore
 import SchemaFormats
 
-/// The payload of an Avro record, split into the encoded values of its fields.
-struct AvroRow {
-    let layout: AvroLayout
-    private(set) var values: [ArraySlice<UInt8>] = []
-
-    /// A row that only stands for its schema.
-    init(layout: AvroLayout) { self.layout = layout }
-
-    init(_ payload: ArraySlice<UInt8>, _ layout: AvroLayout) throws(DataError) {
-        self.layout = layout
-        values.reserveCapacity(layout.fields.count)
-        var reader: PayloadReader = PayloadReader(unsafe payload.span.bytes)
-        for field in layout.fields {
-            let start: Int = payload.startIndex + reader.position
-            try layout.schema.skip(field.type, in: &reader)
-            values.append(payload[start..<payload.startIndex + reader.position])
-        }
-        guard reader.remaining == 0 else { throw DataError(.extraBytes) }
-    }
-}
-
 /// A version of an Avro record, with what merging needs to know of each field.
 final class AvroLayout {
     let compiled: CompiledSchema
     let schema: AvroSchema
     let fields: [AvroType.Field]
+    /// Nil unless the row is inside Debezium's event.
+    let event: AvroEvent?
+    /// The type of the row.
+    private let record: Int
     private let frame: [UInt8]
+    /// The encoded text that stands for a value that has not changed.
+    private let placeholder: [UInt8]?
     private let nulls: [ArraySlice<UInt8>?]
     private let functions: [MergeEngine.Function?]
     /// For other versions, where each of their fields is in this one.
     private var places: [ObjectIdentifier: [Int?]] = [:]
 
-    init(_ compiled: CompiledSchema, _ functions: [String: MergeEngine.Function]) throws(DataError)
-    {
+    init(_ compiled: CompiledSchema, _ rules: FieldRules) throws(DataError) {
         guard let schema = compiled.schema as? AvroSchema, schema.types[schema.root].kind == .record
         else { throw DataError(.noRecord) }
         self.compiled = compiled
         self.schema = schema
-        fields = schema.types[schema.root].fields
+        event = rules.unwraps ? try AvroEvent(schema) : nil
+        record = event?.record ?? schema.root
+        fields = schema.types[record].fields
+        placeholder = rules.placeholder.map { [UInt8](zigzag: $0.count) + $0 }
         frame = SchemaFrame(.id(compiled.registered.id ?? 0)).bytes
         nulls = fields.map { schema.null(of: $0.type)?[...] }
-        self.functions = fields.map { field in
-            functions[field.name] ?? field.aliases.lazy.compactMap { functions[$0] }.first
+        functions = fields.map { field in
+            rules.functions[field.name]
+                ?? field.aliases.lazy.compactMap { rules.functions[$0] }.first
         }
     }
 
@@ -60,7 +48,7 @@ final class AvroLayout {
         let isNamed: [Bool]? = try names.map { names throws(DataError) in try flags(for: names) }
         let new: [ArraySlice<UInt8>?]? = try values(of: change)
         let old: [ArraySlice<UInt8>?]? = try values(of: row)
-        var bytes: [UInt8] = frame
+        var bytes: [UInt8] = event == nil ? frame : []
         bytes.reserveCapacity(256)
         for place in fields.indices {
             do throws(DataError) {
@@ -71,7 +59,8 @@ final class AvroLayout {
                 throw error.inside(field: fields[place].name)
             }
         }
-        return bytes
+        guard let event, let source = change ?? row else { return bytes }
+        return try frame + event.payload(of: bytes, like: source)
     }
 
     private func flags(for names: Set<String>) throws(DataError) -> [Bool] {
@@ -90,6 +79,12 @@ final class AvroLayout {
         retracts: Bool
     ) throws(DataError) -> ArraySlice<UInt8> {
         let null: ArraySlice<UInt8>? = nulls[place]
+        // A union has the number of its branch before the text.
+        if let new, let placeholder, new.count <= placeholder.count + 1,
+            new.suffix(placeholder.count) == placeholder[...]
+        {
+            return old ?? null ?? new
+        }
         if let new, new != null, isNamed != false {
             guard let function = functions[place] else { return new }
             if function != .first { _ = try quantity(new, at: place, for: function) }
@@ -106,7 +101,7 @@ final class AvroLayout {
         }
         guard
             let kept = old ?? (new == nil ? nil : null ?? new)
-                ?? schema.absent(fields[place], of: schema.root)?[...]
+                ?? schema.absent(fields[place], of: record)?[...]
         else { throw DataError(.noValue) }
         return kept
     }
@@ -119,7 +114,7 @@ final class AvroLayout {
         guard other !== self else { return row.values }
         let known: [Int?] =
             places[ObjectIdentifier(other)]
-            ?? other.fields.map { schema.position(of: $0, in: schema.root) }
+            ?? other.fields.map { schema.position(of: $0, in: record) }
         places[ObjectIdentifier(other)] = known
         var values: [ArraySlice<UInt8>?] = fields.map { _ in nil }
         for (index, value) in row.values.enumerated() {

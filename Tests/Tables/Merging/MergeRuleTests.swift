@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Deriving
+@testable import MergeEngines
 
 @Suite struct MergeRuleTests {
     private let ignoring = ["strom.deletes": "ignore"]
@@ -33,6 +33,43 @@ import Testing
     @Test func `a delete makes versioned forget the version`() throws {
         let key = try MergedKey("versioned:v")
         #expect(try key.apply(all: [#"{"v":2}"#, nil, #"{"v":1}"#]) == [true, true, true])
+    }
+
+    @Test(arguments: ["2", #""b""#, #""2024-01-01T10:00:00Z""#])
+    func `a table that remembers deletes ignores a late change, until the key is erased`(
+        version: String
+    ) throws {
+        let key = try MergedKey("versioned:v", ["strom.merge.remember.deletes": "true"])
+        let late = #"{"v":\#(["2": "1", #""b""#: #""a""#][version] ?? #""2024-01-01T09:00:00Z""#)}"#
+        #expect(
+            try key.apply(all: [#"{"v":\#(version)}"#, nil, nil, late]) == [
+                true, true, true, false,
+            ])
+        try key.apply(nil, ["strom.erase": ""])
+        #expect(try key.apply(late))
+    }
+
+    @Test(arguments: [
+        (#""9""#, #""10""#), ("9", #""10""#), ("9.0", "1e1"),
+        ("1704103200", #""2024-01-01T10:00:01Z""#),
+        (#""2024-01-01 10:00:00""#, "1704103200001"),
+        (#""2024-01-01T10:00:00Z""#, "1704103200000001"), (#""10""#, #""a""#),
+    ])
+    func `versions compare by their values`(older: String, newer: String) throws {
+        let changes: [String?] = [older, newer, older].map { #"{"v":\#($0)}"# }
+        #expect(try MergedKey("versioned:v").apply(all: changes) == [true, true, false])
+    }
+
+    @Test(arguments: ["v", "after.v"])
+    func `an event has its version in after, and a delete in before`(path: String) throws {
+        let key = try MergedKey("versioned:\(path)", ["strom.lake.unwrap": "debezium"])
+        let events: [String?] = [("c", 5), ("u", 4), ("d", 4), ("d", 5), ("c", 1), ("d", 0)].map {
+            op, v in
+            op == "d"
+                ? #"{"before":{"v":\#(v)},"after":null,"op":"d"}"#
+                : #"{"after":{"v":\#(v)},"op":"\#(op)"}"#
+        }
+        #expect(try key.apply(all: events) == [true, false, false, true, true, true])
     }
 
     @Test func `a nested version that is a time is compared as one`() throws {

@@ -8,6 +8,8 @@ enum Quantity {
     case exact(Int128, scale: Int)
     case floating(Double)
     case text([UInt8])
+    /// Nanoseconds since 1970.
+    case time(Int128)
 
     /// Reads a number of JSON; one with an exponent or too many digits is floating.
     init?(number bytes: [UInt8]) {
@@ -25,7 +27,38 @@ enum Quantity {
     /// A text that is a time by ISO 8601 counts as that time, whatever its zone.
     init(text bytes: [UInt8]) {
         self =
-            unsafe TimeText.instant(bytes.span.bytes).map { .exact($0, scale: 0) } ?? .text(bytes)
+            unsafe TimeText.instant(bytes.span.bytes).map(Quantity.time) ?? .text(bytes)
+    }
+
+    /// Reads ``header``.
+    init?(header: [UInt8]) {
+        switch header.first {
+        case UInt8(ascii: "'"): self = .text(Array(header.dropFirst()))
+        case UInt8(ascii: "@"):
+            guard let time = Int128(String(decoding: header.dropFirst(), as: UTF8.self)) else {
+                return nil
+            }
+            self = .time(time)
+        default: self.init(number: header)
+        }
+    }
+
+    /// The stored form of a deleted row's version: a number, a time behind `@`, or a text behind an apostrophe.
+    var header: [UInt8] {
+        switch self {
+        case .text(let bytes): [UInt8(ascii: "'")] + bytes
+        case .time(let time): Array("@\(time)".utf8)
+        case .exact, .floating: Array(number.utf8)
+        }
+    }
+
+    /// Whether it is zero, the start of 1970, or an empty text.
+    var isZero: Bool {
+        switch self {
+        case .text(let bytes): bytes.isEmpty
+        case .time(let time): time == 0
+        case .exact, .floating: double == 0
+        }
     }
 
     /// As a number of JSON.
@@ -42,7 +75,7 @@ enum Quantity {
         switch self {
         case .exact: Double(number)
         case .floating(let number): number
-        case .text: nil
+        case .text, .time: nil
         }
     }
 
@@ -59,8 +92,40 @@ enum Quantity {
         return (left, right, max(own, scale))
     }
 
+    /// A number beside a time counts since 1970, in the unit that puts it between the years 1973 and 5138.
+    private var nanoseconds: Int128? {
+        if case .time(let time) = self { return time }
+        guard let size = double.map(abs), size < 1e30 else { return nil }
+        let unit: Int128 =
+            size < 1e11 ? 1_000_000_000 : size < 1e14 ? 1_000_000 : size < 1e17 ? 1000 : 1
+        if case .exact(let digits, 0) = self { return digits * unit }
+        return double.map { Int128($0 * Double(unit)) }
+    }
+
+    /// Compares versions, of which a number may also stand in quotation marks.
+    func isOlder(than other: Quantity) throws(DataError) -> Bool {
+        guard let left = unquoted, let right = other.unquoted else {
+            return try isLess(than: other)
+        }
+        return try left.isLess(than: right)
+    }
+
+    /// Nil for a text that is no number.
+    private var unquoted: Quantity? {
+        guard case .text(let bytes) = self else { return self }
+        return bytes.allSatisfy("-.0123456789".utf8.contains) ? Quantity(number: bytes) : nil
+    }
+
     func isLess(than other: Quantity) throws(DataError) -> Bool {
         if let (left, right, _) = aligned(with: other) { return left < right }
+        switch (self, other) {
+        case (.time, _), (_, .time):
+            guard let left = nanoseconds, let right = other.nanoseconds else {
+                throw DataError(.mixedTypes)
+            }
+            return left < right
+        default: break
+        }
         if case .text(let left) = self, case .text(let right) = other {
             return left.lexicographicallyPrecedes(right)
         }

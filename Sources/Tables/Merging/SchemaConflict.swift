@@ -1,0 +1,71 @@
+import Avro
+import Encoding
+import Fields
+import SchemaClient
+package import SchemaCore
+import SchemaFormats
+
+/// Why the versions of a schema do not suit a table that merges fields.
+///
+/// A merged row has one version. Rows keep their fields for ever, so one version must hold the fields of all others.
+package struct SchemaConflict {
+    package let error: DataError
+    /// The text of a version that has the fields of all others, if merely adding fields makes one.
+    package private(set) var combinedSchema: String?
+
+    /// Nil if there is no conflict among these versions, of which the newest is the last.
+    init?(among all: [CompiledSchema]) {
+        guard let newest = all.last else { return nil }
+        guard newest.type != .protobuf else {
+            error = DataError(.protobuf)
+            return
+        }
+        let versions: [CompiledSchema] = all.filter { $0.type == newest.type }.reversed()
+        guard
+            !versions.contains(where: { wide in
+                versions.allSatisfy { Self.holds(wide.schema, $0.schema) }
+            })
+        else { return nil }
+        error = DataError(.noWideVersion)
+        let texts: [JSON] = versions.compactMap {
+            try? JSON.read(Array($0.registered.text.utf8), numbers: .exact)
+        }
+        guard let first = texts.first else { return }
+        let combined: String = texts.dropFirst().reduce(first, Self.combined).text
+        if texts.allSatisfy({ $0.text != combined }) { combinedSchema = combined }
+    }
+
+    private static func holds(_ wide: any Schema, _ other: any Schema) -> Bool {
+        guard let wide = wide as? AvroSchema, let other = other as? AvroSchema else {
+            return Set(other.outerFieldNames).isSubset(of: wide.outerFieldNames)
+        }
+        return wide.holds(other.root, of: other, as: wide.root)
+    }
+
+    /// Adds the fields that a type lacks of another version; in Avro they become optional.
+    private static func combined(_ type: JSON, _ other: JSON) -> JSON {
+        if let branches = type.items {
+            return .array(branches.map { (other.items ?? [other]).reduce($0, combined) })
+        }
+        if let own = type["properties"]?.members, let others = other["properties"]?.members {
+            return type.setting(
+                "properties", to: .object(own + others.filter { type["properties"]?[$0.0] == nil }))
+        }
+        guard var fields = type["fields"]?.items, let others = other["fields"]?.items else {
+            return type
+        }
+        for field in others {
+            let given: JSON = field["type"] ?? "null"
+            if let place = fields.firstIndex(where: { $0["name"] == field["name"] }) {
+                fields[place] = fields[place].setting(
+                    "type", to: combined(fields[place]["type"] ?? "null", given))
+            } else {
+                let branches: [JSON] = ["null"] + (given.items ?? [given]).filter { $0 != "null" }
+                fields.append(
+                    field.setting("type", to: .array(branches)).setting("default", to: .some(.null))
+                )
+            }
+        }
+        return type.setting("fields", to: .array(fields))
+    }
+}
