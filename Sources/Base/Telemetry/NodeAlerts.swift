@@ -80,6 +80,8 @@ package struct NodeAlert: Sendable, Equatable {
         case unfitRelay
         /// The records of a client of diskless topics cross zones.
         case crossingZones
+        /// A producer writes to a merged table instead of its input, or with another partitioner than the topic has.
+        case refusedProducer
     }
 
     package let kind: Kind
@@ -112,6 +114,7 @@ extension NodeAlert.Kind {
             .skippedChanges, .openControllers, .maskedTables, .looseTrust, .unlistedSuites,
             .ineffectiveAcl,
             .replacedDirectory, .cordonedDirectory, .unsortedLists, .crossingZones,
+            .refusedProducer,
         ].contains(self)
     }
 }

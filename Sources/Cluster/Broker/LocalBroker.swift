@@ -71,6 +71,8 @@ package final class LocalBroker: Sendable {
     package let clusterID: String
     /// What producers have to send again.
     package let refusedBatches: Lock<RefusedBatches>
+    /// The producers that have the wrong topic or partitioner.
+    package let refusedProducers: RefusedProducers
     /// What goes to throttled followers.
     package let throttle = Throttler()
     /// The bytes that producers have written.
@@ -98,6 +100,7 @@ package final class LocalBroker: Sendable {
         waitingLogs = core.reopener.waitingLogs
         refusedBatches = Lock(
             RefusedBatches(producerExpirationMs: configuration.transactions.producerExpirationMs))
+        refusedProducers = RefusedProducers(core)
 
         trustedClock = TrustedClock(core, retentionClock)
         checkpoints = Checkpoints(core)
@@ -159,7 +162,7 @@ package final class LocalBroker: Sendable {
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
             NeglectedReplicas(core).tasks, ControllerTasks.forClosings(core),
             MissingCredentials.tasks(of: core), shareStates.tasks, shareGroups.tasks, commits.tasks,
-            CordonReporter.tasks(of: core),
+            CordonReporter.tasks(of: core), refusedProducers.tasks,
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),

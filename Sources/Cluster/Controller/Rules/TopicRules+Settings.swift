@@ -67,9 +67,16 @@ extension TopicRules {
     private func checkFixedKeys(_ change: Proposal) throws(SettingError) {
         guard let old = change.old?.definition else { return }
         let name: String = TopicSettings.partitionerName
-        try require(
-            !change.changes(name) || !old.isMerged && old.state.scaling?.visibleCount == nil,
-            "\(name) cannot change once a topic is merged or rescaled")
+        if change.changes(name) {
+            try require(
+                old.state.scaling?.visibleCount == nil,
+                "\(name) cannot change once a topic is rescaled")
+            // The controller sees no keys, so it knows only of a single partition that they fit every hash.
+            try require(
+                !old.isMerged || image.topics[change.topic]?.partitions.count == 1,
+                "\(name) cannot change in a merged table with several partitions. Create the table again; docs/how-to/merging.md shows how to keep its rows"
+            )
+        }
         for name in ["cleanup.policy", TopicSettings.mirrorName]
         where old.state.scaling?.attempt != nil {
             try require(

@@ -367,6 +367,7 @@ extension Produce.Pending {
             }
         } catch {
             // Every refusal passes here.
+            if case .success(let topic) = found { error.report(at: topic, in: context) }
             let batch: SequencedBatch? = SequencedBatch(asked, of: named, found, in: frame.bytes)
             let told: ProduceRefusal = batch?.note(error, in: context.loop) ?? error
             refuse(told, RequestedTopic(named, version: context.version), &entry)

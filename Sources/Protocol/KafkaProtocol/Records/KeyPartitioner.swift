@@ -85,6 +85,18 @@ package struct PartitionKeyFilter: Hashable, Sendable {
     /// The same for the bytes of an array.
     package func has(_ key: [UInt8]) -> Bool { unsafe has(key.span.bytes) }
 
+    /// Says where a key belongs instead, and which partitioners would have sent it here.
+    @inline(never) func problem(ofMisplaced key: RawSpan) -> RecordProblem.Reason {
+        var fitting: [KeyPartitioner] = []
+        for other in KeyPartitioner.allCases
+        where other.partition(of: key, count: partitionCount) == partition {
+            fitting.append(other)
+        }
+        return .misplaced(
+            partitioner, home: partitioner.partition(of: key, count: partitionCount),
+            fitting: fitting)
+    }
+
     /// Whether a record belongs in the partition; one without a key does.
     package func has(_ record: borrowing Record) -> Bool {
         guard let key = record.key else { return true }

@@ -46,8 +46,8 @@ package struct RecordProblem: Hashable, Sendable {
         case keyMissing
         /// It has no value, and the topic refuses deletes.
         case valueMissing
-        /// The topic's partitioner gives its key another partition.
-        case misplaced(KeyPartitioner, home: Int32)
+        /// The topic's partitioner gives its key another partition; `fitting` are those that give it this one.
+        case misplaced(KeyPartitioner, home: Int32, fitting: [KeyPartitioner])
         /// Its timestamp is further from the broker's clock than the topic allows (KIP-937).
         case timestampOutOfRange(Int64)
         /// The producer has set the batch's LogAppendTime flag.

@@ -110,10 +110,8 @@ struct RecordInspection {
         // A tombstone may mostly be anywhere, so that a key can be removed from a wrong partition.
         if let keyFilter, record.keyCount >= 0, record.valueCount >= 0 || keyFilter.coversTombstones
         {
-            let home: Int32 = keyFilter.partitioner.partition(
-                of: bytes.extracting(record.keyStart..<record.keyStart + record.keyCount),
-                count: keyFilter.partitionCount)
-            if home != keyFilter.partition { return .misplaced(keyFilter.partitioner, home: home) }
+            let key: RawSpan = bytes.extracting(record.keyStart..<record.keyStart + record.keyCount)
+            if !keyFilter.has(key) { return keyFilter.problem(ofMisplaced: key) }
         }
         if isCompressed, record.offsetDelta != index {
             return .wrongOffsetDelta(record.offsetDelta)
