@@ -47,7 +47,9 @@ extension Draft {
         var record = RemoveTopicRecord()
         record.topicId = topic.id
         add(.removeTopic(record))
-        if let input = image.input(of: topic.name) { remove(input) }
+        guard let input = image.input(of: topic.name) else { return }
+        remove(input)
+        noteDeletion(ofInput: input.name)
     }
 
 }

@@ -134,6 +134,7 @@ extension Draft {
         _ topic: String, _ overrides: [String: String], on replicas: [[Int32]], areChosen: Bool
     ) -> Uuid {
         let id = newTopicID()
+        forgetDeletion(ofInput: topic)
         add(.topic(TopicRecord(name: topic, id: id)))
         prepare(topic, for: overrides)
         for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {

@@ -1,5 +1,7 @@
-import ClusterMetadata
+package import ClusterMetadata
 import Configuration
+import KafkaMessages
+import KafkaProtocol
 
 /// A merged table is two topics. Its input has the table's settings, except those that make a table.
 extension Draft {
@@ -43,4 +45,38 @@ extension Draft {
         return [(resource, values), (.topic(input.name), values.compactMap(Self.shared))]
     }
 
+    /// Notes that an input has just been deleted, and forgets the oldest such note if there are too many.
+    mutating func noteDeletion(ofInput name: String) {
+        guard image.clusterVersion >= 4 else { return }
+        let notes: [(offset: Int64, name: String)] = image.configs.keys.compactMap { resource in
+            image.deletion(ofInput: resource.name).map { ($0, resource.name) }
+        }
+        if notes.count >= Self.maxDeletedInputs, let oldest = notes.min(by: <) {
+            forgetDeletion(ofInput: oldest.name)
+        }
+        let offset: String = "\(offsetOfNextRecord.rawValue)"
+        add(.config(ConfigRecord(.topic(name), name: MetadataImage.deletionName, value: offset)))
+    }
+
+    /// Removes the note about a deleted input, if its name has one.
+    mutating func forgetDeletion(ofInput name: String) {
+        guard image.deletion(ofInput: name) != nil else { return }
+        add(.config(ConfigRecord(.topic(name), name: MetadataImage.deletionName, value: nil)))
+    }
+
+    /// The notes take about 200 bytes each, and stay until their names are used again.
+    private static let maxDeletedInputs: Int = 1000
+}
+
+extension MetadataImage {
+    /// The only override that a name without a topic can have.
+    fileprivate static let deletionName: String = "strom.merge.deleted"
+
+    /// Returns the offset in the metadata log at which an input of this name was deleted; nil if the name has been used since.
+    ///
+    /// Producers that still run would create such a topic as a plain one, whose changes nothing merges.
+    package func deletion(ofInput name: String) -> Int64? {
+        guard name.hasSuffix(MergeInput.suffix) else { return nil }
+        return overrides(of: .topic(name))[Self.deletionName].flatMap { Int64($0) }
+    }
 }

@@ -27,6 +27,11 @@ package final class AutoTopicCreator: Sendable {
     package func createAutomatically(
         _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Void> {
+        guard core.image.deletion(ofInput: name) == nil else {
+            throw .policyViolation(
+                "The topic was the input of a merged table. Create that table again, or stop its producers."
+            )
+        }
         // The schema registry's topic needs its own partition count and settings, not the broker's defaults.
         let isOfRegistry =
             name == SchemasTopic.name && core.configuration.admin.services.contains(.registry)

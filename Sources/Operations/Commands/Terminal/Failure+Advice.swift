@@ -55,6 +55,9 @@ extension Failure {
             "`\(commandLine("topic describe", topic))` shows where its replicas are."
         case .damagedBatch(let topic, let partition, _, let next):
             "Continue after it: `\(commandLine("consume", topic, options: " --partition \(partition) --from \(next)"))`."
+        case .refused(.invalidTopicException, _, let message?)
+        where message.contains("already exists"):
+            "A producer may have created that topic. Stop it, save the topic's records, and delete the topic. Or choose another name."
         case .refused(let code, _, _), .refusedRecord(let code, _, _, _):
             advice(for: code)
         }
