@@ -53,6 +53,8 @@ package struct Acl: Hashable, Sendable {
     /// An ALLOW for a network or a group stays so until it is added to a cluster whose brokers all know these. It would
     /// otherwise begin to grant at an upgrade, although nobody has ever seen it work.
     package var isDormant: Bool = false
+    /// Whether its topic is known to be the input of a merged table; this is not stored, and not compared either.
+    package var isOfMergeInput: Bool = false
 
     /// The numbers are the protocol's.
     package enum Permission: Int8, CaseIterable, Sendable {

@@ -52,6 +52,7 @@ final class AclWatch: Sendable {
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {
         let acls: [Acl] = image.acls.matching(AclFilter())
             .map { $0.acl.inCluster(enforcingIt: image.enforcesAllAcls) }
+            .map { $0.knowingInputs { image.mergedTable(of: $0) != nil } }
             .filter { $0.warning != nil }.inOrder
         let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in
             acl.warning.map {

@@ -1,3 +1,4 @@
+import Configuration
 package import Security
 import Syscalls
 
@@ -23,6 +24,15 @@ extension Acl {
         return acl
     }
 
+    /// The ACL with a note of whether its topic is the input of a merged table.
+    package func knowingInputs(_ isInput: (String) -> Bool) -> Acl {
+        var acl: Acl = self
+        acl.isOfMergeInput =
+            pattern.type == .topic && pattern.name.hasSuffix(MergeInput.suffix)
+            && isInput(pattern.name)
+        return acl
+    }
+
     /// Why it does not do what it says, as the rest of a sentence that begins with the ACL, and what helps.
     package var warning: (problem: String, advice: String)? {
         let replace: String = "Delete it, and add one"
@@ -40,6 +50,15 @@ extension Acl {
         }
         if namesGroup, ["", "*"].contains(Principal(principal)?.name) {
             return ("names no group", "\(replace) for a group's name, or for User:*.")
+        }
+        if isOfMergeInput {
+            let table: Substring = pattern.name.dropLast(MergeInput.suffix.count)
+            return (
+                permission == .allow
+                    ? "has no effect on \(pattern.name), because the input of a merged table has the table's ACLs"
+                    : "denies the same on \(table), because a merged table and its input share their ACLs",
+                "\(replace) for the topic \(table)."
+            )
         }
         guard isDormant else { return nil }
         let kind: String = namesGroup ? "groups" : "networks"

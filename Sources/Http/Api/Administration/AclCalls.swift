@@ -26,7 +26,7 @@ enum AclCalls {
         filter.name = try call.name("name")
         filter.kind = .match
         filter.principal = try call.name("principal").map(Acl.principal(named:))
-        let acls = try call.client.markingDormant(call.client.acls(matching: filter))
+        let acls = try call.client.withWarnings(call.client.acls(matching: filter))
         try call.hold(rows: acls.count)
         return .array(acls.sorted(by: Acl.isListedBefore).map(\.json))
     }
@@ -58,7 +58,7 @@ enum AclCalls {
             return acl
         }
         try call.client.createAcls(acls)
-        return .array(try call.client.markingDormant(acls).map(\.json))
+        return .array(try call.client.withWarnings(acls).map(\.json))
     }
 
     private static func delete(_ call: ApiCall) throws -> JSON {

@@ -37,7 +37,7 @@ struct AclAdd: ParsableCommand {
         let acls = try entries.acls(for: resources)
         let client: KafkaClient = try options.client()
         try client.createAcls(acls)
-        let added: [Acl] = try client.markingDormant(acls)
+        let added: [Acl] = try client.withWarnings(acls)
         try AclList.print(added, asJSON: options.json)
         AclList.warn(of: added)
     }

@@ -31,7 +31,7 @@ struct AclList: ParsableCommand {
         var found: Set<Acl> = []
         for filter in filters { found.formUnion(try client.acls(matching: filter)) }
         let users = Set(principal.map { ExactName($0.text) })
-        let wanted = try client.markingDormant(
+        let wanted = try client.withWarnings(
             found.filter { users.isEmpty || users.contains(ExactName($0.principal)) }
                 .sorted(by: Acl.isListedBefore))
         defer { Self.warn(of: wanted) }

@@ -1,6 +1,7 @@
 import ClusterMetadata
 package import Encoding
 package import KafkaClient
+import KafkaMessages
 package import Security
 
 extension Acl {
@@ -34,6 +35,11 @@ extension Acl {
 }
 
 extension KafkaClient {
+    /// Adds to the cluster's ACLs what their warnings depend on.
+    package func withWarnings(_ acls: [Acl]) throws(ClientError) -> [Acl] {
+        try markingDormant(acls).map { $0.knowingInputs { (try? topic($0))?.isMergeInput == true } }
+    }
+
     /// Marks those of the cluster's ACLs as dormant that some of its brokers ignore.
     package func markingDormant(_ acls: [Acl]) throws(ClientError) -> [Acl] {
         guard acls.contains(where: \.canBeDormant) else { return acls }
