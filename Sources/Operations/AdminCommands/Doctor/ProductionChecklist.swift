@@ -4,6 +4,8 @@ import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
+import KeyedTables
 import Security
 
 /// The checks of `strom doctor --production`, which follow docs/how-to/production.md.
@@ -13,6 +15,7 @@ struct ProductionChecklist {
     private let overview: ClusterOverview
     private let review: BrokerReview
     private let topics: [String: [SettingReport]]
+    private let client: KafkaClient
     private let hasQuotas: Bool
     /// An ACL by which everybody may change the ACLs.
     private let openAcl: Acl?
@@ -40,6 +43,7 @@ struct ProductionChecklist {
         mayMissTopics =
             inspector.mayMissTopics || topics.count < overview.topics.count { !$0.isInternal }
         self.options = options.repeated
+        self.client = client
     }
 
     /// One or more findings for each check, in the order of the page.
@@ -192,15 +196,39 @@ struct ProductionChecklist {
             }
         }
         for name in topics.keys.sorted()
-        where name != "_schemas" && value("cleanup.policy", of: name)?.contains("compact") == true {
-            found.append(
-                gap(
-                    if: value("strom.keys.partitioner", of: name) == "auto", .doubtful,
-                    "the compacted topic \(name) has no strom.keys.partitioner",
-                    "A key can get two rows. Name murmur2 for Java's producers, or crc32 for librdkafka's.",
-                    run: "config set --topic=\(name) strom.keys.partitioner=murmur2"))
+        where name != "_schemas" && value("cleanup.policy", of: name)?.contains("compact") == true
+            && value("strom.keys.partitioner", of: name) == "auto"
+        {
+            found.append(missingPartitioner(of: name))
         }
         return found
+    }
+
+    /// Proposes the hash that has placed a sample of the topic's keys.
+    private func missingPartitioner(of topic: String) -> Gap? {
+        var fitting: [KeyPartitioner] = KeyPartitioner.allCases
+        if let leaders = try? TopicLeaders(of: topic, by: client), leaders.partitions.count > 1 {
+            let count: Int = leaders.partitions.count
+            try? leaders.sample(100, maxPartitions: 4) { partition, record in
+                guard record.value != nil else { return }
+                fitting = fitting.filter {
+                    PartitionKeyFilter($0, partition: partition, of: count).has(record)
+                }
+            }
+        }
+        let evidence: String =
+            switch fitting.count {
+            case 0: "No single hash fits a sample of its keys."
+            case 1: "A sample of its keys fits \(fitting[0])."
+            default: "Name murmur2 for Java's producers, or crc32 for librdkafka's."
+            }
+        return gap(
+            if: true, .doubtful, "the compacted topic \(topic) has no strom.keys.partitioner",
+            "A key can get two rows. \(evidence)",
+            line: fitting.first.map {
+                "strom config set --topic=\(topic) strom.keys.partitioner=\($0)\(options)"
+            }
+                ?? commandLine("topic repair-keys", topic, options: " --dry-run\(options)"))
     }
 
     private var disks: [Gap?] {
