@@ -44,7 +44,11 @@ enum TopicCalls {
         let id = try call.client.createTopic(
             name, partitions: partitions, replicas: replicas, configs: configs ?? [],
             onlyValidating: body["dryRun"].given?.flag() ?? false)
-        return .object([("topic", .string(name)), ("id", .string("\(id)"))])
+        let warning: String? =
+            partitions < 0
+            ? call.client.warningOfDefaultSize(of: name, configs: configs?.map(\.key) ?? []) : nil
+        return JSON.object([("topic", .string(name)), ("id", .string("\(id)"))])
+            .with(warning.map { [("warning", .string($0))] } ?? [])
     }
 
     private static func describe(_ call: ApiCall) throws -> JSON {

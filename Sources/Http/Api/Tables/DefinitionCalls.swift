@@ -67,7 +67,12 @@ enum DefinitionCalls {
             try requireNoSubject(part.subject(of: topic), in: registry)
         }
         try createTopic(topic, onlyValidating: false)
-        let warning: String? = try register(table, of: topic, in: registry, call)
+        let warnings: [String] = [
+            try register(table, of: topic, in: registry, call),
+            partitions < 0
+                ? call.client.warningOfDefaultSize(of: topic, configs: Array(settings.keys)) : nil,
+        ].compactMap { $0 }
+        let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
         return .json(
             .object([("topic", .string(topic)), ("warning", JSON(warning))]),
             status: 201)

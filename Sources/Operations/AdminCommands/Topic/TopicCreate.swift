@@ -75,6 +75,11 @@ struct TopicCreate: ParsableCommand {
                     )
                 }
                 if !dryRun { client.warnOfTable(of: .topic(name), after: config) }
+                if !dryRun, partitions == nil, replicaAssignment == nil,
+                    let warning = client.warningOfDefaultSize(of: name, configs: config.map(\.key))
+                {
+                    Notice.print("\(name): \(warning)")
+                }
                 if KafkaOutput.isWanted, !dryRun {
                     try notify("Created topic \(name).")
                 } else {

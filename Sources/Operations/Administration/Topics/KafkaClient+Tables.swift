@@ -5,6 +5,15 @@ import KafkaProtocol
 package import ServiceMessages
 
 extension KafkaClient {
+    /// Returns the warning about a new topic whose partitions nobody has chosen, if it is a merged table with only one.
+    package func warningOfDefaultSize(of name: String, configs: [String]) -> String? {
+        guard configs.contains(TopicSettings.mergeName), let topic = try? topic(name, fresh: true),
+            topic.isMerged, topic.partitions.count == 1
+        else { return nil }
+        return
+            "it has one partition, and a merged table cannot grow. If it will need more, give their number when you create it"
+    }
+
     /// Asks the controller about a rescaling or a merged table, or has it act.
     package func control(
         _ action: TableAction, topic: String, partitionCount: Int32 = 0,

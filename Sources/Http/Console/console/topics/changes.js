@@ -50,9 +50,10 @@ export function create() {
             const lines = more.split("\n").filter((line) => line.trim()).map((line) => line.trim().split(/ *= *(.*)/));
             const all = [...Object.entries(chosen).filter(([, value]) => value), ...lines];
             const configs = Object.fromEntries(all.map(([key, value = ""]) => [key, plain(key, value)]));
-            await call("POST", "topics", {
+            const { warning } = await call("POST", "topics", {
                 body: { topic, partitions: +partitions || undefined, replicas: +replicas || undefined, configs },
             });
+            if (warning) addEventListener("hashchange", () => warn(`Created ${topic}`, warning), { once: true });
             location.hash = path`#/topics/${topic}`;
         },
     });
