@@ -19,6 +19,7 @@ package struct ProducedRecord {
     private static let fields =
         contents + [
             "topic", "partition", "offset", "timestamp", "headers", "deliveryCount", "keyEncoding",
+            "readUpTo",
         ]
 
     /// Creates a new record, without a topic, a partition or a timestamp.

@@ -21,7 +21,7 @@ package struct TopicFormats {
         let names: [String] =
             [
                 KeyFormat.setting, IndexedField.setting, TopicSettings.changesName,
-                "cleanup.policy",
+                TopicSettings.mergeName, "cleanup.policy",
                 "strom.lake", "strom.lake.mode", "strom.lake.key", "strom.lake.value",
             ] + RecordPart.allCases.map(Self.strategySetting)
         var settings: [String: String] = [:]
@@ -48,6 +48,18 @@ package struct TopicFormats {
 
     /// Whether a record replaces the row of its key.
     package var isKeyed: Bool { TopicConfiguration(overrides: settings).isKeyed }
+
+    /// The warning for somebody who writes exported records to a merged table with sums; nil for other topics.
+    package var warningOfCopies: String? {
+        guard
+            case .fields(let functions)? = settings[TopicSettings.mergeName].flatMap(
+                MergeEngine.init),
+            case let sums = functions.filter({ $0.value == .sum }).keys.sorted(), !sums.isEmpty
+        else { return nil }
+        return
+            "\(topic) adds each record to its sums of \(sums.joined(separator: ", ")), even one that holds a sum already. "
+            + "A copy is right only if it has just the current row of each key, and the table lacks those keys"
+    }
 
     /// Whether the brokers write a lake table of it.
     package var hasLakeTable: Bool { TopicDefinition(settings).lake != nil }

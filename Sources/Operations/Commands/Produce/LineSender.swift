@@ -28,6 +28,9 @@ struct LineSender {
     private var waiting: [(record: ProducedRecord, number: Int)] = []
     private var waitingBytes: Int = 0
     private var hasWarnedOfKeys: Bool = false
+    /// Nil unless the topic is a merged table or its input.
+    private let mergedTable: String?
+    private var hasCheckedSums: Bool = false
     /// The partitions of the topics that JSON lines come from.
     private var partitionCounts: [String: Int] = [:]
     /// Whether the user was told of a line that is not stored as it may have been meant.
@@ -49,6 +52,11 @@ struct LineSender {
                 formats.schemas(
                     of: .key, SchemaCatalog(try command.encoding.registry.client(command.options)))
             }
+        let described: MetadataResponse.Topics? = try? client.topic(command.topic)
+        mergedTable =
+            described?.isMergeInput == true
+            ? String(command.topic.dropLast(MergeInput.suffix.count))
+            : described?.isMerged == true ? command.topic : nil
         self.command = command
         self.syntax = syntax
         self.keyFormat = keyFormat
@@ -67,6 +75,7 @@ struct LineSender {
         do {
             if command.records { return try send(edited: line.array, number: number) }
             if command.options.json, let record = try record(printed: line.array, number: number) {
+                warnOfSums(before: record)
                 return try send(record, number: number)
             }
             try send(divided: line, number: number)
@@ -146,7 +155,22 @@ struct LineSender {
         if !hasWarned, let name = record.unknownField {
             warn("line \(number): a record has no field \(name); such fields are not stored")
         }
+        if json["offset"] != nil || record.topic != nil { warnOfSums(before: record) }
         try send(record, number: number)
+    }
+
+    /// Warns before the first exported record, unless it is a change from the input of another merged table.
+    private mutating func warnOfSums(before record: ProducedRecord) {
+        guard let mergedTable, !hasCheckedSums else { return }
+        if let source = record.topic, source.hasSuffix(MergeInput.suffix),
+            source != mergedTable + MergeInput.suffix
+        {
+            return
+        }
+        hasCheckedSums = true
+        (try? TopicFormats(of: mergedTable, by: client))?.warningOfCopies.map {
+            Notice.print("warning: \($0)")
+        }
     }
 
     private mutating func warn(_ sentence: String) {
@@ -201,6 +225,8 @@ struct LineSender {
 
     /// The partition that the record was in, if this topic has as many; otherwise its key decides.
     private mutating func partition(of record: ProducedRecord) -> Int32? {
+        // A merged table takes a key in one partition only, and the record may be from a table with another hash.
+        guard mergedTable == nil else { return nil }
         guard let topic = record.topic, let partition = record.partition else {
             return record.partition
         }

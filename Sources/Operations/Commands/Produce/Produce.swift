@@ -29,6 +29,9 @@ struct Produce: ParsableCommand {
             its key decides. It also reads the console's export, and the pages of the HTTP
             API, without the records that they mark as aborted or pending.
 
+            In a merged table, the key always decides about the partition. If the table has
+            sums, the command warns before it adds exported records to them.
+
             --schema encodes JSON as Avro, Protobuf or JSON Schema, by a schema in a
             registry (see `strom help schema`). A line that does not fit stops the command:
             the lines before it are written, and those after it are not. Lines of

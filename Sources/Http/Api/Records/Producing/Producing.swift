@@ -1,5 +1,6 @@
 import Administration
 import ClusterBroker
+import ClusterMetadata
 import Encoding
 import KafkaClient
 import KafkaProtocol
@@ -42,6 +43,12 @@ enum Producing {
                 "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
                     + "now count as committed. To copy a topic, read it with isolation=read_committed."
             )
+        }
+        if records.contains(where: { $0["offset"] != nil }),
+            let warning = call.formats(of: call.broker.image.mergedTable(of: topic) ?? topic)
+                .warningOfCopies
+        {
+            warnings.append("The topic \(warning).")
         }
         let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: " ")
         let transaction: String? =

@@ -10,6 +10,7 @@ import { members, objectOf, parse, pieces } from "../lib/json.js";
 import { ask, warn } from "../ui/dialog.js";
 import { check, choice, field } from "../ui/form.js";
 import { dim, row, toast } from "../ui/parts.js";
+import { cautionOfSums } from "./produce.js";
 import { fieldsOf, textOf, uncut } from "./record.js";
 import { pages } from "./scan.js";
 
@@ -176,6 +177,7 @@ export function importRecords(list, topic) {
             check("Keep the timestamps, by which retention deletes", "timestamp", { checked: true }),
             check("All or nothing, in a transaction", "atomic", { checked: true }),
         ],
+        caution: () => cautionOfSums(topic),
         async act(choices, progress) {
             const { records, uncommitted } = await recordsIn(find("dialog [type=file]")?.files?.[0]);
             await write(topic, records, choices, progress);

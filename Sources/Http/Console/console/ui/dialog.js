@@ -27,6 +27,7 @@ export function warn(title, text) {
  * @property {(values: Values) => Child} body is drawn again when a choice changes
  * @property {(values: Values) => Promise<Child>} [preview] must be seen before `act`, again after each change
  * @property {(values: Values) => Promise<Child>} [loss] what `act` would delete, if anything; it must be accepted first
+ * @property {(values: Values) => Promise<Child>} [caution] what to know before `act`, if anything; it must be seen first
  * @property {(values: Values, progress: Progress) => Promise<unknown>} act may return the text of a toast
  * @property {string} [done] the text of the toast otherwise
  * @property {boolean} [destroys]
@@ -35,7 +36,7 @@ export function warn(title, text) {
 /** @typedef {{signal: AbortSignal, say: (text: string) => void}} Progress */
 
 /** @param {{refresh: () => unknown}?} view @param {Question} question */
-export function ask(view, { title, verb, body, preview, loss, act, done, destroys, wide }) {
+export function ask(view, { title, verb, body, preview, loss, caution, act, done, destroys, wide }) {
     const closed = new AbortController(), fields = h("div.stack", {}, body({}));
     const outcome = h("div.stack", { "aria-live": "polite" });
     const submit = h(`button.primary.${destroys ? "bad" : ""}`, {}, preview ? "Preview" : verb);
@@ -48,7 +49,7 @@ export function ask(view, { title, verb, body, preview, loss, act, done, destroy
 
     async function proceed() {
         const values = valuesOf(form);
-        const shown = previewed !== JSON.stringify(values) && await (preview ?? loss)?.(values);
+        const shown = previewed !== JSON.stringify(values) && await (preview ?? loss ?? caution)?.(values);
         // The user may have left, or typed on, while the broker counted.
         if (!dialog.open || JSON.stringify(valuesOf(form)) !== JSON.stringify(values)) return;
         if (shown) {
