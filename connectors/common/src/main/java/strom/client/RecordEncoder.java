@@ -74,13 +74,20 @@ public final class RecordEncoder implements Serializable {
      *
      * @param isPartial whether a delete only clears them, so that other writers keep their columns
      */
-    public RecordEncoder changing(List<TableField> columns, boolean isPartial) {
+    public RecordEncoder changing(List<TableField> columns, boolean isPartial, Nulls nulls) {
         if (table.mergesColumns()) {
-            setColumns = header(columns.stream());
+            setColumns = nulls == Nulls.CLEAR ? header(columns.stream()) : null;
             clearedColumns =
                     isPartial
                             ? header(columns.stream().filter(each -> !table.key().contains(each)))
                             : null;
+        } else if (nulls == Nulls.KEEP) {
+            throw new StromException(
+                    "'"
+                            + Nulls.OPTION
+                            + "' = 'keep' needs a table with strom.merge=partial or aggregate, and "
+                            + table
+                            + " is none.");
         }
         return this;
     }

@@ -42,7 +42,7 @@ public final class Transactions {
 
     /** The task in an {@link #id}, or -1 if that is not of a sink with this prefix. */
     public static int task(String prefix, String id) {
-        Matcher parts = Pattern.compile(Pattern.quote(prefix) + "-(\\d{1,9})-\\d+").matcher(id);
+        Matcher parts = Pattern.compile(Pattern.quote(prefix) + "-(\\d{1,9})-\\d{1,9}").matcher(id);
         return parts.matches() ? Integer.parseInt(parts.group(1)) : -1;
     }
 

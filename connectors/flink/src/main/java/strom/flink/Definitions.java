@@ -224,7 +224,11 @@ final class Definitions {
                         .collect(Collectors.toList()),
                 text);
         if (table.isKeyed()) {
-            declare(text, "primary-key", "PK", table.key().stream().map(TableField::name).collect(Collectors.toList()));
+            declare(
+                    text,
+                    "primary-key",
+                    "PK",
+                    table.key().stream().map(TableField::name).collect(Collectors.toList()));
         }
         return text;
     }

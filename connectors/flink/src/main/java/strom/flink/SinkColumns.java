@@ -15,7 +15,8 @@ record SinkColumns(List<Column> columns, List<TableField> fields) {
     static SinkColumns of(TopicTable table, ResolvedSchema schema) {
         List<Column> physical = schema.getColumns().stream().filter(Column::isPhysical).toList();
         return new SinkColumns(
-                physical, table.fields(physical.stream().map(Column::getName).collect(Collectors.toList())));
+                physical,
+                table.fields(physical.stream().map(Column::getName).collect(Collectors.toList())));
     }
 
     /** The same with the metadata columns that an INSERT writes, behind the others. */

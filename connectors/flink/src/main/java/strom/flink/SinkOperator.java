@@ -36,6 +36,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     private final RecordEncoder encoder;
     private final Converter converter;
     private final String prefix;
+    private final int sink;
     private final boolean ignoresLost;
     private transient volatile RowProducer producer;
     private transient Counter records;
@@ -47,10 +48,16 @@ final class SinkOperator extends AbstractStreamOperator<Void>
 
     private transient ListState<String> prepared;
 
-    SinkOperator(RecordEncoder encoder, Converter converter, String prefix, boolean ignoresLost) {
+    SinkOperator(
+            RecordEncoder encoder,
+            Converter converter,
+            String prefix,
+            int sink,
+            boolean ignoresLost) {
         this.encoder = encoder;
         this.converter = converter;
         this.prefix = prefix;
+        this.sink = sink;
         this.ignoresLost = ignoresLost;
     }
 
@@ -66,6 +73,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
                     new TransactionPool(
                             new Transactions(encoder.table().api()),
                             prefix,
+                            sink,
                             task.getIndexOfThisSubtask(),
                             task.getNumberOfParallelSubtasks());
             pool.restore(prepared.get(), ignoresLost);

@@ -8,6 +8,7 @@ import org.apache.flink.table.connector.source.lookup.LookupOptions;
 import org.apache.flink.table.connector.source.lookup.cache.DefaultLookupCache;
 import org.apache.flink.table.factories.FactoryUtil;
 
+import strom.client.Nulls;
 import strom.client.RowScan;
 import strom.client.Tables;
 
@@ -53,6 +54,8 @@ final class StromOptions {
     static final ConfigOption<String> PREFIX = text("sink.transactional-id-prefix");
     static final ConfigOption<Boolean> IGNORES_LOST =
             ConfigOptions.key("sink.ignore-lost-transactions").booleanType().defaultValue(false);
+    static final ConfigOption<Nulls> NULLS =
+            ConfigOptions.key(Nulls.OPTION).enumType(Nulls.class).defaultValue(Nulls.CLEAR);
 
     private StromOptions() {}
 
@@ -87,6 +90,7 @@ final class StromOptions {
                                 GUARANTEE,
                                 PREFIX,
                                 IGNORES_LOST,
+                                NULLS,
                                 LookupOptions.CACHE_TYPE,
                                 LookupOptions.PARTIAL_CACHE_MAX_ROWS,
                                 LookupOptions.PARTIAL_CACHE_EXPIRE_AFTER_WRITE,

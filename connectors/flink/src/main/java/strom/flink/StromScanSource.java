@@ -105,7 +105,8 @@ class StromScanSource
         return new RowScan(
                 table,
                 mode,
-                Stream.concat(Converter.declared(types, fields).stream(), more.stream()).collect(Collectors.toList()),
+                Stream.concat(Converter.declared(types, fields).stream(), more.stream())
+                        .collect(Collectors.toList()),
                 condition,
                 limit,
                 new ScanOptions(

@@ -27,6 +27,7 @@ import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +38,13 @@ import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
@@ -62,6 +66,9 @@ final class StromTableSink
 
     /** The columns that the statement names; null if it writes whole rows. */
     private List<String> named;
+
+    /** Whether the query may take back rows that it has inserted. */
+    private boolean mayDelete = true;
 
     StromTableSink(OpenedTable opened) {
         this.opened = opened;
@@ -98,6 +105,8 @@ final class StromTableSink
 
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
+        // The planner asks with the query's changes, and since Flink 2.1 also with all kinds.
+        mayDelete &= requested.contains(RowKind.DELETE);
         // A topic that refuses deletes still takes a query that might make some, and fails it if it
         // does.
         ChangelogMode.Builder upserts = ChangelogMode.newBuilder();
@@ -134,7 +143,7 @@ final class StromTableSink
                                 new ValidationException(
                                         "Writing exactly once needs the option '"
                                                 + StromOptions.PREFIX.key()
-                                                + "', with a name that no other sink has."));
+                                                + "', with a name that no other job has."));
     }
 
     @Override
@@ -200,10 +209,54 @@ final class StromTableSink
                     table,
                     others);
         }
+        if (mayDelete && table.mergesColumns()) {
+            warnOfRequiredColumns();
+        }
+    }
+
+    /**
+     * A delete of a partial stream clears its columns, and the brokers cannot merge a row that
+     * lacks a required one.
+     */
+    private void warnOfRequiredColumns() {
+        List<String> required = new ArrayList<>(named);
+        required.retainAll(table.required());
+        table.key().forEach(field -> required.remove(field.name()));
+        if (!required.isEmpty()) {
+            LOG.warn(
+                    "When the query of the INSERT into {} deletes a row, that clears {}, which"
+                        + " cannot be null. The brokers skip such a delete if other columns of the"
+                        + " row have values. Let these columns be null.",
+                    table,
+                    required);
+        }
+    }
+
+    /**
+     * Counts the job's earlier sinks with this prefix, since the statements of a set may write to
+     * one table. Any sink can restore the state of a number, which has only the transactions to
+     * commit.
+     */
+    private static int sinkNumber(String prefix, DataStream<?> input) {
+        Set<String> taken = new HashSet<>();
+        input.getExecutionEnvironment()
+                .getTransformations()
+                .forEach(each -> taken.add(each.getUid()));
+        int sink = 0;
+        while (taken.contains(uid(prefix, sink))) {
+            sink++;
+        }
+        return sink;
+    }
+
+    /** With this id the prepared transactions are found again, also after the query has changed. */
+    private static String uid(String prefix, int sink) {
+        return "strom-sink" + (sink == 0 ? "" : sink) + "-" + prefix;
     }
 
     private DataStreamSink<Void> write(DataStream<RowData> input, ProviderContext ids) {
         String prefix = prefix();
+        int sink = prefix == null ? 0 : sinkNumber(prefix, input);
         Replacement replacement = opened.replacement();
         // The last transactions are committed only after the job's operators have finished.
         boolean isStaged = replacement != null && prefix == null && ReplacingOperator.ends(input);
@@ -216,9 +269,11 @@ final class StromTableSink
                         new RecordEncoder(target, columns.fields())
                                 .changing(
                                         named == null ? columns.fields() : target.fields(named),
-                                        named != null),
+                                        named != null,
+                                        options.get(StromOptions.NULLS)),
                         columns.converter(),
                         prefix,
+                        sink,
                         options.get(StromOptions.IGNORES_LOST));
         Optional<Integer> chosen = options.getOptional(FactoryUtil.SINK_PARALLELISM);
         int parallelism = chosen.orElse(input.getParallelism());
@@ -228,8 +283,7 @@ final class StromTableSink
         written.getTransformation().setParallelism(parallelism, chosen.isPresent());
         ((PhysicalTransformation<?>) written.getTransformation())
                 .setChainingStrategy(ChainingStrategy.ALWAYS);
-        // With this id the prepared transactions are found again, also after the query has changed.
-        (prefix == null ? ids.generateUid("strom-sink") : Optional.of("strom-sink-" + prefix))
+        (prefix == null ? ids.generateUid("strom-sink") : Optional.of(uid(prefix, sink)))
                 .ifPresent(written::uid);
         DataStream<Void> last = isStaged ? ReplacingOperator.behind(written, replacement) : written;
         DataStreamSink<Void> end = last.sinkTo(new DiscardingSink<>()).name(target.topic());
@@ -263,6 +317,7 @@ final class StromTableSink
         copy.columns = columns;
         copy.changed = changed;
         copy.named = named;
+        copy.mayDelete = mayDelete;
         return copy;
     }
 

@@ -24,13 +24,17 @@ import java.util.stream.IntStream;
  * restores the checkpoint commits it again, which works only while its id has no newer transaction.
  * So the id is used again after a checkpoint without it has completed, and a subtask mostly needs
  * three ids.
+ *
+ * <p>The sinks of a job that share a prefix each have their own range of numbers.
  */
 final class TransactionPool {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionPool.class);
     private static final long NEXT_CHECKPOINT = Long.MAX_VALUE;
+    private static final int NUMBERS_PER_SINK = 1_000_000;
 
     private final Transactions transactions;
     private final String prefix;
+    private final int sink;
     private final int subtask;
     private final int parallelism;
 
@@ -43,9 +47,11 @@ final class TransactionPool {
     /** The transaction that was begun last. */
     private Transactions.Transaction current;
 
-    TransactionPool(Transactions transactions, String prefix, int subtask, int parallelism) {
+    TransactionPool(
+            Transactions transactions, String prefix, int sink, int subtask, int parallelism) {
         this.transactions = transactions;
         this.prefix = prefix;
+        this.sink = sink;
         this.subtask = subtask;
         this.parallelism = parallelism;
     }
@@ -53,7 +59,11 @@ final class TransactionPool {
     /** Whether an id is this subtask's, or it has inherited it when the parallelism fell. */
     private boolean owns(String id) {
         int task = Transactions.task(prefix, id);
-        return task >= 0 && task % parallelism == subtask;
+        return task >= 0 && task % parallelism == subtask && sinkOf(id) == sink;
+    }
+
+    private static int sinkOf(String id) {
+        return Integer.parseInt(id.substring(id.lastIndexOf('-') + 1)) / NUMBERS_PER_SINK;
     }
 
     /**
@@ -136,7 +146,10 @@ final class TransactionPool {
         prepared.keySet().forEach(each -> used.add(each.id()));
         String free =
                 IntStream.rangeClosed(0, used.size())
-                        .mapToObj(number -> Transactions.id(prefix, subtask, number))
+                        .mapToObj(
+                                number ->
+                                        Transactions.id(
+                                                prefix, subtask, sink * NUMBERS_PER_SINK + number))
                         .filter(id -> !used.contains(id))
                         .findFirst()
                         .orElseThrow();

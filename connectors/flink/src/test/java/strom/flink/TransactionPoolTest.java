@@ -16,7 +16,7 @@ public class TransactionPoolTest {
     @Rule public final Coordinator coordinator = new Coordinator();
 
     private TransactionPool pool(int subtask, int parallelism) {
-        return new TransactionPool(coordinator.client(), "a.b", subtask, parallelism);
+        return new TransactionPool(coordinator.client(), "a.b", 0, subtask, parallelism);
     }
 
     /** Begins and prepares a transaction, and returns the state of the checkpoint behind it. */
@@ -62,6 +62,15 @@ public class TransactionPoolTest {
         }
         assertEquals(List.of("a.b-0-0"), coordinator.committed);
         assertEquals(List.of("a.b-0-1"), coordinator.aborted);
+    }
+
+    @Test
+    public void sinksWithOnePrefixLeaveEachOthersTransactionsAlone() {
+        List<String> state = write(new TransactionPool(coordinator.client(), "a.b", 1, 0, 1), 1);
+        write(pool(0, 1), 1);
+        new TransactionPool(coordinator.client(), "a.b", 1, 0, 1).restore(state, false);
+        assertEquals(List.of("a.b-0-1000000"), coordinator.committed);
+        assertEquals(List.of(), coordinator.aborted);
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
+import strom.client.Nulls;
 import strom.client.RecordEncoder;
 import strom.client.StromException;
 import strom.client.TableField;
@@ -178,7 +179,10 @@ class StromTable
                                 + " to that.");
             }
         }
-        return new StromWrite(
-                new RecordEncoder(table, fields), info, fields.indexOf(TableField.CHANGE));
+        RecordEncoder encoder = new RecordEncoder(table, fields);
+        if (info.options().containsKey(Nulls.OPTION)) {
+            encoder.changing(fields, false, Nulls.of(info.options().get(Nulls.OPTION)));
+        }
+        return new StromWrite(encoder, info, fields.indexOf(TableField.CHANGE));
     }
 }

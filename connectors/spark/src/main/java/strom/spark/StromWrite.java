@@ -13,6 +13,7 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.LoggerFactory;
 
+import strom.client.Nulls;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
@@ -61,7 +62,8 @@ final class StromWrite
 
     private static String prefix(CaseInsensitiveStringMap options) {
         for (String name : options.keySet()) {
-            if (name.startsWith("sink.") && !List.of(GUARANTEE, PREFIX).contains(name)) {
+            if (name.startsWith("sink.")
+                    && !List.of(GUARANTEE, PREFIX, Nulls.OPTION).contains(name)) {
                 LoggerFactory.getLogger(StromWrite.class)
                         .warn("The option '{}' is not known.", name);
             }
