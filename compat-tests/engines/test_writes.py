@@ -72,6 +72,14 @@ def test_all_readers_agree_with_the_model(engine, seed, format):
     table.live([Owner(table), Command(table), Rows(table), sql], sql.check)
 
 
+@pytest.mark.parametrize("kind", ["partial", "rescaled"])
+@pytest.mark.parametrize("owner", ["java", "librdkafka_beside_java"])
+def test_they_do_so_for_merged_and_rescaled_tables(engine, seed, kind, owner):
+    table = Table(engine.api, f"model_{kind}_{owner}", "avro", kind, owner, random.Random(f"{seed} {kind} {owner}"))
+    sql = Sql(table, engine)
+    table.live([Owner(table), Command(table), Rows(table), sql], sql.check)
+
+
 def options(engine, **given):
     """The clause with the options of a table; Flink names the key among the columns instead."""
     pairs = ", ".join(f"'{name}' = '{value}'" for name, value in given.items() if name != "primary.key" or not isinstance(engine, Flink))

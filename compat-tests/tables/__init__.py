@@ -66,9 +66,9 @@ def positions(api, topic, key):
 
 
 @contextlib.contextmanager
-def open_transaction(api, topic, records):
+def open_transaction(api, topic, records, **settings):
     """A transaction that has written these arguments of `produce`, and is aborted in the end."""
-    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": f"open-{topic}", "transaction.timeout.ms": 600000, "log_level": 0})
+    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": f"open-{topic}", "transaction.timeout.ms": 600000, "log_level": 0} | settings)
     producer.init_transactions(60)
     producer.begin_transaction()
     for record in records:

@@ -1,28 +1,28 @@
 """A seeded history of inserts, updates and deletes by many writers, and the rows that every reader must then give."""
 
 import json
-import zlib
 
 import pyarrow
-from api.record_cases import base64_of, create, write
+from api.record_cases import base64_of, create
 from api.row_cases import arrow, lake_of, read, tuples
 from lib.cluster import until
 from lib.commands import run
 
 from . import change, consumed, current, open_transaction, positions
+from .clients import OWNERS
 from .formats import FORMATS
 
 KINDS = {
     "append": ["strom.lake=iceberg"],
     "keyed": ["cleanup.policy=compact"],
     "indexed": ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg"],
-    "rescaled": ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg", "strom.keys.partitioner=crc32"],
+    "rescaled": ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg"],
     # Each insert has all columns, so both engines give the rows of a keyed topic.
-    **{engine: ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg", "strom.keys.partitioner=crc32", f"strom.merge={engine}"]
+    **{engine: ["cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg", f"strom.merge={engine}"]
        for engine in ("last", "partial")},
 }
-#: The hashes of librdkafka's defaults and of Java's producer.
-OWNERS = {"librdkafka": "consistent_random", "java": "murmur2_random"}
+#: These kinds have the hash of their own producer as `strom.keys.partitioner`.
+HASHED = ("rescaled", "last", "partial")
 IDS = range(1, 25)
 #: All that may be refused: a writer, a format and a statement. Any other refusal fails the test, and so does a missing one.
 REFUSALS = {
@@ -50,8 +50,7 @@ class Owner(Writer):
     name = "owner"
 
     def write(self, rows):
-        write(self.api, self.table.input, [{"key": self.format.key(id), "value": row and self.format.value(id, row)} for id, row in rows.items()],
-              partitioner=self.table.partitioner)
+        assert not any(errors := self.table.send(self.table.client, rows)), errors
 
 
 class Command(Writer):
@@ -111,9 +110,10 @@ class Rows(Writer):
 
 class Table:
     def __init__(self, api, name, format, kind, owner, dice):
-        self.api, self.name, self.format_name, self.dice, self.partitioner = api, name, format, dice, OWNERS[owner]
+        self.api, self.name, self.format_name, self.dice, self.has_hash = api, name, format, dice, kind in HASHED
+        self.client, self.stranger = OWNERS[owner]
         self.format = FORMATS[format](api, name)
-        settings = [*KINDS[kind], *self.format.settings]
+        settings = [*KINDS[kind], *self.format.settings, *[f"strom.keys.partitioner={self.client.hash}"] * self.has_hash]
         self.is_keyed, self.has_index, self.has_lake = (each in settings for each in ("cleanup.policy=compact", "strom.index=key", "strom.lake=iceberg"))
         self.is_rescaled, self.input = kind == "rescaled", name + "__in" * any(each.startswith("strom.merge=") for each in settings)
         create(api, name, 4, *settings)
@@ -124,6 +124,22 @@ class Table:
     def values(self):
         choices = {"value": lambda: f"v{self.dice.randrange(100)}", "n": lambda: self.dice.randint(1, 127), "note": lambda: self.dice.choice("abc"), "more": lambda: self.dice.choice("xyz")}
         return {name: choices[name]() for name in self.format.columns}
+
+    def send(self, client, rows):
+        """Returns the error of each row, or None."""
+        return client.send(self.api.broker, self.input, [(self.format.key(id), row and self.format.value(id, row)) for id, row in rows.items()])
+
+    def refuse_the_stranger(self):
+        """A client with the other hash gets through only with batches that fit both, and the status says why."""
+        rows = {id: self.values() for id in IDS}
+        errors = self.send(self.stranger, rows)
+        assert any(errors) and all(self.stranger.is_refusal(error) for error in errors if error), errors
+        taken = {id: row for (id, row), error in zip(rows.items(), errors) if not error}
+        self.rows = [each for each in self.rows if each[0] not in taken] + list(taken.items())
+        self.await_writes()
+        alerts = json.loads(run(self.api.broker, "cluster", "status", "--json").stdout)["suggestions"]
+        told = [json.dumps(each) for each in alerts if f" {self.input} refuses" in json.dumps(each)]
+        assert told and all(f"fit {self.stranger.hash}" in each and f"the partitioner {self.client.hash}" in each for each in told), alerts
 
     def attempt(self, writer, statement, action):
         """Returns whether a statement has had its effect; one that is refused must leave the rows as they are."""
@@ -179,10 +195,12 @@ class Table:
                 self.step(writer)
             if self.is_keyed:
                 self.fail_an_update()
+            if self.has_hash:
+                self.refuse_the_stranger()
             check()
             if turn == 0:
                 self.format.evolve(lambda: self.insert(Owner(self), IDS[:2]))
-                with open_transaction(self.api, self.input, [{"key": self.format.key(1), "value": self.format.value(1, self.values())}]):
+                with open_transaction(self.api, self.input, [{"key": self.format.key(1), "value": self.format.value(1, self.values())}], partitioner=self.client.partitioner):
                     assert f"open-{self.name}" in self.api.post(f"/topics/{self.name}/barrier", {})["waitsFor"]
                 if self.is_rescaled:
                     run(self.api.broker, "topic", "rescale", self.name, "--partitions", "8", "--registry", self.api.url, code=0, seconds=180)
@@ -197,11 +215,11 @@ class Table:
         assert sorted(((int(id), *rest) for id, *rest in found), key=repr) == self.expected(), reader
 
     def check_consumer(self, broker, reader):
-        records = (current if self.is_keyed else consumed)(broker, self.name)
+        records = (current if self.is_keyed and not self.is_rescaled else consumed)(broker, self.name)
         if self.is_rescaled:
-            # A moved key stays in its old partition until compaction removes it.
-            count = len(self.api.get(f"/topics/{self.name}")["partitions"])
-            records = [each for each in records if zlib.crc32(each.key()) % count == each.partition()]
+            # A moved key may still be in its old partition, whose number is lower.
+            last = {each.key(): each for each in sorted(records, key=lambda each: each.partition())}
+            records = [each for each in last.values() if each.value() is not None]
         decoded = [self.format.decode(each.key(), each.value()) for each in records]
         self.assert_rows([(id, *map(row.get, self.format.columns)) for id, row in decoded], reader)
 

@@ -7,7 +7,7 @@ from api.record_cases import served
 from mirror.steps import catch_up
 
 from .formats import FORMATS
-from .model import KINDS, OWNERS, Command, Owner, Records, Rows, Table
+from .model import HASHED, KINDS, Command, Owner, Records, Rows, Table
 
 SHORT = {("plain_json", "indexed"), ("avro", "keyed")}
 #: Debezium's events need a keyed topic, and only Avro and JSON can be merged field by field.
@@ -27,8 +27,16 @@ def test_all_readers_agree_with_the_model(api, seed, format, kind):
     live(api, f"{format}_{kind}", format, kind, "librdkafka", seed)
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("format", ["plain_json", "avro"])
+@pytest.mark.parametrize("kind", HASHED)
+@pytest.mark.parametrize("owner", ["java", "librdkafka_beside_java"])
+def test_they_do_so_with_javas_producer_as_the_owner_or_the_stranger(api, seed, format, kind, owner):
+    live(api, f"{format}_{kind}_{owner}", format, kind, owner, seed)
+
+
 @pytest.mark.parametrize("format", ["text", "plain_json", "avro"])
-@pytest.mark.parametrize("owner", OWNERS)
+@pytest.mark.parametrize("owner", ["librdkafka", "like_java"])
 def test_they_do_so_across_a_restart(api, seed, format, owner):
     live(api, f"{format}_{owner}", format, "indexed", owner, seed, api.broker.restart)
 
