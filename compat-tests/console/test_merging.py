@@ -1,0 +1,34 @@
+"""What the console says about merged tables before it is too late."""
+
+from lib.cluster import until
+
+SITE = {}
+SUMS = {"strom.merge": "aggregate:sum(n)"}
+
+
+def test_rows_of_sums_are_resent_and_imported_only_after_a_warning(site, tab):
+    site.create("sums", configs=SUMS)
+    site.produce("sums__in", [{"key": "k", "value": '{"n":1}'}])
+    until(lambda: site.read("sums"), "the row")
+    tab.open("topics/sums")
+    file = tab.export("json")
+    for count, (route, opener, values, verb) in enumerate([
+        ("sums", "Import", {"A JSON export": file}, "Import"), ("sums/records?partitions=0&record=0:0", "Edit and resend", {}, "Send"),
+        ("sums__in/records?partitions=0&record=0:0", "Edit and resend", {}, "Send"),
+    ], 1):
+        tab.open(f"topics/{route}")
+        tab.click(opener)
+        tab.fill(values)
+        tab.click(verb)
+        tab.sees("The sums may count twice")
+        assert len(site.read("sums__in")) == count
+        tab.finish(verb)
+        until(lambda count=count: len(site.read("sums__in")) == count + 1, "the change")
+
+
+def test_a_single_partition_by_default_is_pointed_out(site, tab):
+    tab.open("topics")
+    tab.click("Create topic")
+    tab.fill({"Name": "narrow", "More settings": "strom.merge=partial"})
+    tab.click("Create")
+    tab.sees("a merged table cannot grow")
