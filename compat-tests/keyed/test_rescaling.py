@@ -230,7 +230,7 @@ def test_a_quiet_parent_loses_its_leftovers_within_the_lag_of_compaction(api):
     create(api, "quiet", 1, *HASHED, "max.compaction.lag.ms=200")
     fill(api, "quiet", 40)
     until(lambda: api.get("/topics/quiet/table")["partitions"][0]["compactedOffset"] >= 40, "the first compaction")
-    rescale(api, "quiet", 2)
+    rescale(api, "quiet", 2, "--keep-moved-records")
     own = sum(partition == 0 for (partition,) in rows(api, "quiet", "__partition")[0])
     until(lambda: len(stored(api, "quiet")) == own < 40, "the removal")
 

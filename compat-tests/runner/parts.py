@@ -121,7 +121,7 @@ NEAREST = {
     "Sources/Services/Catalog": "lake/test_catalog.py",
     "Sources/Services/Relay": "zones",
     "Sources/KafkaGateway/Relay": "zones",
-    "Sources/Services/Derived": "keyed/test_merging.py keyed/test_rescaling.py",
+    "Sources/Services/Derived": "keyed/test_merging.py keyed/test_rescaling.py keyed/test_switch.py",
     "Sources/Services/Diskless": " ".join(f"diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
     "Sources/Services/Index": "api/key_cases",
     "Sources/Services/Keyed": "keyed",

@@ -11,6 +11,7 @@ package import Configuration
 package import KafkaMessages
 package import LogEngine
 import Raft
+package import Scheduling
 package import Syscalls
 package import Telemetry
 
@@ -28,6 +29,8 @@ package final class BrokerCore: Sendable {
     let publisher: MetadataPublisher
     package let replicas: Replicas
     package let memory: MemoryLedger
+    /// Removes the moved keys of rescalings from the batches that consumers fetch.
+    package let siftingQueue: WorkQueue
     let storage: NodeStorage
     let services: [any Service]
     let coordinators: Coordinators
@@ -59,6 +62,8 @@ package final class BrokerCore: Sendable {
         self.publisher = publisher
         replicas = resources.replicas
         memory = resources.memory
+        siftingQueue = WorkQueue(
+            name: "strom-sift", .background(threads: 2), execution: resources.execution)
         storage = resources.storage
         services = resources.services
         coordinators = resources.coordinators

@@ -14,6 +14,7 @@ struct BrokerResources {
     let storage: NodeStorage
     let services: [any Service]
     let memory: MemoryLedger
+    let execution: Execution
     let fetchers: ReplicaFetchers
     let coordinators: Coordinators
     let brokerLog: BrokerLog
@@ -32,6 +33,7 @@ struct BrokerResources {
     ) throws(ClusterError) {
         brokerLog = BrokerLog(to: environment.log)
         memory = MemoryLedger(configuration, of: environment.memory)
+        execution = Execution(threads: threads, scheduler: environment.serviceWork)
         var environment = environment
         environment.journalLimits.ledger = memory
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }
@@ -41,7 +43,7 @@ struct BrokerResources {
             let context = ServiceContext(
                 configuration: configuration, clock: environment.clock,
                 files: directories[0].files, random: random,
-                execution: Execution(threads: threads, scheduler: environment.serviceWork),
+                execution: execution,
                 memory: memory, produced: environment.produced, log: brokerLog.log,
                 alerts: brokerLog.alerts)
             let syncs = SyncQueue(

@@ -16,9 +16,19 @@ extension Draft {
         set(.firstEpoch(topic.scaling?.firstEpoch ?? 0), of: topic)
         let attempt = TopicScaling.Attempt(
             children: Int32(topic.partitions.count)..<count, phase: .copying,
-            round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount)
+            round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount,
+            hidesMovedKeys: image.clusterVersion >= 4)
         set(.attempt(attempt), of: topic)
         addPartitions(on: replicas, areChosen: false, to: topic.id)
+    }
+
+    /// Lets consumers get the moved keys of the rescaling that is under way from their parents too.
+    package mutating func keepMovedKeys(of name: String) {
+        guard let topic = image.topics[name], var attempt = topic.scaling?.attempt,
+            attempt.hidesMovedKeys
+        else { return }
+        attempt.hidesMovedKeys = false
+        set(.attempt(attempt), of: topic)
     }
 
     /// Ends a rescaling that has not switched, and removes its children.
@@ -46,11 +56,10 @@ extension Draft {
         guard let scaling = topic.scaling, let attempt = scaling.attempt else { return }
         let step = TopicScaling.Step(
             children: attempt.children, firstEpoch: scaling.firstEpoch, timeMs: now.rawValue,
-            ends: ends)
+            ends: ends, hidesMovedKeys: attempt.hidesMovedKeys)
         set(.step(step), of: topic)
         set(.attempt(nil), of: topic)
     }
-
 }
 
 extension TopicImage {

@@ -60,9 +60,10 @@ extension Replica: LogHolder {
             state.withLock { state in
                 if state.log?.truncations == truncations {
                     state.cleanedTo = max(
-                        compaction.end, cleanedTo == nil ? state.cleanedTo ?? .zero : .zero)
+                        compaction.end,
+                        cleanedTo != state.cleanedTo ? state.cleanedTo ?? .zero : .zero)
+                    state.swept = sweptCount.map { ($0, compaction.end) }
                 }
-                state.sweptCount = sweptCount
                 state.compactionFailure = nil
             }
             return true
@@ -94,9 +95,10 @@ extension Replica: LogHolder {
                 unread.rawValue < switchedAt ? min(unread, state.heldStart) : state.heldStart
             guard state.isOnline, !state.isTiered, held >= state.cleanedTo ?? .zero
             else { return (nil, nil) }
-            // No new record need come to make a parent dirty, so all of it counts as that once.
+            // No new record need come to make a parent dirty, so all that may have moved keys counts as that.
+            let sweptEnd: Offset = state.swept?.end ?? Offset(rawValue: .max)
             return (
-                count == state.sweptCount ? state.cleanedTo : nil,
+                count == state.swept?.count ? state.cleanedTo.map { min($0, sweptEnd) } : nil,
                 min(state.lastStableOffset, held)
             )
         }

@@ -119,6 +119,31 @@ extension Replica {
         set { state.withLock { $0.mergedRowBytes = newValue } }
     }
 
+    /// Lets the tier take all copies of a child that has switched, and whose leader this is.
+    package func closeCopies(before end: Offset, now: Timestamp) {
+        _ = try? appendAsLeader { state throws(ReplicaError) in try state.skip(to: end, now: now) }
+        closeSegment(reaching: end)
+    }
+
+    /// Appends copies that a restore has found in a parent's tier, at their offsets.
+    package func append(restored frame: inout MutableRawSpan, now: Timestamp) throws(ReplicaError) {
+        try appendAsLeader { state throws(ReplicaError) in
+            try state.append(copies: &frame, at: 0..<frame.byteCount, from: .zero, now: now)
+        }
+    }
+
+    private func appendAsLeader(_ append: (inout State) throws(ReplicaError) -> Void)
+        throws(ReplicaError)
+    {
+        let (loops, sync) = try appending { state throws(ReplicaError) in
+            try state.checkLeading()
+            try append(&state)
+            return (state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
+        }
+        request(sync)
+        tell(loops)
+    }
+
     /// Whether the log has a producer's batch already.
     package func has(_ header: RecordBatchHeader) -> Bool {
         state.withLock { $0.log?.producers.repeated(header) != nil }
@@ -143,7 +168,7 @@ extension Replica.State {
     }
 
     /// A child that has lost copies must not give their offsets to new records, which readers would pass over.
-    private mutating func skip(to offset: Offset, now: Timestamp) throws(ReplicaError) {
+    fileprivate mutating func skip(to offset: Offset, now: Timestamp) throws(ReplicaError) {
         guard let end = log?.endOffset, end < offset else { return }
         var batch: RecordBatchBuilder = RecordBatchBuilder()
         batch.header.baseOffset =

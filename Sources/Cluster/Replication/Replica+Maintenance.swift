@@ -24,6 +24,7 @@ extension Replica {
                 state.configuration.definition.isMirror = true
             }
             state.openedEpoch = image.openedEpoch
+            let wasPaused: Bool = state.writeAdmission == .paused
             state.writeAdmission = WriteAdmission(
                 configuration, of: partition.partition.rawValue, image)
             state.isShared = image.replicas.count > 1
@@ -38,9 +39,10 @@ extension Replica {
                 image.isr, partitionEpoch: image.partitionEpoch, replicas: image.replicas,
                 leader: broker, isNewEpoch: isNewEpoch)
             guard isNewEpoch else {
-                // A deletion may have waited for a follower that is not in sync any more.
+                // A deletion may have waited for a follower that is not in sync any more, and a fetch for a switch.
                 let loops =
-                    state.advance() + (state.durableStart > .zero ? state.takeClientWatchers() : [])
+                    state.advance()
+                    + (state.durableStart > .zero || wasPaused ? state.takeClientWatchers() : [])
                 // Followers that are not in sync have to fetch again.
                 return EpochBeginning(
                     loops: isChanged ? loops + state.takeFollowerWatchers() : loops)
@@ -89,6 +91,7 @@ extension Replica.State {
     /// Applies a changed configuration.
     mutating func configure(_ new: TopicConfiguration) {
         configuration = new
+        hasScaling = new.definition.state.scaling != nil
         let kept = configurationOfLog
         if let log, log.configuration != kept { log.configuration = kept }
     }

@@ -1,3 +1,4 @@
+import Configuration
 package import KafkaProtocol
 package import LogEngine
 import Syscalls
@@ -16,6 +17,8 @@ package struct ReadRequest: Sendable {
     package var replicaID: Int32 = -1
     /// Whether a follower may answer too (KIP-392).
     package var allowsFollower = false
+    /// The number of partitions that a consumer reads; it gets no key that has moved to another of them.
+    package var placedAmong: Int32 = 1
 
     package init() {}
 
@@ -39,8 +42,10 @@ package struct ReadResult: Sendable {
     /// Of the transactions that the batches belong to, those that were aborted; for readers of
     /// committed records only.
     package var aborted: [AbortedTransaction] = []
+    /// The records of ``slice`` that it does not have are moved keys, which the asker must not get.
+    package var keyFilter: PartitionKeyFilter?
     /// Whether there are no batches only because the sync is under way that makes acknowledged records
-    /// visible.
+    /// visible, or the switch of a rescaling.
     package var awaitsSync = false
     /// Whether there are no batches only because they are being loaded from the object store.
     package var awaitsTier = false
@@ -73,13 +78,18 @@ extension Replica {
             do throws(ReplicaError) {
                 let readSnapshot = try state.withLock { state throws(ReplicaError) in
                     var readSnapshot = try state.readSnapshot(for: request, at: offset)
+                    if state.hasScaling {
+                        readSnapshot.hideMovedKeys(
+                            of: partition.partition.rawValue, state.configuration, request,
+                            at: offset)
+                    }
                     if request.replicaID >= 0 {
                         readSnapshot.standing = state.inSync.standing(of: request.replicaID)
                     }
                     return readSnapshot
                 }
                 result = ReadResult(readSnapshot)
-                guard readSnapshot.divergingEpoch == nil else { return result }
+                guard readSnapshot.divergingEpoch == nil, !result.awaitsSync else { return result }
                 if let tiered = readSnapshot.tiered {
                     try result.take(
                         from: tiered, at: offset, upTo: request.end(readSnapshot), request,
@@ -150,6 +160,23 @@ extension Replica {
         /// See ``Replica/State/tierDeciding(at:)``.
         var deciding: TieredRange?
         var standing = FollowerMembership.member
+        var keyFilter: PartitionKeyFilter?
+        var awaitsSwitch: Bool = false
+
+        /// A closed parent gives nothing, because other brokers may already know of its switch, and serve its children.
+        mutating func hideMovedKeys(
+            of partition: Int32, _ configuration: TopicConfiguration, _ request: ReadRequest,
+            at offset: Offset
+        ) {
+            guard let scaling = configuration.definition.state.scaling else { return }
+            keyFilter = scaling.keyFilter(
+                forConsumerOf: partition, among: request.placedAmong, at: offset)
+            guard let attempt = scaling.attempt else { return }
+            awaitsSwitch =
+                attempt.phase == .closed && attempt.hidesMovedKeys
+                && attempt.children.upperBound <= request.placedAmong
+                && offset >= startOffset && offset < request.end(self)
+        }
     }
 }
 
@@ -163,6 +190,8 @@ extension ReadResult {
         divergingEpoch = readSnapshot.divergingEpoch
         purge = readSnapshot.purge
         standing = readSnapshot.standing
+        keyFilter = readSnapshot.keyFilter
+        awaitsSync = readSnapshot.awaitsSwitch
     }
 
     /// Takes the batches from `offset` on, as far as the asker may see them.

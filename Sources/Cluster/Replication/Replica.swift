@@ -72,8 +72,10 @@ package final class Replica: Sendable {
         var mergedEnd: Offset = .zero
         var mergedRowBytes: Int = 0
         var writeAdmission: WriteAdmission = .open
-        /// The last compaction has removed the moved keys of a rescaling to so many partitions.
-        var sweptCount: Int?
+        /// Whether a rescaling of the topic was ever begun; the reads of other topics look no further.
+        var hasScaling: Bool
+        /// Compaction has removed the moved keys of a rescaling to so many partitions, up to an offset.
+        var swept: (count: Int, end: Offset)?
         package var service: Service { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false
@@ -150,6 +152,7 @@ package final class Replica: Sendable {
         init(_ configuration: TopicConfiguration, service: Service = .online) {
             self.configuration = configuration
             self.service = service
+            hasScaling = configuration.definition.state.scaling != nil
             backing = Backing(configuration)
         }
     }

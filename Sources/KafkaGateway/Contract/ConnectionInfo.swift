@@ -1,5 +1,6 @@
 import Authorization
 import Bytes
+import ClusterCoordination
 import Configuration
 import Relaying
 package import Security
@@ -50,6 +51,8 @@ package final class ConnectionInfo {
     private(set) lazy var metricsBudget: ExpansionBudget = .ofConnection()
     /// Whether a member of a consumer group has joined or sent heartbeats over this connection.
     var hasGroupMember: Bool = false
+    /// When the first heartbeat of a classic group's member came over this connection.
+    var firstHeartbeat: Instant?
     /// Whether share sessions may use this connection.
     var hasShareSessions = false
     /// Until when its share fetches get no records, because earlier ones have exceeded the quota.
@@ -59,6 +62,8 @@ package final class ConnectionInfo {
     var producerLimits: ProducerLimits = ProducerLimits()
     /// When a misplaced key of a rescaled topic last sent its client for metadata, and how many partitions there were.
     var redirections: [Uuid: (count: Int, time: Instant)] = [:]
+    /// The producer whose transaction a switch has failed, in the epoch that it must give up.
+    var refusedProducer: ProducerIdentity?
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.

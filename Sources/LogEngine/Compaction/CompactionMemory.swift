@@ -15,10 +15,17 @@ final class CompactionMemory {
     private static let buffers = 2 << 20
 
     /// The memory of a round with a table for so many keys.
-    init(_ limits: CompactionLimits, keys: Int) {
-        ledger = limits.memory
+    convenience init(_ limits: CompactionLimits, keys: Int) {
+        self.init(
+            limits.memory,
+            keeping: LatestOffsets.byteCount(keys: keys, bytes: limits.tableBytes) + Self.buffers)
+    }
+
+    /// The memory of work that keeps so many bytes beside the batch that it decompresses.
+    init(_ ledger: MemoryLedger?, keeping byteCount: Int) {
+        self.ledger = ledger
         allowance = (ledger?.ceiling ?? .max) / 32
-        kept = LatestOffsets.byteCount(keys: keys, bytes: limits.tableBytes) + Self.buffers
+        kept = byteCount
         ledger?.enter(kept, in: .cleaner)
     }
 

@@ -16,17 +16,32 @@ extension TopicScaling {
         else { return nil }
         return PartitionKeyFilter(hash, partition: partition, of: Int(step.children.upperBound))
     }
+
+    /// Says which records a consumer who reads so many partitions gets of one; nil if it gets all from `offset` on.
+    package func keyFilter(forConsumerOf partition: Int32, among count: Int32, at offset: Offset)
+        -> PartitionKeyFilter?
+    {
+        guard
+            let last = steps.lastIndex(where: {
+                $0.hidesMovedKeys && $0.children.upperBound <= count
+            }),
+            let end = steps[last].ends.dropFirst(Int(partition)).first, offset.rawValue < end
+        else { return nil }
+        return keyFilter(of: partition, afterSteps: last + 1)
+    }
 }
 
 extension TopicConfiguration {
-    /// Says which records of a partition compaction keeps by now; nil if it removes no moved keys.
+    /// How long a parent keeps its moved keys after the switch.
     ///
-    /// A consumer that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
+    /// A reader that has not noticed the children gets as much time as one that lacks a tombstone, unless that would
     /// delay an erasure.
+    package var movedKeysRetentionMs: Int64 { min(deleteRetentionMs, maxCompactionLagMs) }
+
+    /// Says which records of a partition compaction keeps by now; nil if it removes no moved keys.
     package func removalOfMovedKeys(in partition: Int32, now: Timestamp) -> PartitionKeyFilter? {
         guard let scaling = definition.state.scaling else { return nil }
-        let latestMs: Int64 = now.rawValue.subtractingSaturated(
-            min(deleteRetentionMs, maxCompactionLagMs))
+        let latestMs: Int64 = now.rawValue.subtractingSaturated(movedKeysRetentionMs)
         return scaling.keyFilter(
             of: partition, afterSteps: scaling.steps.count { $0.timeMs <= latestMs })
     }

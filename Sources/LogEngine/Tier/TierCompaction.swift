@@ -11,6 +11,8 @@ package struct CompactedPart: Sendable {
     let sources: [TieredSegment]
     let segments: [TieredSegment]
     let cleanedTo: Offset
+    /// See ``TierManifest/sweptCount``.
+    let sweptCount: Int32
 }
 
 /// Compacts the segments of a partition that are in the object store (TI9).
@@ -25,14 +27,17 @@ package struct TierCompaction: Sendable {
     private let now: Timestamp
     private let kept: Offset
     private let partition: Int32
+    package let sweeps: Bool
     private let startOffset: @Sendable () -> Offset
 
     /// `startOffset` tells where the object store's part begins by now: objects before it may be gone.
     ///
-    /// Segments with records from `kept` on are left alone.
+    /// Segments with records from `kept` on are left alone. With `sweeps`, the moved keys of a rescaling make a compaction
+    /// due, which needs cluster version 4.
     package init(
         _ log: TieredLog, pointer: TierPointer, configuration: TopicConfiguration, now: Timestamp,
         keepingFrom kept: Offset = Offset(rawValue: .max), partition: Int32 = 0,
+        sweeps: Bool = false,
         startOffset: @escaping @Sendable () -> Offset
     ) {
         self.log = log
@@ -41,6 +46,7 @@ package struct TierCompaction: Sendable {
         self.now = now
         self.kept = kept
         self.partition = partition
+        self.sweeps = sweeps
         self.startOffset = startOffset
     }
 
@@ -74,7 +80,10 @@ package struct TierCompaction: Sendable {
             let left = Array(group.drop(while: hasExpired))
             if !left.isEmpty { segments.append(try rewrite(left, through: sieve, &fate, throttle)) }
         }
-        return CompactedPart(sources: sources, segments: segments, cleanedTo: sieve.end)
+        let count: Int? = configuration.removalOfMovedKeys(in: partition, now: now)?.partitionCount
+        return CompactedPart(
+            sources: sources, segments: segments, cleanedTo: sieve.end,
+            sweptCount: sweeps ? Int32(count ?? 0) : 0)
     }
 
     // MARK: What is due
@@ -104,8 +113,25 @@ package struct TierCompaction: Sendable {
             isOverdue: overdue < now.rawValue, threshold: configuration.minCleanableDirtyRatio)
         guard !dirtiness.isDue else { return now }
         let next = spans.dropFirst(old.count).first?.latestTime.rawValue ?? .max
-        let time = min(overdue, sum(next, configuration.minCompactionLagMs))
+        let sweep: Int64 = sum(try unsweptSinceMs() ?? .max, configuration.movedKeysRetentionMs)
+        // A compaction must go through all that was compacted before.
+        if sweep <= now.rawValue, let last = old.last, last.endOffset >= pointer.cleanedTo {
+            return now
+        }
+        let time = min(overdue, sum(next, configuration.minCompactionLagMs), sweep)
         return Timestamp(rawValue: max(time, now.rawValue + 1))
+    }
+
+    /// The time of the first switch whose moved keys no compaction has removed from this parent.
+    private func unsweptSinceMs() throws(TierFailure) -> Int64? {
+        guard sweeps, pointer.startOffset < pointer.endOffset,
+            let steps = configuration.definition.state.scaling?.steps
+        else { return nil }
+        let count: Int32 = try TierFailure.ofStore { () throws(ObjectStoreError) in
+            try log.manifest(pointer).sweptCount
+        }
+        return steps.first { partition < $0.children.lowerBound && count < $0.children.upperBound }?
+            .timeMs
     }
 
     /// The spans of the compactable segments and at least the next one.
@@ -134,7 +160,8 @@ package struct TierCompaction: Sendable {
     ) throws(TierFailure) -> BatchSieve {
         var random = SystemRandomNumberGenerator()
         var sieve = BatchSieve(
-            from: max(pointer.cleanedTo, dirty[0].baseOffset), to: dirty[dirty.count - 1].endOffset,
+            from: max(pointer.cleanedTo, dirty.first?.baseOffset ?? .zero),
+            to: dirty.last?.endOffset ?? pointer.cleanedTo,
             within: limits, random: &random)
         for segment in dirty where !sieve.isFull && !hasExpired(segment) {
             try read(segment, throttle) { batch, isAborted, _ throws(LogError) in

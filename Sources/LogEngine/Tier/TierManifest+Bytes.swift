@@ -8,11 +8,13 @@ import LogEngine
 extension TierManifest {
     private static let pagedVersion: UInt16 = 2
     private static let producersVersion: UInt16 = 3
+    private static let sweptVersion: UInt16 = 4
     private static let rowByteCount = 78
 
     /// What the object holds.
     package func bytes(for folder: TierFolder) -> [UInt8] {
-        let version: UInt16 = pages.isEmpty ? 1 : Self.pagedVersion
+        let isSwept: Bool = sweptCount > 0 && producers.isEmpty
+        let version: UInt16 = isSwept ? Self.sweptVersion : pages.isEmpty ? 1 : Self.pagedVersion
         var writer = ChecksummedFrame.writer(
             .manifest, version: producers.isEmpty ? version : Self.producersVersion,
             capacity: 64 + (pages.count + segments.count) * Self.rowByteCount)
@@ -20,12 +22,13 @@ extension TierManifest {
         writer.write(folder.partition.rawValue)
         writer.write(endOffset?.rawValue ?? -1)
         writer.write(cleanedTo.rawValue)
+        if isSwept { writer.write(sweptCount) }
         writer.write(Int32(epochs.entries.count))
         for entry in epochs.entries {
             writer.write(entry.epoch.rawValue)
             writer.write(entry.startOffset.rawValue)
         }
-        if !pages.isEmpty { writer.write(Int32(pages.count)) }
+        if !pages.isEmpty || isSwept { writer.write(Int32(pages.count)) }
         for (index, page) in pages.enumerated() {
             page.write(to: &writer, after: index > 0 ? pages[index - 1] : nil)
         }
@@ -40,11 +43,13 @@ extension TierManifest {
         let span = unsafe bytes.span.bytes
         var reader = ByteReader(span)
         let version = ChecksummedFrame.open(
-            .manifest, upTo: Self.producersVersion, &reader, of: span)
+            .manifest, upTo: Self.sweptVersion, &reader, of: span)
         guard reader.readUuid() == folder.topicID, reader.read() == folder.partition.rawValue
         else { return nil }
         let end = Offset(rawValue: reader.read())
         let cleanedTo = Offset(rawValue: reader.read())
+        let sweptCount: Int32 = version == Self.sweptVersion ? reader.read() : 0
+        let countsPages: Bool = version == Self.pagedVersion || version == Self.sweptVersion
         var epochs = EpochHistory()
         var pages: [ManifestPage] = []
         var segments: [TieredSegment] = []
@@ -54,7 +59,7 @@ extension TierManifest {
             epochs.assign(epoch, at: Offset(rawValue: reader.read()))
             if reader.failed { return nil }
         }
-        for _ in 0..<max(0, version == Self.pagedVersion ? reader.read(Int32.self) : 0) {
+        for _ in 0..<max(0, countsPages ? reader.read(Int32.self) : 0) {
             let page = ManifestPage(from: &reader, after: pages.last)
             guard page.isPossible, page.span.baseOffset == next ?? page.span.baseOffset else {
                 return nil
@@ -77,6 +82,7 @@ extension TierManifest {
         self.init(
             pages: pages, segments: segments, epochs: epochs, endOffset: end < .zero ? nil : end,
             cleanedTo: cleanedTo)
+        self.sweptCount = sweptCount
         producers = bytes.suffix(reader.remaining)
     }
 }

@@ -25,6 +25,10 @@ package struct TierManifest: Sendable, Equatable {
     package private(set) var endOffset: Offset?
     /// All records before it were compacted.
     package private(set) var cleanedTo = Offset.zero
+    /// The records before ``cleanedTo`` have lost the moved keys of a rescaling to so many partitions; 0 for none.
+    ///
+    /// Any other number needs cluster version 4.
+    var sweptCount: Int32 = 0
     /// The snapshot of the producers at the end, if the partition is diskless and all its segments have expired.
     var producers: [UInt8] = []
 
@@ -154,6 +158,7 @@ package struct TierManifest: Sendable, Equatable {
         whole.segments.replaceSubrange(
             ..<sources.count, with: part.segments.drop { $0.endOffset <= start })
         whole.cleanedTo = part.cleanedTo
+        whole.sweptCount = max(sweptCount, part.sweptCount)
         self = whole
     }
 

@@ -59,7 +59,8 @@ package struct RecordSource {
                     let fetched = try leaders.client.fetch(
                         topic: leaders.name, partition: partition, from: offset,
                         maxWaitMs: attempt == 0 ? 0 : 250,
-                        maxBytes: Int32(maxBytes), isolation: level, currentEpoch: epoch
+                        maxBytes: Int32(maxBytes), isolation: level, currentEpoch: epoch,
+                        placedAmong: leaders.partitions.count
                     ) { size in
                         do { try memory.need(size, for: .fetched) } catch { lack = error }
                         return lack == nil

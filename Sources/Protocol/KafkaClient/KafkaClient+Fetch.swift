@@ -27,16 +27,18 @@ extension KafkaClient {
     /// Fetches from a partition, from an offset on; waits `maxWaitMs` where there is nothing yet.
     ///
     /// `admits` is asked whether there is memory for the answer: the first batch comes whole, however large. A leader in
-    /// another epoch than `currentEpoch` refuses.
+    /// another epoch than `currentEpoch` refuses. A reader that has planned for so many partitions names that number in
+    /// `placedAmong`, and still gets the keys that a later rescaling has moved away.
     package func fetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted,
-        currentEpoch: LeaderEpoch = .none, reusing spare: SpareFrame? = nil,
+        currentEpoch: LeaderEpoch = .none, placedAmong: Int = 0, reusing spare: SpareFrame? = nil,
         admits: ((Int) -> Bool)? = nil
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             var request = FetchRequest(
-                topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation)
+                topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
+                placedAmong)
             request.topics[0].partitions[0].currentLeaderEpoch = currentEpoch.rawValue
             let posted: PostedRequest<FetchRequest> = try broker.post(fetch: request)
             broker.spareFrame = spare?.bytes.take()
@@ -47,12 +49,13 @@ extension KafkaClient {
     /// Sends such a fetch without waiting for its answer.
     package func postFetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
-        maxBytes: Int32, isolation: IsolationLevel
+        maxBytes: Int32, isolation: IsolationLevel, placedAmong: Int = 0
     ) throws(ClientError) -> PostedRequest<FetchRequest> {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             try broker.post(
                 fetch: FetchRequest(
-                    topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation)
+                    topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
+                    placedAmong)
             )
         }
     }
@@ -92,7 +95,7 @@ extension BrokerConnection {
 extension FetchRequest {
     fileprivate init(
         _ topic: MetadataResponse.Topics, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
-        maxBytes: Int32, _ isolation: IsolationLevel
+        maxBytes: Int32, _ isolation: IsolationLevel, _ placedAmong: Int
     ) {
         var partition = Topics.Partitions()
         partition.partition = index
@@ -108,6 +111,7 @@ extension FetchRequest {
         self.maxBytes = maxBytes
         isolationLevel = isolation.rawValue
         topics = [wanted]
+        self.placedAmong = Int32(clamping: placedAmong)
     }
 }
 

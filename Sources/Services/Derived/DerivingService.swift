@@ -69,7 +69,16 @@ package final class DerivingService: Service {
     )
         -> Controller.Decision<Result<ControlTableResponse, ClusterError>>?
     {
-        context.control.answer(request, within: allowance, on: broker)
+        let decision = context.control.answer(request, within: allowance, on: broker)
+        guard request.keepsMovedKeys, !request.validateOnly, let decision,
+            case .success = decision.value
+        else { return decision }
+        let kept = try? broker.controller.decide(now: broker.wallTime) {
+            $0.keepMovedKeys(of: request.topic)
+        }
+        return kept.map {
+            .init(value: decision.value, offset: $0.offset, allowance: decision.allowance)
+        }
     }
 
     /// Starts a follower for each broker from which a partition that this one leads is derived.

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import LogEngine
@@ -17,8 +18,9 @@ struct TierCompactor: Sendable {
         let cleaner = broker.cleanerConfiguration
         let memory = broker.memory
         let begun = broker.clock()
+        let image: MetadataImage = broker.image
         let dirty = broker.replicas.inUse.map(TieredPartition.init)
-            .filter { $0.compaction(at: begun, now: now) != nil }
+            .filter { $0.compaction(at: begun, now: now, in: image) != nil }
         guard cleaner.isEnabled, cleaner.threads > 0, !dirty.isEmpty else { return }
         let limits = CompactionLimits(
             tableBytes: min(cleaner.tableBytes, memory.ceiling / 8), tableLoad: cleaner.tableLoad,
@@ -39,7 +41,9 @@ struct TierCompactor: Sendable {
     ) {
         let clock = broker.clock
         let begun = broker.clock()
-        guard let compaction = partition.compaction(at: begun, now: now) else { return }
+        guard let compaction = partition.compaction(at: begun, now: now, in: broker.image) else {
+            return
+        }
         let end = begun.advanced(byMilliseconds: TierCopying.maxCompactionMs)
         do throws(TierFailure) {
             let due = try compaction.dueTime()

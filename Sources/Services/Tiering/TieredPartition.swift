@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaProtocol
@@ -129,26 +130,50 @@ struct TieredPartition: Sendable {
         }
     }
 
+    /// Closes the segment with the last copies of a rescaling's child, so that they are uploaded without delay.
+    func closeCopies(in image: MetadataImage, now: Timestamp) {
+        let index: Int32 = replica.partition.partition.rawValue
+        guard !image.switchTimesMs.isEmpty, let topic = image.topics[replica.topicID],
+            topic.awaitsUpload(of: index), compacts
+        else { return }
+        replica.closeCopies(before: topic.copiedEnd(of: index), now: now)
+    }
+
     // MARK: Compaction
 
     /// Whether this broker is to compact the partition in the object store.
     var compacts: Bool { withWork { _, view in view.compacts } ?? false }
 
-    /// The next compaction, if the object store has new records.
-    func compaction(at instant: Instant, now: Timestamp) -> TierCompaction? {
-        withWork { work, view in
-            guard view.compacts, let pointer = view.pointer, pointer.cleanedTo < pointer.endOffset,
+    /// The next compaction, if the object store has new records, or may have moved keys.
+    ///
+    /// A parent loses those only when the tier has its children's copies, or a restore would find them nowhere.
+    func compaction(at instant: Instant, now: Timestamp, in image: MetadataImage) -> TierCompaction?
+    {
+        let index: Int32 = replica.partition.partition.rawValue
+        return withWork { work, view in
+            let children: [Int32] =
+                view.configuration.definition.state.scaling?.children(of: index) ?? []
+            let sweeps: Bool = !children.isEmpty && image.clusterVersion >= 4
+            if view.configuration.removalOfMovedKeys(in: index, now: now) != nil,
+                children.contains(where: {
+                    image.topics[replica.topicID]?.awaitsUpload(of: $0) != false
+                })
+            {
+                return nil
+            }
+            guard view.compacts, let pointer = view.pointer,
+                sweeps || pointer.cleanedTo < pointer.endOffset,
                 work.copying.mayCompact(at: instant), view.log?.agrees(with: pointer) == true
             else { return nil }
             if let next = work.nextCompaction, now < next.time, next.pointer == pointer,
-                next.configuration == view.configuration
+                next.configuration == view.configuration, next.sweeps == sweeps
             {
                 return nil
             }
             return TierCompaction(
                 work.log, pointer: pointer, configuration: view.configuration, now: now,
                 keepingFrom: min(view.heldStart, view.heldTombstones),
-                partition: replica.partition.partition.rawValue
+                partition: index, sweeps: sweeps
             ) { withWork { _, view in view.pointer?.startOffset } ?? .zero }
         }
     }
@@ -156,7 +181,9 @@ struct TieredPartition: Sendable {
     /// Notes that a compaction is not due, so that nobody reads the manifest again to find that out.
     func putOff(_ compaction: TierCompaction, until time: Timestamp) {
         withWork { work, _ in
-            work.nextCompaction = (time, compaction.pointer, compaction.configuration)
+            work.nextCompaction = (
+                time, compaction.pointer, compaction.configuration, compaction.sweeps
+            )
         }
     }
 
@@ -180,7 +207,8 @@ private final class Work: TierObserver {
     /// What the last round began with, and whether it found nothing to do.
     var lastRound: (basis: TierRound.Basis, isSettled: Bool)?
     /// No compaction is due before this time, while pointer and settings stay.
-    var nextCompaction: (time: Timestamp, pointer: TierPointer, configuration: TopicConfiguration)?
+    var nextCompaction:
+        (time: Timestamp, pointer: TierPointer, configuration: TopicConfiguration, sweeps: Bool)?
 
     init(_ log: TieredLog) { self.log = log }
 
@@ -230,6 +258,13 @@ private final class Work: TierObserver {
         view.confirmedEnd =
             view.confirmedEnd < view.pointer?.endOffset ?? .zero ? min(view.confirmedEnd, end) : end
         return proposal
+    }
+}
+
+extension TopicImage {
+    /// Whether a child of a rescaling has copies that the object store lacks.
+    fileprivate func awaitsUpload(of child: Int32) -> Bool {
+        !isDiskless && anyPartition(child)?.tier?.endOffset ?? .zero < copiedEnd(of: child)
     }
 }
 

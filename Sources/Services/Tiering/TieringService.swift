@@ -83,7 +83,9 @@ package final class TieringService: Service {
             of: broker, everyMs: configuration.intervalMs
         ) { [self] round in
             configure(from: broker)
+            let image: MetadataImage = broker.image
             for replica in broker.replicas.inUse {
+                TieredPartition(replica).closeCopies(in: image, now: round.wallTime)
                 uploader.proceed(with: TieredPartition(replica), on: broker, round)
             }
             compactor.compact(on: broker, now: round.trustedTime)

@@ -45,6 +45,15 @@ struct TierManifest_BytesTests {
         #expect(TierManifest(bytes(Self.version1), of: folder) == manifest)
     }
 
+    @Test func `a manifest that has lost moved keys has version 4`() {
+        var manifest = TierManifest.invented(segments: 3)
+        manifest.sweptCount = 12
+        let bytes: [UInt8] = manifest.bytes(for: folder)
+        #expect(bytes[2..<4] == [0, 4])
+        #expect(bytes[44..<48] == [0, 0, 0, 12])
+        #expect(TierManifest(bytes, of: folder) == manifest)
+    }
+
     @Test func `a manifest with pages has version 2, and names an origin once`() throws {
         var manifest = TierManifest.invented(segments: 3)
         var count: UInt64 = 0

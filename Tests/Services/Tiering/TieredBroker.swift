@@ -20,17 +20,21 @@ final class TieredBroker {
     let store: SimulatedStore
     let world: BrokerWorld
     private(set) var values: [String] = []
+    private let lastTick: Lock<Instant> = Lock(Instant(nanoseconds: 0))
 
+    /// With `hasTickingClock`, the broker's own clock shows the time of the last ``tick(_:everyMs:)``.
     init(
         store: SimulatedStore = SimulatedStore(), seed: UInt64 = 1,
         settings: [String: String] = [:], restoring stored: StoredCluster? = nil,
-        backup: SimulatedDisk? = nil, upgrades: Bool = true
+        backup: SimulatedDisk? = nil, upgrades: Bool = true, hasTickingClock: Bool = false
     ) throws {
         self.store = store
         world = try BrokerWorld(seed: seed, disk: backup, services: [TieringService.factory(store)])
         {
             $0.tierQuickly(settings)
             $0.membership.upgradesFeatures = upgrades
+        } equip: { [lastTick] in
+            if hasTickingClock { $0.clock = { lastTick.withLock { $0 } } }
         }
         guard backup == nil else { return }
         if let stored {
@@ -62,8 +66,9 @@ final class TieredBroker {
     func tick(_ count: Int = 1, everyMs step: Int64 = 1100) {
         for _ in 0..<count {
             world.wall += step
-            world.broker.scheduler.tick(
-                now: Instant(nanoseconds: world.wall * 1_000_000), wallTime: world.now)
+            let now: Instant = Instant(nanoseconds: world.wall * 1_000_000)
+            lastTick.withLock { $0 = now }
+            world.broker.scheduler.tick(now: now, wallTime: world.now)
             world.settle()
         }
     }

@@ -20,8 +20,14 @@ package final class TopicScaling: Sendable, Equatable {
         package var round: Int64
         /// The sum of the parents' counts of losses when it began.
         package let lossCount: Int64
+        /// See ``Step/hidesMovedKeys``.
+        package var hidesMovedKeys: Bool
 
-        package init(children: Range<Int32>, phase: Phase, round: Int64, lossCount: Int64) {
+        package init(
+            children: Range<Int32>, phase: Phase, round: Int64, lossCount: Int64,
+            hidesMovedKeys: Bool
+        ) {
+            self.hidesMovedKeys = hidesMovedKeys
             self.children = children
             self.phase = phase
             self.round = round
@@ -31,6 +37,7 @@ package final class TopicScaling: Sendable, Equatable {
         /// The value of its override.
         package var text: String {
             "\(children.lowerBound) \(children.upperBound) \(phase) \(round) \(lossCount)"
+                + (hidesMovedKeys ? " \(hidingWord)" : "")
         }
     }
 
@@ -42,8 +49,14 @@ package final class TopicScaling: Sendable, Equatable {
         package let timeMs: Int64
         /// Where each parent ended at the switch; below that offset, its children have copies.
         package let ends: [Int64]
+        /// Whether consumers get a moved key only from its child; it needs cluster version 4.
+        package let hidesMovedKeys: Bool
 
-        package init(children: Range<Int32>, firstEpoch: Int32, timeMs: Int64, ends: [Int64]) {
+        package init(
+            children: Range<Int32>, firstEpoch: Int32, timeMs: Int64, ends: [Int64],
+            hidesMovedKeys: Bool = false
+        ) {
+            self.hidesMovedKeys = hidesMovedKeys
             self.children = children
             self.firstEpoch = firstEpoch
             self.timeMs = timeMs
@@ -53,8 +66,12 @@ package final class TopicScaling: Sendable, Equatable {
         /// The value of its override.
         package var text: String {
             ([Int64(firstEpoch), timeMs] + ends).map(String.init).joined(separator: " ")
+                + (hidesMovedKeys ? " \(hidingWord)" : "")
         }
     }
+
+    /// Ends the override of an attempt or a step that hides its moved keys.
+    private static let hidingWord: Substring = "hiding"
 
     /// The oldest first.
     package let steps: [Step]
@@ -73,7 +90,7 @@ package final class TopicScaling: Sendable, Equatable {
             $0.children.lowerBound < $1.children.lowerBound
         }
         let words: [Substring] = overrides[TopicState.attemptName]?.split(separator: " ") ?? []
-        guard words.count == 5, let from = Int32(words[0]), let to = Int32(words[1]),
+        guard words.count >= 5, let from = Int32(words[0]), let to = Int32(words[1]),
             let phase = Phase(rawValue: String(words[2])), let round = Int64(words[3]),
             let lossCount = Int64(words[4]), 0 < from, from < to,
             to > steps.last?.children.upperBound ?? 0
@@ -81,7 +98,9 @@ package final class TopicScaling: Sendable, Equatable {
             attempt = nil
             return
         }
-        attempt = Attempt(children: from..<to, phase: phase, round: round, lossCount: lossCount)
+        attempt = Attempt(
+            children: from..<to, phase: phase, round: round, lossCount: lossCount,
+            hidesMovedKeys: words.last == Self.hidingWord)
     }
 
     private static func step(named name: String, _ text: String) -> Step? {
@@ -92,7 +111,8 @@ package final class TopicScaling: Sendable, Equatable {
         else { return nil }
         return Step(
             children: Int32(numbers.count - 2)..<to, firstEpoch: Int32(clamping: numbers[0]),
-            timeMs: numbers[1], ends: Array(numbers[2...]))
+            timeMs: numbers[1], ends: Array(numbers[2...]),
+            hidesMovedKeys: text.hasSuffix(hidingWord))
     }
 
     /// How many partitions clients see; nil if those are all.

@@ -1,4 +1,7 @@
 package import ClusterCoordination
+import KafkaMessages
+import KafkaProtocol
+package import LogEngine
 package import Syscalls
 
 /// What a request of the classic protocol got at once.
@@ -85,6 +88,26 @@ extension OffsetsPartition {
             default: throw .unknownMember
             }
         }
+    }
+
+    /// Returns what the consumers of a stable classic group own, and since when; nil unless this member leads it.
+    package func classicAssignment(of groupID: String, ledBy memberID: String)
+        -> (partitions: [TopicPartition], since: Timestamp)?
+    {
+        let found: ([[UInt8]], Timestamp)? = state.withLock { state in
+            guard case .classic(let group)? = state.groups[groupID], case .stable = group.state,
+                group.protocolType == ConsumerProtocol.type, group.leaderID == memberID
+            else { return nil }
+            return (group.members.map(\.assignment), group.stateTimestamp)
+        }
+        guard let (encoded, since) = found else { return nil }
+        let partitions: [TopicPartition] = encoded.compactMap(ConsumerProtocol.assignment)
+            .flatMap(\.assignedPartitions).flatMap { owned in
+                owned.partitions.map {
+                    TopicPartition(topic: owned.topic, partition: PartitionIndex(rawValue: $0))
+                }
+            }
+        return (partitions, since)
     }
 
     /// Heartbeat.

@@ -33,6 +33,8 @@ package struct MetadataImage: Sendable {
     package private(set) var closings: [String: Int64] = [:]
     /// The merged tables, and the topics that are being rescaled.
     package private(set) var derivedTopics: Set<String> = []
+    /// When each rescaled topic has last switched, by name.
+    package private(set) var switchTimesMs: [String: Int64] = [:]
     /// What clients may use.
     package internal(set) var quotas = ClientQuotas()
     /// Who may do what, where there is an authorizer.
@@ -84,6 +86,7 @@ package struct MetadataImage: Sendable {
             _ = topics.change(topic.id) { $0.definition = definition }
         }
         closings[resource.name] = definition.state.closing
+        switchTimesMs[resource.name] = definition.state.scaling?.steps.last?.timeMs
         if definition.isMerged || definition.state.scaling?.attempt != nil {
             derivedTopics.insert(resource.name)
         } else {

@@ -71,13 +71,15 @@ private final class CallerTableSource: TableSource {
 
     func topicID() throws -> Uuid { try call.client.topic(topic.name).topicId }
 
+    /// It asks for the moved keys of rescalings too, because the reader passes over those that it knows of.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
         reusing spare: SpareFrame?, admits: @escaping (Int) -> Bool
     ) throws -> FetchedRecords {
         try call.client.fetch(
             topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
-            maxBytes: Int32(maxBytes), isolation: .readCommitted, reusing: spare, admits: admits)
+            maxBytes: Int32(maxBytes), isolation: .readCommitted, placedAmong: 1, reusing: spare,
+            admits: admits)
     }
 
     func suspend(
@@ -87,7 +89,7 @@ private final class CallerTableSource: TableSource {
         guard call.beginPoll() else { return }
         let posted: PostedRequest<FetchRequest> = try call.client.postFetch(
             topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
-            maxBytes: Int32(maxBytes), isolation: .readCommitted)
+            maxBytes: Int32(maxBytes), isolation: .readCommitted, placedAmong: 1)
         throw LongPoll(
             descriptor: posted.descriptor,
             deadline: Instant.now().advanced(byMilliseconds: Int64(maxWaitMs) + 1000)

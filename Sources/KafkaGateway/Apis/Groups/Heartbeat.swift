@@ -18,6 +18,7 @@ package enum Heartbeat: Api {
             try context.namedGroup(request.groupId).heartbeat(
                 memberID: request.memberId, instanceID: request.groupInstanceId,
                 generation: request.generationId, of: request.groupId, now: context.loop.now)
+            if let reply = context.replyIfSwitchIsMissed(by: request) { return .reply(reply) }
         } catch .loading {
             // As in Kafka, the member goes on: some clients take the error for fatal.
         } catch {

@@ -22,7 +22,19 @@ package enum OffsetCommit: Api {
         _ request: OffsetCommitRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         let rows = rows(request, context)
+        guard context.isRescaling(rows.lazy.map(\.place.topic)) else {
+            return commit(request, rows, isCurrent: true, context)
+        }
+        return context.withLatestMetadata(keptByteCount: frame.byteCount) { isCurrent in
+            commit(request, Self.rows(request, context), isCurrent: isCurrent, context)
+        }
+    }
+
+    private static func commit(
+        _ request: OffsetCommitRequest, _ rows: [Row], isCurrent: Bool, _ context: RequestContext
+    ) -> Outcome {
         do throws(GroupError) {
+            guard isCurrent else { throw .notAvailable }
             let partition = try context.groups(of: request.groupId)
             let outcome = try partition.commit(
                 committing(request, rows, context), for: request.groupId, now: context.loop.now,

@@ -64,7 +64,9 @@ extension RequestContext {
         var last: String = ""
         for name in topics where name != last {
             last = name
-            guard let topic = image.topics[name], topic.isRescaled else { continue }
+            guard image.topics[name]?.scaling != nil else { continue }
+            // The loop may not have taken the image with the switch yet.
+            guard let topic = broker.image.topics[name], topic.isRescaled else { continue }
             found[name] = topic.scaling
         }
         return found

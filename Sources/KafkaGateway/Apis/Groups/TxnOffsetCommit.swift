@@ -20,9 +20,23 @@ package enum TxnOffsetCommit: Api {
     package static func begin(
         _ request: TxnOffsetCommitRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        let byteCount: Int = frame.byteCount
+        guard context.isRescaling(request.topics.lazy.map(\.name)) else {
+            return begin(request, byteCount: byteCount, isCurrent: true, context)
+        }
+        return context.withLatestMetadata(keptByteCount: byteCount) { isCurrent in
+            begin(request, byteCount: byteCount, isCurrent: isCurrent, context)
+        }
+    }
+
+    private static func begin(
+        _ request: TxnOffsetCommitRequest, byteCount: Int, isCurrent: Bool,
+        _ context: RequestContext
+    ) -> Outcome {
         let commit = Commit(request, context)
         guard !commit.isEmpty else { return .reply(commit.reply()) }
         do throws(GroupError) {
+            guard isCurrent else { throw .notAvailable }
             let partition = try context.namedGroup(request.groupId)
             var append = TransactionalAppend(usesNewProtocol: commit.producer.client == .implicit)
             let check = try partition.transactionCheck(
@@ -34,7 +48,7 @@ package enum TxnOffsetCommit: Api {
             guard commit.producer.mustAskCoordinator(in: context.loop) else {
                 return commit.write(to: partition, append, in: context.loop)
             }
-            return verify(commit, in: partition, append, keeping: frame.byteCount, context.loop)
+            return verify(commit, in: partition, append, keeping: byteCount, context.loop)
         } catch {
             return .reply(commit.reply(commit.code(of: error)))
         }

@@ -121,6 +121,7 @@ extension Fetch {
         let limits: FetchReading.Limits
         private let minBytes: Int
         private var missing = MissingBytes()
+        private var sifting: FetchSifting?
 
         init(_ request: FetchRequest, _ step: FetchSessions.FetchStep, in context: RequestContext) {
             let replicaID = Fetch.replicaID(request, version: context.version)
@@ -138,11 +139,13 @@ extension Fetch {
                 Self.maxBytes, quota.map(context.loop.quotas.burst) ?? .max,
                 context.connection.maxRecordBytes)
             minBytes = min(Int(request.minBytes), maxBytes)
+            let placedAmong: Int32 = request.placedAmong > 0 ? request.placedAmong : .max
             limits = FetchReading.Limits(
                 maxBytes: maxBytes,
                 isolation: .init(rawValue: request.isolationLevel) ?? .readUncommitted,
                 replicaID: replicaID, allowsFollower: replicaID == -1 && context.version >= 11,
-                rack: request.rackId, access: replicaID < 0 ? Access(context) : nil)
+                rack: request.rackId, access: replicaID < 0 ? Access(context) : nil,
+                placedAmong: replicaID < 0 ? placedAmong : 1)
             self.context = context
             self.context.forgetClient()
             self.step = step
@@ -164,9 +167,11 @@ extension Fetch {
             return mayFollow ? 100 : .max
         }
 
-        var deadline: Instant { awaitsSync ? syncEnd : awaitsTier ? tierEnd : end }
+        var deadline: Instant {
+            sifting?.deadline ?? (awaitsSync ? syncEnd : awaitsTier ? tierEnd : end)
+        }
 
-        var watched: [ObjectIdentifier] { missing.watched }
+        var watched: [ObjectIdentifier] { sifting?.watched ?? missing.watched }
 
         var account: MemoryAccount { .fetches }
 
@@ -182,6 +187,7 @@ extension Fetch {
         mutating func noteMove(of place: Int) { missing.noteMove(of: place) }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
+            guard sifting == nil else { return answerSifted(in: loop) }
             let isConsumer: Bool = limits.replicaID < 0
             if isConsumer, !loop.isDue(end), missing.countMoved(step.targets, limits, in: loop) {
                 return nil
@@ -189,10 +195,10 @@ extension Fetch {
             while true {
                 if !isConsumer { watchAppends(in: loop) }
                 let reading = FetchReading(step.targets, limits, in: loop)
-                guard !isDue(reading, in: loop) else { return answer(reading, in: loop) }
+                guard !isDue(reading, in: loop) else { return conclude(reading, in: loop) }
                 guard Self.mayWait(in: loop) else {
                     context.throttle(Self.pauseMs)
-                    return answer(reading, in: loop)
+                    return conclude(reading, in: loop)
                 }
                 let count = minBytes - reading.byteCount
                 if missing.begin(with: count, after: reading, limits, in: loop) { return nil }
@@ -233,6 +239,18 @@ extension Fetch {
             return false
         }
 
+        /// Answers with what was read, unless that must lose its moved keys first.
+        private mutating func conclude(_ reading: FetchReading, in loop: LoopContext) -> Reply? {
+            guard reading.hasMovedKeys else { return answer(reading, in: loop) }
+            sifting = FetchSifting(reading, in: loop)
+            return answerSifted(in: loop)
+        }
+
+        private mutating func answerSifted(in loop: LoopContext) -> Reply? {
+            guard let sifting, sifting.isDone(in: loop) else { return nil }
+            return answer(sifting.reading, in: loop)
+        }
+
         private mutating func answer(_ reading: FetchReading, in loop: LoopContext) -> Reply {
             guard mayTake(reading.byteCount, in: loop) else {
                 return Fetch.putOff(step, in: context)
@@ -243,13 +261,19 @@ extension Fetch {
             case .refused(let error): return Fetch.refusal(error, in: context)
             case .whole(let id):
                 answer.response.sessionId = id
-                for (target, part) in zip(step.targets, reading.parts) {
+                for (index, (target, part)) in zip(step.targets, reading.parts).enumerated() {
                     answer.add(part, of: target, limits)
+                    if let bytes = sifting?.records[index] {
+                        answer.replaceLastRecords(with: bytes)
+                    }
                 }
             case .news(let id, let news):
                 answer.response.sessionId = id
                 for (index, isNews) in news.enumerated() where isNews {
                     answer.add(reading.parts[index], of: step.targets[index], limits)
+                    if let bytes = sifting?.records[index] {
+                        answer.replaceLastRecords(with: bytes)
+                    }
                 }
             }
             return context.reply(answer.response, slices: answer.slices)

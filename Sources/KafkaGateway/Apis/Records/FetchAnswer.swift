@@ -65,6 +65,14 @@ struct FetchAnswer {
         response.responses[response.responses.count - 1].partitions.append(entry)
     }
 
+    /// Gives the partition that was added last these records in the place of its slice.
+    mutating func replaceLastRecords(with bytes: [UInt8]) {
+        let topic: Int = response.responses.count - 1
+        let partition: Int = response.responses[topic].partitions.count - 1
+        response.responses[topic].partitions[partition].records = .bytes(bytes)
+        slices.removeLast()
+    }
+
     /// The aborted transactions: null for read_uncommitted (F-7) and after most errors, as in Apache Kafka.
     private func aborted(
         in part: FetchReading.Part, _ limits: FetchReading.Limits

@@ -25,6 +25,8 @@ struct FetchReading {
     private(set) var awaitsSync = false
     /// Whether records of a partition are being loaded from the object store.
     private(set) var awaitsTier = false
+    /// Whether a partition has batches that a ``FetchSifting`` must go through.
+    private(set) var hasMovedKeys: Bool = false
     /// The bytes of partitions with which the follower is not in sync.
     private(set) var catchUpCount = 0
     /// How many more partitions may give records; each keeps a file open until the reply is sent.
@@ -61,6 +63,8 @@ struct FetchReading {
         /// The follower syncs a whole response to disk before it fetches again. Much catch-up data would therefore
         /// delay the producers of the partitions in which the follower is in sync.
         var catchUpBytes = Int.max
+        /// See ``ClusterReplication/ReadRequest/placedAmong``.
+        var placedAmong: Int32 = 1
 
         /// Whether the fetch comes from a read_committed consumer.
         var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
@@ -88,7 +92,10 @@ struct FetchReading {
             case nil: break
             }
             byteCount += part.byteCount
-            if part.byteCount > 0 { filesLeft -= 1 }
+            if part.byteCount > 0 {
+                filesLeft -= 1
+                hasMovedKeys = hasMovedKeys || part.result.keyFilter != nil
+            }
             isUrgent =
                 isUrgent || part.error != .none || part.result.divergingEpoch != nil
                 || part.result.hasMore || part.preferredReplica != nil
@@ -128,6 +135,7 @@ struct FetchReading {
         request.wholeFirstBatch = byteCount == 0
         request.replicaID = limits.replicaID
         request.allowsFollower = limits.allowsFollower
+        request.placedAmong = limits.placedAmong
         return request
     }
 
@@ -164,6 +172,13 @@ struct FetchReading {
 }
 
 extension FetchReading {
+    /// Gives a partition fewer of its batches than were read, or an error in their place.
+    mutating func shorten(_ index: Int, to slice: FileSlice?, error: ErrorCode = .none) {
+        byteCount += (slice?.count ?? 0) - parts[index].byteCount
+        parts[index].result.slice = slice
+        parts[index].error = error
+    }
+
     /// What the session must know of each partition.
     var outcomes: [FetchOutcome] {
         parts.map { part in

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterCoordination
 import ClusterMetadata
 import ClusterReplication
 import Configuration
@@ -59,12 +60,22 @@ enum ProducedBatch {
                 admission.isInput || admission.scaling?.steps.isEmpty == false
         }
         let placedAmong: Int = rules.keyFilter?.partitionCount ?? 0
-        // A batch that was appended before a switch may have keys that have left since.
-        if admission.scaling != nil,
-            let header = RecordBatchHeader(frame.bytes, at: range.lowerBound),
-            replica.has(header)
+        var transactional: ProducerIdentity?
+        if let scaling = admission.scaling,
+            let header = RecordBatchHeader(frame.bytes, at: range.lowerBound)
         {
-            rules.keyFilter = nil
+            if replica.has(header) {
+                // A batch that was appended before a switch may have keys that have left since.
+                rules.keyFilter = nil
+            } else if header.isTransactional {
+                let producer = ProducerIdentity(id: header.producerID, epoch: header.producerEpoch)
+                if scaling.attempt?.phase == .closed
+                    || context.connection.refusedProducer == producer
+                {
+                    throw refusal(ofTransactionOf: producer, context)
+                }
+                transactional = producer
+            }
         }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader
@@ -75,7 +86,14 @@ enum ProducedBatch {
                 taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
         } catch {
             let refusal: ProduceRefusal = ProduceRefusal(error)
-            guard admission.scaling?.steps.isEmpty == false, refusal.isOfMisplacedKey,
+            guard let step = admission.scaling?.steps.last, refusal.isOfMisplacedKey else {
+                throw refusal
+            }
+            if let transactional {
+                throw context.isRecent(switchMs: step.timeMs)
+                    ? Self.refusal(ofTransactionOf: transactional, context) : refusal
+            }
+            guard
                 context.connection.redirections[replica.topicID].map({
                     $0.count != placedAmong || context.loop.now.milliseconds(since: $0.time) > 5000
                 }) ?? true
@@ -112,6 +130,25 @@ enum ProducedBatch {
                 }
             }
         }
+    }
+
+    /// Fails a transaction that has met the switch of a rescaling, so that its producer can abort it at once.
+    ///
+    /// librdkafka's commit blocks until the transaction's timeout if one batch has failed and another waits to be sent
+    /// again. So no batch of the transaction may get a retriable error. After INVALID_RECORD, librdkafka also keeps the gap
+    /// in its sequence numbers, and the next transaction would block. UNKNOWN_PRODUCER_ID makes it take a new epoch.
+    private static func refusal(
+        ofTransactionOf producer: ProducerIdentity, _ context: RequestContext
+    )
+        -> ProduceRefusal
+    {
+        let needsEpoch: Bool = context.connection.isFromLibrdkafka
+        if needsEpoch { context.connection.refusedProducer = producer }
+        var refusal: ProduceRefusal = ProduceRefusal(
+            needsEpoch ? .unknownProducerId : .invalidRecord)
+        refusal.message =
+            "The topic is getting more partitions, or has just got them. Abort the transaction, and repeat it."
+        return refusal
     }
 }
 

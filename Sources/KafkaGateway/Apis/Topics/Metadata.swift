@@ -87,8 +87,11 @@ package enum Metadata: Api {
             entries[index].partitioner =
                 image.overrides(of: .topic(topic.name))[TopicSettings.partitionerName] ?? ""
             entries[index].isRescaled = topic.isRescaled
+            entries[index].hidesMovedKeys = topic.scaling?.steps.last?.hidesMovedKeys ?? false
             for (number, partition) in topic.partitions.enumerated() {
                 entries[index].partitions[number].lossCount = partition.lossCount
+                entries[index].partitions[number].copiedEnd =
+                    topic.copiedEnd(of: Int32(number)).rawValue
             }
         }
     }

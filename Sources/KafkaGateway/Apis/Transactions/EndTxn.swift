@@ -18,6 +18,11 @@ package enum EndTxn: Api {
     package static func begin(
         _ request: EndTxnRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        guard !request.committed else { return end(request, context) }
+        return context.aborting(request.transactionalId) { end(request, context) }
+    }
+
+    private static func end(_ request: EndTxnRequest, _ context: RequestContext) -> Outcome {
         do throws(TransactionError) {
             let transactions = try context.transactions(of: request.transactionalId)
             let ended = try transactions.end(

@@ -29,7 +29,9 @@ package enum InitProducerId: Api {
             let first = ProducerIdentity(id: producerID, epoch: ProducerEpoch(rawValue: 0))
             return .reply(context.reply(answer(first)))
         }
-        return beginIncarnation(of: id, request, context)
+        guard request.producerId != -1 else { return beginIncarnation(of: id, request, context) }
+        // Some clients abort with this request after a batch has failed.
+        return context.aborting(id) { beginIncarnation(of: id, request, context) }
     }
 
     private static func beginIncarnation(

@@ -1,5 +1,6 @@
 package import Encoding
 package import KafkaClient
+import KafkaMessages
 
 /// A group in a list, with its offsets.
 package struct GroupSummary {
@@ -43,6 +44,19 @@ package struct GroupSummary {
     package func readsWithoutOffset(_ topic: String) -> Bool {
         offsets.map { assigned.subtracting($0.map(\.place)).contains { $0.topic == topic } }
             ?? false
+    }
+
+    /// Whether it has no members, because it is stopped or its consumers assign their partitions themselves.
+    package var isEmpty: Bool { memberCount == 0 }
+
+    /// Returns the partitions of a topic in which it has an offset, and may have records to read.
+    package func unreadPartitions(of topic: String, by poll: BrokerPoll) throws(ClientError)
+        -> [PartitionLag]
+    {
+        let own: [CommittedOffset] = (offsets ?? []).filter { $0.topic == topic }
+        let ranges = try poll.ranges(of: own.map(\.place))
+        return poll.counting([own.map { PartitionLag(of: $0.place, $0, in: ranges[$0.place]) }])[0]
+            .filter { $0.backlog?.unread != 0 }
     }
 
     /// The groups as JSON; `poll` must know the leaders of their topics.

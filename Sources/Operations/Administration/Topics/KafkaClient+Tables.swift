@@ -17,10 +17,11 @@ extension KafkaClient {
     /// Asks the controller about a rescaling or a merged table, or has it act.
     package func control(
         _ action: TableAction, topic: String, partitionCount: Int32 = 0,
-        onlyValidating: Bool = false
+        keepingMovedKeys: Bool = false, onlyValidating: Bool = false
     ) throws(ClientError) -> ControlTableResponse {
         var request: ControlTableRequest = ControlTableRequest(action, topic: topic)
         request.partitionCount = partitionCount
+        request.keepsMovedKeys = keepingMovedKeys
         request.validateOnly = onlyValidating
         return try retrying { () throws(ClientError) in
             let response: ControlTableResponse = try ask(request)

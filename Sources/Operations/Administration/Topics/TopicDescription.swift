@@ -75,7 +75,7 @@ package struct TopicDescription {
     }
 
     /// The number of offsets in the shown partitions; nil if the range of one is unknown.
-    package var records: Int64? { partitions.map { range(of: $0).map { Int64($0.count) } }.total }
+    package var records: Int64? { partitions.map { range(of: $0).map($0.ownCount) }.total }
 
     package var json: JSON { json { _ in [] } }
 

@@ -17,6 +17,7 @@ package struct TopicSummary {
     package let offline: Int
     /// Partitions with a replica that is not in sync.
     package let underReplicated: Int
+    private let metadata: [MetadataResponse.Topics.Partitions]
 
     /// Summarizes a topic; `down` corrects the metadata, which keeps naming dead nodes while the quorum has no leader.
     package init(_ topic: MetadataResponse.Topics, down: [Int32] = []) {
@@ -24,6 +25,7 @@ package struct TopicSummary {
         id = topic.topicId
         isInternal = topic.isInternal
         isListed = topic.isListed
+        metadata = topic.partitions
         partitionCount = topic.partitions.count
         replicas = topic.partitions.map { $0.replicaNodes.count }.min() ?? 0
         offline = topic.partitions.count { $0.leaderId < 0 || down.contains($0.leaderId) }
@@ -38,7 +40,7 @@ package struct TopicSummary {
 
     /// The number of offsets between start and end, summed over all partitions; nil if a partition has no range.
     package func records(in ranges: [PartitionName: Range<Int64>]) -> Int64? {
-        partitions.map { ranges[$0].map { Int64($0.count) } }.total
+        metadata.map { ranges[PartitionName(name, $0.partitionIndex)].map($0.ownCount) }.total
     }
 
     /// The size of one copy; nil if that of a partition is not known.
@@ -57,4 +59,11 @@ package struct TopicSummary {
 extension MetadataResponse.Topics {
     /// See ``TopicSummary/isListed``.
     package var isListed: Bool { !isInternal && !isMergeInput }
+}
+
+extension MetadataResponse.Topics.Partitions {
+    /// Counts the offsets of a range, except those of a rescaling's copies, which the parent has too.
+    func ownCount(in range: Range<Int64>) -> Int64 {
+        max(0, range.upperBound - max(range.lowerBound, copiedEnd))
+    }
 }

@@ -1,6 +1,7 @@
 import Encoding
 import Filtering
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import RecordText
 import Syscalls
@@ -12,6 +13,9 @@ extension ConsumeRun {
     ) throws {
         var short: [(partition: PartitionName, end: Offset)] = []
         let partitions = try source.partitions(by: client)
+        for topic in Set(partitions.map(\.topic)) where !follows {
+            plannedCounts[topic] = try client.topic(topic).partitions.count
+        }
         for partition in partitions {
             guard let bounds = filter == nil ? .all : filter?.bounds(in: partition.index) else {
                 positions.append(

@@ -35,6 +35,8 @@ struct ConsumeRun {
     /// After how many milliseconds without a record a run that follows stops; nil for never.
     let idleMs: Int64?
     var positions: [Position] = []
+    /// The numbers of partitions for which a run has planned that will not notice new ones, by topic.
+    var plannedCounts: [String: Int] = [:]
     /// Which records are printed; nil for all.
     var filter: Filter?
     private var lastRecord = Instant.now()
@@ -198,7 +200,8 @@ struct ConsumeRun {
         do throws(ClientError) {
             return try client.fetch(
                 topic: partition.topic, partition: partition.index, from: offset,
-                maxWaitMs: waitMs, isolation: isolation)
+                maxWaitMs: waitMs, isolation: isolation,
+                placedAmong: plannedCounts[partition.topic] ?? 0)
         } catch {
             guard case .refused(.offsetOutOfRange, _, _) = error else { throw error }
             let first = try OffsetSpecifier.beginning.offset(in: partition, isolation, by: client)

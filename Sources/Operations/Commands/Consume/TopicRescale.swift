@@ -22,6 +22,7 @@ struct TopicRescale: ParsableCommand {
             EXAMPLES
               strom topic rescale customers --partitions 24 --dry-run
               strom topic rescale customers --partitions 24
+              strom topic rescale customers --partitions 24 --wait-for-group billing
               strom topic rescale customers --cancel
             """)
 
@@ -42,6 +43,17 @@ struct TopicRescale: ParsableCommand {
 
     @Flag(help: "Go on although a running group has no committed offset in a partition.")
     var force: Bool = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Begin only when this group has caught up; can be repeated.", valueName: "group"))
+    var waitForGroup: [String] = []
+
+    @Flag(
+        help:
+            "Let consumers read moved records in their old partitions too, until compaction removes them."
+    )
+    var keepMovedRecords: Bool = false
 
     @OptionGroup var registry: RegistryOption
 
@@ -72,10 +84,16 @@ struct TopicRescale: ParsableCommand {
                 .rescale, topic: topic, partitionCount: count, onlyValidating: true)
             let keyAudit: KeyAudit = try RescalingCheck(of: topic, by: client, registry, options)
                 .run(isForced: force)
+            let groups: RescaledGroups = RescaledGroups(topic: topic, client: client)
+            for group in waitForGroup where !dryRun { try groups.wait(for: group) }
+            for warning in try groups.warnings() where !keepMovedRecords { Notice.print(warning) }
             guard !dryRun else {
                 return try reportPlan(from: state.partitionCount, to: count, keyAudit)
             }
-            state = try client.control(.rescale, topic: topic, partitionCount: count)
+        }
+        if state.targetCount != count || keepMovedRecords {
+            state = try client.control(
+                .rescale, topic: topic, partitionCount: count, keepingMovedKeys: keepMovedRecords)
         }
         guard !noWait else { return try report("rescaling", state) }
         state = try watch(from: state, by: client)
@@ -129,7 +147,7 @@ struct TopicRescale: ParsableCommand {
             "\(topic) would go from \(present) to \(count) partitions",
             "The brokers would copy about \(Count.of(records, "record")) (\(ByteCount.text(bytes))).",
             "Producers would wait for a moment. Records that they have already batched for the old partitions would fail, and must be sent again.",
-            "Consumers would skip nothing, but could get a copied record twice, and from two partitions in any order.",
+            "Groups would skip nothing, but could get a copied record twice. A consumer that assigns its partitions itself must add the new ones.",
             "Readers of rows with a connector before 0.4.0 would fail, and must begin again.",
         ])
     }

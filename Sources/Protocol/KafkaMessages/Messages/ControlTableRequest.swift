@@ -16,6 +16,7 @@ package struct ControlTableRequest: RequestMessage {
     package var validateOnly: Bool = false
     package var reports: [Reports] = []
     package var skipped: [Skipped] = []
+    package var keepsMovedKeys: Bool = false
 
     package init() {}
 
@@ -30,6 +31,7 @@ package struct ControlTableRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: skipped = reader.structs(true, version)
+            case 1: keepsMovedKeys = reader.bool()
             default: break
             }
         }
@@ -46,6 +48,11 @@ package struct ControlTableRequest: RequestMessage {
         if !skipped.isEmpty {
             writer.begin(0, &tags)
             writer.structs(skipped, true, version)
+            writer.end(&tags)
+        }
+        if keepsMovedKeys {
+            writer.begin(1, &tags)
+            writer.bool(keepsMovedKeys)
             writer.end(&tags)
         }
     }

@@ -30,6 +30,8 @@ package struct FetchRequest: RequestMessage {
     package var rackId: String = ""
     /// In versions 12+.
     package var sender: Sender = Sender()
+    /// In versions 12+.
+    package var placedAmong: Int32 = 0
 
     package init() {}
 
@@ -59,6 +61,7 @@ package struct FetchRequest: RequestMessage {
                 switch tag {
                 case 0: clusterId = reader.optionalString(true, nullable: true)
                 case 1 where version >= 15: replicaState = ReplicaState(fieldsFrom: &reader, version: version)
+                case 10000: placedAmong = reader.int32()
                 case 10030: sender = Sender(fieldsFrom: &reader, version: version)
                 default: break
                 }
@@ -96,6 +99,11 @@ package struct FetchRequest: RequestMessage {
             if version >= 15, !replicaState.holdsDefaults {
                 writer.begin(1, &tags)
                 replicaState.encode(to: &writer, version: version)
+                writer.end(&tags)
+            }
+            if placedAmong != 0 {
+                writer.begin(10000, &tags)
+                writer.int32(placedAmong)
                 writer.end(&tags)
             }
             if !sender.holdsDefaults {

@@ -119,6 +119,8 @@ package struct MetadataResponse: ResponseMessage {
         package var isRescaled: Bool = false
         /// In versions 9+.
         package var partitioner: String = ""
+        /// In versions 9+.
+        package var hidesMovedKeys: Bool = false
 
         package init() {}
 
@@ -144,6 +146,7 @@ package struct MetadataResponse: ResponseMessage {
                     case 10001: isMergeInput = reader.bool()
                     case 10002: isRescaled = reader.bool()
                     case 10003: partitioner = reader.string(true)
+                    case 10004: hidesMovedKeys = reader.bool()
                     default: break
                     }
                 }
@@ -186,6 +189,11 @@ package struct MetadataResponse: ResponseMessage {
                     writer.string(partitioner, true)
                     writer.end(&tags)
                 }
+                if hidesMovedKeys {
+                    writer.begin(10004, &tags)
+                    writer.bool(hidesMovedKeys)
+                    writer.end(&tags)
+                }
             }
         }
 
@@ -202,6 +210,8 @@ package struct MetadataResponse: ResponseMessage {
             package var offlineReplicas: [Int32] = []
             /// In versions 9+.
             package var lossCount: Int32 = 0
+            /// In versions 9+.
+            package var copiedEnd: Int64 = 0
 
             package init() {}
 
@@ -223,6 +233,7 @@ package struct MetadataResponse: ResponseMessage {
                     while let tag = reader.next(&tags) {
                         switch tag {
                         case 10000: lossCount = reader.int32()
+                        case 10001: copiedEnd = reader.int64()
                         default: break
                         }
                     }
@@ -247,6 +258,11 @@ package struct MetadataResponse: ResponseMessage {
                     if lossCount != 0 {
                         writer.begin(10000, &tags)
                         writer.int32(lossCount)
+                        writer.end(&tags)
+                    }
+                    if copiedEnd != 0 {
+                        writer.begin(10001, &tags)
+                        writer.int64(copiedEnd)
                         writer.end(&tags)
                     }
                 }

@@ -11,6 +11,10 @@ import Syscalls
 /// A rescaling goes from phase to phase only when all children have reported on the present one, in the present leader
 /// epochs. It switches when every parent is closed and settled, and each of its children has committed all that it has. So
 /// no acknowledged record is missing in a child (RS1).
+///
+/// New transactions wait only for a short time, so that one which is stuck does not stop all others. But a writer such as
+/// Flink's begins a transaction before it ends the last one, so one is always open. That shows after a switch was put off:
+/// the transactions in its way end, and others are open by then. The next try then holds new ones back for longer.
 struct TableProgress: Sendable {
     typealias Report = ControlTableRequest.Reports
 
@@ -19,13 +23,18 @@ struct TableProgress: Sendable {
     private var phase: (round: Int64, since: Instant)?
     /// When the switch was last put off, and how often it has been.
     private(set) var putOff: (time: Instant, count: Int)?
+    /// The stable end of each child's parent that had an open transaction then.
+    private var blockedEnds: [Int32: Int64] = [:]
+    /// How long the present try waits for transactions, and how long the last one after an overlap did.
+    private var drainingMs: (present: Int64, longest: Int64) = (minDrainingMs, minDrainingMs)
 
     /// An older report is of a leader that is cut off, or of a problem that has ended.
     private static let maxAgeMs: Int64 = 2000
     /// A child has nearly caught up if it lacks fewer offsets.
     private static let maxLag: Int64 = 50_000
     /// How long new transactions wait for the open ones, and how long the parents stay closed.
-    private static let maxDrainingMs: Int64 = 10_000
+    private static let minDrainingMs: Int64 = 10_000
+    private static let maxDrainingMs: Int64 = 900_000
     private static let maxClosedMs: Int64 = 3000
     /// The pause after a switch that was put off, and the least one while a transaction is open.
     private static let pauseMs: (quiet: Int64, open: Int64) = (3000, 40_000)
@@ -67,6 +76,7 @@ struct TableProgress: Sendable {
                 if attempt.phase != .copying { draft.begin(.copying, of: topic) }
                 return nil
             }
+            if !attempt.hidesMovedKeys { trial.keepMovedKeys(of: topic.name) }
             draft = trial
             self = TableProgress()
             return
@@ -80,12 +90,18 @@ struct TableProgress: Sendable {
             && current.allSatisfy { $0.isReady && $0.sourceEnd - $0.committedEnd < Self.maxLag }
         switch attempt.phase {
         case .copying:
+            let overlaps: Bool =
+                !blockedEnds.isEmpty && !current.allSatisfy(\.isQuiet)
+                && current.allSatisfy { $0.sourceEnd > blockedEnds[$0.index] ?? -1 }
             // The pauses differ, so that they do not keep step with a job's checkpoints.
             let pauseMs: Int64 =
                 Int64(putOff?.count ?? 0) % 20 * 1000
-                + (current.allSatisfy(\.isQuiet) ? Self.pauseMs.quiet : Self.pauseMs.open)
+                + (overlaps || current.allSatisfy(\.isQuiet)
+                    ? Self.pauseMs.quiet : Self.pauseMs.open)
             guard isClose, putOff.map({ now.milliseconds(since: $0.time) >= pauseMs }) ?? true
             else { break }
+            if overlaps { drainingMs.longest = min(4 * drainingMs.longest, Self.maxDrainingMs) }
+            drainingMs.present = overlaps ? drainingMs.longest : Self.minDrainingMs
             draft.begin(.draining, of: topic)
         case .draining where isClose && current.allSatisfy(\.isQuiet):
             draft.begin(.closed, of: topic)
@@ -101,9 +117,13 @@ struct TableProgress: Sendable {
             self = TableProgress()
             return "a rescaling has switched to its new partitions"
         case .draining, .closed:
-            let limitMs: Int64 = attempt.phase == .closed ? Self.maxClosedMs : Self.maxDrainingMs
+            let limitMs: Int64 = attempt.phase == .closed ? Self.maxClosedMs : drainingMs.present
             guard now.milliseconds(since: since) >= limitMs else { return nil }
             putOff = (now, (putOff?.count ?? 0) + 1)
+            blockedEnds = [:]
+            for report in current where !report.isQuiet {
+                blockedEnds[report.index] = report.sourceEnd
+            }
             draft.begin(.copying, of: topic)
             return
                 "the switch of a rescaling is put off, because a transaction is open or a partition is behind"

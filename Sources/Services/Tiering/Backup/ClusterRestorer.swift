@@ -17,7 +17,8 @@ package import Syscalls
 ///
 /// It recreates the metadata, the schemas and the group offsets. Segments are not copied: each partition gets a new
 /// manifest that refers to the old cluster's objects, and a leader epoch above the stored ones. Diskless partitions
-/// also get what the write-ahead logs have (``StoredWals``).
+/// also get what the write-ahead logs have (``StoredWals``), and the children of a rescaling what only their parents have
+/// uploaded (``ParentCopies``).
 package struct ClusterRestorer {
     private let broker: LocalBroker
     private let tier: Tier
@@ -35,10 +36,10 @@ package struct ClusterRestorer {
     ///
     /// No object of the other cluster is changed.
     ///
-    /// - Returns: the offset in the metadata log at which all is in force, and the partitions whose open transactions
-    ///   were aborted.
+    /// - Returns: the offset in the metadata log at which all is in force, the partitions whose open transactions
+    ///   were aborted, and the keys of the segments that it needed and could not read.
     package func restore(_ stored: StoredCluster, now: Timestamp) throws(ClusterError) -> (
-        offset: Offset, aborted: [TopicPartition]
+        offset: Offset, aborted: [TopicPartition], damaged: [String]
     ) {
         let name = try broker.controller.nameTier(now: now).value
         let markers: Uuid = tier.newID()
@@ -76,6 +77,7 @@ package struct ClusterRestorer {
             }
             while broker.syncs.runRound() {}
         }
+        let damaged: [String] = try restoreCopies(of: stored, now: now)
         let ends = Dictionary(
             uniqueKeysWithValues: stored.partitions.map { ($0.name, $0.stored.upperBound) })
         for position in stored.positions {
@@ -91,8 +93,34 @@ package struct ClusterRestorer {
             try ShareGroupsPage.restore(group, at: starts, on: broker, now: now)
         }
         return (
-            offset, stored.partitions.filter { spans[$0.key]?.last?.wal == markers }.map(\.name)
+            offset, stored.partitions.filter { spans[$0.key]?.last?.wal == markers }.map(\.name),
+            damaged
         )
+    }
+
+    private func restoreCopies(of stored: StoredCluster, now: Timestamp) throws(ClusterError)
+        -> [String]
+    {
+        var damaged: Set<String> = []
+        for child in stored.partitions where !child.copies.isEmpty {
+            let index: Int32 = child.name.partition.rawValue
+            guard let topic = stored.image.topics[child.name.topic],
+                let hash = topic.keyFilter(of: 0)?.partitioner,
+                let step = topic.scaling?.steps.first(where: { $0.children ~= index }),
+                let replica = broker.replica(of: topic.id, index)
+            else { throw .storage("the log of \(child.name) cannot be created") }
+            let keyFilter: PartitionKeyFilter = PartitionKeyFilter(
+                hash, partition: index, of: Int(step.children.upperBound))
+            for copies in child.copies {
+                do throws(TierFailure) {
+                    damaged.formUnion(try copies.restore(to: replica, keeping: keyFilter, now: now))
+                } catch {
+                    throw .storage("the keys of \(child.name) cannot be copied: \(error.reason)")
+                }
+            }
+            while broker.syncs.runRound() {}
+        }
+        return damaged.sorted()
     }
 
     /// Raises `max.message.bytes` of `_schemas`: its records may have been compressed, or older than its limit.

@@ -36,6 +36,8 @@ package struct StoredCluster: Sendable {
         fileprivate let cataloged: Offset
         /// What the write-ahead logs have behind the tier, once they were read.
         fileprivate var tail: WalTail?
+        /// The copies of a rescaling that the tier has only in the parent, or in an earlier ancestor, oldest first.
+        fileprivate(set) var copies: [ParentCopies] = []
 
         var key: PartitionKey {
             PartitionKey(topic: objects.folder.topicID, partition: name.partition.rawValue)
@@ -49,7 +51,8 @@ package struct StoredCluster: Sendable {
 
         /// The offsets in the object store.
         package var stored: Range<Offset> {
-            let end: Offset = max(tiered.upperBound, tail?.end ?? .zero)
+            let end: Offset = max(
+                tiered.upperBound, tail?.end ?? .zero, copies.last?.offsets.upperBound ?? .zero)
             return min(max(tiered.lowerBound, tail?.start ?? .zero), end)..<end
         }
 
@@ -144,6 +147,27 @@ package struct StoredCluster: Sendable {
         where !topic.isInternal || internalTopics && topic.isDiskless {
             try add(topic, rows[topic.id] ?? [], manifestsSince: since, in: store)
         }
+        findCopies()
+    }
+
+    /// Finds for each child of a rescaling what its ancestors have uploaded of its copies, and it has not.
+    private mutating func findCopies() {
+        for (place, child) in partitions.enumerated() where !child.isDiskless {
+            guard let scaling = image.topics[child.name.topic]?.scaling else { continue }
+            let own: Int32 = child.name.partition.rawValue
+            var (index, next) = (own, child.tiered.upperBound)
+            partitions[place].copies = []
+            while let (parent, copiedEnd) = scaling.origin(of: index) {
+                index = parent
+                // The partitions of a topic follow each other by number.
+                let ancestor: Partition = partitions[place - Int(own - parent)]
+                let end: Offset = min(ancestor.tiered.upperBound, Offset(rawValue: copiedEnd))
+                guard let pointer = ancestor.pointer, next < end else { continue }
+                partitions[place].copies.append(
+                    ParentCopies(objects: ancestor.objects, pointer: pointer, offsets: next..<end))
+                next = end
+            }
+        }
     }
 
     /// What the last of the newest sections of each partition have for the topics of an image.
@@ -236,6 +260,7 @@ package struct StoredCluster: Sendable {
                 replaced.append(partition.name)
             }
         }
+        findCopies()
         return replaced
     }
 }

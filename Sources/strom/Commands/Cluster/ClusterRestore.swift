@@ -30,7 +30,8 @@ struct ClusterRestore: ParsableCommand {
             least a million higher, so that no id of a lost schema is given again.
 
             It changes no object of the old cluster, so you can try it while that one runs.
-            It reads no segment; `strom tier verify` checks them.
+            It reads segments only to complete the new partitions of a rescaling;
+            `strom tier verify` checks them all.
 
             EXAMPLES
               strom cluster restore --from s3://my-bucket/strom --dry-run
@@ -65,14 +66,13 @@ struct ClusterRestore: ParsableCommand {
         } catch {
             throw Failure(to: "read the manifests and write-ahead logs", error)
         }
-        let report = RestoreReport(
-            cluster: cluster, damaged: damaged, store: from,
-            new: dryRun ? nil : try restore(cluster, from: store))
+        let new = dryRun ? nil : try restore(cluster, from: store, damaged: &damaged)
+        let report = RestoreReport(cluster: cluster, damaged: damaged, store: from, new: new)
         try options.json ? Output.print(report.json) : Output.print(report.lines)
     }
 
     private func restore(
-        _ cluster: StoredCluster, from store: any ObjectStore
+        _ cluster: StoredCluster, from store: any ObjectStore, damaged: inout [String]
     ) throws -> RestoreReport.NewCluster {
         var serve = ServeOptions()
         serve.dataDirectory = dataDir
@@ -103,6 +103,7 @@ struct ClusterRestore: ParsableCommand {
             id = broker.clusterID
             let result = try ClusterRestorer(on: broker).restore(cluster, now: .now())
             aborted = result.aborted
+            damaged += result.damaged
             try broker.service(DisklessService.self)?.uploadCaches(of: broker.core)
             return result.offset
         }

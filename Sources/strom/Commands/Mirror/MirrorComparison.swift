@@ -58,8 +58,8 @@ struct MirrorComparison {
             let originals = try source.topicsByName()
             var gaps: [String] = []
             for topic in topics where originals[topic]?.isMergeInput == false {
-                if originals[topic]?.isRescaled == true {
-                    gaps.append(MirroredTopics.warning(aboutRescaled: topic))
+                if let warning = originals[topic].flatMap(MirroredTopics.warning) {
+                    gaps.append(warning)
                 }
                 let changes = try MirroredSettings(of: topic, in: source) { _ in }
                     .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }

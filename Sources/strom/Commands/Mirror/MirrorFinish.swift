@@ -171,6 +171,9 @@ struct MirrorFinish: ParsableCommand {
                     "topic \(name) was created again in the other cluster",
                     advice: "Delete the copy, and run \(Self.copying).")
             }
+            if let problem = MirroredTopics.rescaling(of: topic, after: copy) {
+                throw Failure(problem, advice: "Delete the copy, and run \(Self.copying).")
+            }
             guard copy.partitions.count >= topic.partitions.count else {
                 throw Failure(
                     "topic \(name) has partitions that are not copied",

@@ -52,8 +52,7 @@ struct MirroredTopics {
             entry.partitionCount = Int32(topic.partitions.count)
             do throws(ClientError) {
                 try source.check(topic.errorCode, "the old cluster", nil)
-                if let obstacle = try obstacle(to: topic, isPresent: present[name] != nil, options)
-                {
+                if let obstacle = try obstacle(to: topic, copy: present[name], options) {
                     notify(obstacle)
                     leftOut.append(name)
                     continue
@@ -72,7 +71,7 @@ struct MirroredTopics {
                 leftOut.append(name)
                 continue
             }
-            if topic.isRescaled { notify(Self.warning(aboutRescaled: name)) }
+            if let warning = Self.warning(aboutMovedKeysOf: topic) { notify(warning) }
             if try !follow(topic, with: present[name], notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
                 leftOut.append(name)
@@ -84,15 +83,26 @@ struct MirroredTopics {
         return copies
     }
 
-    /// The original removes a moved key from its old partition without a tombstone, so the copy keeps it there.
-    static func warning(aboutRescaled name: String) -> String {
-        "topic \(name) was rescaled, so its copy can keep the old row of a moved key, even of one that was deleted since; "
-            + "run `strom topic repair-keys` on it after the finish"
+    /// Nil unless the original serves moved keys, which it removes without a tombstone, so that the copy keeps them.
+    static func warning(aboutMovedKeysOf topic: MetadataResponse.Topics) -> String? {
+        guard topic.isRescaled, !topic.hidesMovedKeys else { return nil }
+        return
+            "topic \(topic.name ?? "") was rescaled and may still serve moved records, so its copy can keep the old row of a key, "
+            + "even of one that was deleted since; copy it only after compaction has removed them"
+    }
+
+    /// Nil unless the original was rescaled after the copy was made, which then has the moved keys in their old partitions.
+    static func rescaling(of topic: MetadataResponse.Topics, after copy: MetadataResponse.Topics)
+        -> String?
+    {
+        topic.isRescaled && copy.partitions.count < topic.partitions.count
+            ? "topic \(topic.name ?? "") was rescaled in the other cluster after its copy was made"
+            : nil
     }
 
     /// Says why a topic must not be copied; nil if it may be.
     private func obstacle(
-        to topic: MetadataResponse.Topics, isPresent: Bool, _ options: MirrorOptions
+        to topic: MetadataResponse.Topics, copy: MetadataResponse.Topics?, _ options: MirrorOptions
     ) throws(ClientError) -> String? {
         let name: String = topic.name ?? ""
         // A table comes before its input, and its copy brings that of the input.
@@ -100,13 +110,15 @@ struct MirroredTopics {
             topic.isMergeInput ? String(name.dropLast(MergeInput.suffix.count)) : name
         guard options.includes(table), options.includes(topic.writtenName), !leftOut.contains(table)
         else { return "the merged table \(table) and its input are copied only together" }
-        guard isPresent else { return nil }
+        guard let copy else { return nil }
         guard let mark = try MirrorMark(of: name, in: target), mark.isClosed else {
             return "topic \(name) exists, and is no copy; --exclude \(name) leaves it out"
         }
-        guard !mark.isOf(topic.topicId) else { return nil }
-        return "topic \(name) was created again in the other cluster; "
-            + "delete the copy to have it copied anew"
+        let change: String? =
+            mark.isOf(topic.topicId)
+            ? Self.rescaling(of: topic, after: copy)
+            : "topic \(name) was created again in the other cluster"
+        return change.map { $0 + "; delete the copy to have it copied anew" }
     }
 
     /// Gives a copy the partitions and settings of its original, and returns false if it lacks partitions.

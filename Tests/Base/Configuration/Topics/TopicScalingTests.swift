@@ -13,4 +13,16 @@ import Testing
         #expect(scaling.children(of: 1) == [3, 5, 9])
         #expect([1, 3, 7, 12].map(scaling.firstEpoch) == [nil, 0, 1, 3])
     }
+
+    @Test func `only overrides that say so hide moved keys, and their text stays`() throws {
+        let overrides: [String: String] = [
+            "strom.rescaling.epoch": "0", "strom.rescaled.2": "0 1000 10",
+            "strom.rescaled.4": "0 2000 20 21 hiding",
+            TopicState.attemptName: "4 8 closed 9 0 hiding",
+        ]
+        let scaling = try #require(TopicScaling(overrides: overrides))
+        #expect(scaling.steps.map(\.hidesMovedKeys) == [false, true])
+        #expect(scaling.steps.map(\.text) == ["0 1000 10", "0 2000 20 21 hiding"])
+        #expect(scaling.attempt?.text == overrides[TopicState.attemptName])
+    }
 }

@@ -2,6 +2,7 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import Configuration
+import KafkaMessages
 import Syscalls
 import Testing
 
@@ -32,5 +33,42 @@ import Testing
         let after = try #require(Derivation(topic.id, in: world.broker.image))
         #expect((after.firstEpoch > before.firstEpoch) == (partition != nil))
         #expect(after.partitions.map(\.own.lossCount) == [0])
+    }
+
+    /// A transaction is always open. Each `checkpointMs` one ends, and the next begins unless it is held back.
+    @Test(arguments: [(checkpointMs: 91_000, switches: true), (601_000, true), (9_000_000, false)])
+    func `overlapping transactions are held back for longer, and one that is stuck is not`(
+        checkpointMs: Int64, switches: Bool
+    ) throws {
+        let world = try BrokerWorld()
+        let topic = try world.create(
+            "t", configs: [("cleanup.policy", "compact"), ("strom.keys.partitioner", "murmur2")])
+        let now = world.now
+        let (phase, longestMs) = try world.broker.controller.decide(now: now) { original in
+            var draft: Draft = original
+            try? draft.rescale("t", to: 2)
+            var progress = TableProgress()
+            var heldMs: (present: Int64, longest: Int64) = (0, 0)
+            for time in stride(
+                from: Int64(1000), to: 4 * min(checkpointMs, 601_000) + 9000, by: 1000)
+            {
+                guard let derivation = Derivation(topic.id, in: draft.image),
+                    let attempt = derivation.attempt, attempt.phase != .closed
+                else { break }
+                heldMs.present = attempt.phase == .draining ? heldMs.present + 1000 : 0
+                heldMs.longest = max(heldMs.longest, heldMs.present)
+                var report = TableProgress.Report()
+                (report.index, report.round, report.isReady) = (1, attempt.round, true)
+                report.sourceEnd = time / checkpointMs
+                report.committedEnd = report.sourceEnd
+                report.isQuiet = attempt.phase == .draining && time.isMultiple(of: checkpointMs)
+                let instant = Instant(nanoseconds: time * 1_000_000)
+                progress.note([report], at: instant)
+                _ = progress.proceed(derivation, in: &draft, now: instant, now)
+            }
+            return (draft.image.topics["t"]?.scaling?.attempt?.phase, heldMs.longest)
+        }.value
+        #expect((phase == .closed) == switches)
+        #expect((longestMs > 11_000) == switches)
     }
 }

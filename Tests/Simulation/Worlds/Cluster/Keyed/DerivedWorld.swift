@@ -16,7 +16,7 @@ internal import Syscalls
 /// Three nodes with the faults of a ``ClusterWorld``, and a keyed table that is merged or, in odd seeds, rescaled.
 ///
 /// The table has an index, old rows, an upsert table and its histories. In the end its log is compared with a model (MG1,
-/// RS1, RS2), and lookups and the lake with its log. Every fifth seed is diskless.
+/// RS1, RS2, RS4), and lookups and the lake with its log. Every fifth seed is diskless.
 package final class DerivedWorld: SeededWorld {
     private typealias Rows = [String: (offset: Offset, value: String)]
 
@@ -262,6 +262,7 @@ package final class DerivedWorld: SeededWorld {
                 "key \(key) ends with \(value ?? "no row") in partition \(home), after \(keys.acknowledged[key] as Any)"
             )
         }
+        try checkConsumer(against: rows)
         for step in table.scaling?.steps ?? [] {
             for (parent, end) in zip(Int32(0)..., step.ends) {
                 let keyFilter = PartitionKeyFilter(
@@ -273,6 +274,26 @@ package final class DerivedWorld: SeededWorld {
                     "RS2", late == nil,
                     "partition \(parent) has taken \(late as Any) after its switch at \(end)")
             }
+        }
+    }
+
+    /// A plain consumer keeps the last value of each key; the worst order is to read the children first.
+    private func checkConsumer(against rows: [Rows]) throws {
+        var logs: [NewestRecords] = []
+        try world.wait("a consumer cannot read the table", breaking: "RS4") {
+            logs = leaders(of: Self.name).compactMap {
+                try? NewestRecords(of: $0, placedAmong: .max)
+            }
+            return logs.count == rows.count
+        }
+        var seen: [String: String] = [:]
+        for (key, record) in logs.reversed().flatMap(\.all) { seen[key] = record.value }
+        for key in keys.keys {
+            let wanted: String? = rows.compactMap { $0[key]?.value }.first
+            try hold(
+                "RS4", seen[key] == wanted,
+                "a consumer ends with \(seen[key] ?? "no row") for key \(key), not with \(wanted ?? "no row")"
+            )
         }
     }
 

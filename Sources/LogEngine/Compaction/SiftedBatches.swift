@@ -1,0 +1,72 @@
+import Bytes
+package import KafkaProtocol
+import Syscalls
+package import Telemetry
+
+/// The first batches of a parent's slice, as a consumer gets them: without the moved keys of a rescaling.
+///
+/// Every batch stays, if need be without records. So offsets, transactions and their markers are as in the log.
+package struct SiftedBatches: Sendable {
+    /// The batches in the log that it stands for.
+    package let source: FileSlice
+    /// Nil if they have no moved key.
+    package let bytes: [UInt8]?
+
+    /// Reads at least one batch, and otherwise no more than `maxBytes`; it may wait for the disk and for memory.
+    ///
+    /// It ends before a damaged batch, which must not get a new checksum, and throws if that is the first.
+    package init(
+        _ slice: FileSlice, keeping keyFilter: PartitionKeyFilter, maxBytes: Int,
+        ledger: MemoryLedger? = nil
+    ) throws(LogError) {
+        let stored: [UInt8] = try Self.front(of: slice, maxBytes: maxBytes)
+        let all: RawSpan = unsafe stored.span.bytes
+        let memory: CompactionMemory = CompactionMemory(ledger, keeping: 2 * stored.count)
+        var output: ByteBuffer = ByteBuffer()
+        var position: Int = 0
+        var hasChanged: Bool = false
+        while position < all.byteCount {
+            defer { memory.endBatch() }
+            do throws(RecordBatchError) {
+                let batch = try RecordBatch(atFrontOf: all.extracting(droppingFirst: position))
+                let header: RecordBatchHeader = batch.header
+                try batch.validate()
+                let sifted: FilteredBatch =
+                    header.isControl || header.recordCount == 0
+                    ? .whole
+                    : try batch.sift(horizon: nil, taking: memory.expand, into: &output) {
+                        keyFilter.has($0)
+                    }
+                switch sifted {
+                case .whole: output.append(batch.bytes)
+                case .empty: _ = header.writeEmpty(into: &output)
+                case .rewritten: break
+                }
+                hasChanged = hasChanged || sifted != .whole
+                position += header.byteCount
+            } catch {
+                break
+            }
+        }
+        guard position > 0 else {
+            throw .corruptBatch(at: RecordBatchHeader(all)?.baseOffset ?? .none)
+        }
+        source = slice.part(at: slice.offset..<slice.offset + position)
+        let written: RawSpan = output.bytes
+        bytes = hasChanged ? unsafe written.withUnsafeBytes { unsafe Array($0) } : nil
+    }
+
+    private static func front(of slice: FileSlice, maxBytes: Int) throws(LogError) -> [UInt8] {
+        do throws(Errno) {
+            var count: Int = min(slice.count, maxBytes)
+            try slice.forEachHeader { first, _ in
+                count = min(slice.count, max(count, first.byteCount))
+                return false
+            }
+            // The last batch may be cut, which ends the sifting as a damaged one does.
+            return try slice.file.bytes(in: slice.offset..<slice.offset + count)
+        } catch {
+            throw .disk(error)
+        }
+    }
+}

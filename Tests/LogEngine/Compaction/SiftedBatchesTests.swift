@@ -1,0 +1,63 @@
+import Bytes
+import KafkaProtocol
+import LogEngine
+import StorageSimulation
+import Syscalls
+import Testing
+
+@Suite struct SiftedBatchesTests {
+    /// Under murmur2, "a" and "b" stay in the first of two partitions, and "d" leaves it.
+    private let keyFilter = PartitionKeyFilter(.murmur2, partition: 0, of: 2)
+
+    private func bytes(_ batches: [[String]]) -> [UInt8] {
+        var buffer = ByteBuffer()
+        for (index, keys) in batches.enumerated() {
+            var batch = RecordBatchBuilder(compression: Compression(index == 0 ? .gzip : .none))
+            batch.header.baseOffset = Offset(rawValue: 10 * Int64(index))
+            for key in keys { batch.append(timestamp: 1, key: Array(key.utf8), value: [1]) }
+            _ = batch.finish(into: &buffer)
+        }
+        let all = buffer.bytes
+        return unsafe all.withUnsafeBytes { unsafe Array($0) }
+    }
+
+    private func sift(_ bytes: [UInt8], maxBytes: Int = .max) throws -> SiftedBatches {
+        let file = try SimulatedDisk(seed: 1).open("log", .create)
+        try file.write(unsafe bytes.span.bytes, at: 0)
+        return try SiftedBatches(
+            FileSlice(file: file, offset: 0, count: bytes.count), keeping: keyFilter,
+            maxBytes: maxBytes)
+    }
+
+    @Test func `every batch keeps its offsets, even without a record`() throws {
+        let bytes = try #require(try sift(bytes([["a", "d", "b"], ["d"], ["a"]])).bytes)
+        var found: [String] = []
+        var position = 0
+        while position < bytes.count {
+            let batch = try RecordBatch(atFrontOf: unsafe bytes.span.bytes.extracting(position...))
+            try batch.validate()
+            found.append("\(batch.header.recordCount) before \(batch.header.nextOffset)")
+            position += batch.header.byteCount
+        }
+        #expect(found == ["2 before 3", "0 before 11", "1 before 21"])
+    }
+
+    @Test func `batches without a moved key stay in their file, up to the limit`() throws {
+        let first: Int = bytes([["a"]]).count
+        for limit in [1, first + 5, first + 65] {
+            let sifted = try sift(bytes([["a"], ["b"]]), maxBytes: limit)
+            #expect(sifted.bytes == nil)
+            #expect(sifted.source.count == first)
+        }
+    }
+
+    @Test func `a damaged batch gets no new checksum`() throws {
+        var two: [UInt8] = bytes([["d"], ["a", "d"]])
+        two[two.count - 2] ^= 1
+        let first: Int = bytes([["d"]]).count
+        #expect(try sift(two).source.count == first)
+        #expect(throws: LogError.corruptBatch(at: Offset(rawValue: 10))) {
+            try sift(Array(two[first...]))
+        }
+    }
+}
