@@ -17,6 +17,8 @@ CALL = "a call with one key, µs"
 BATCHES = "look-ups in batches of 100 with a warm cache, keys/s"
 THREE_BROKERS = "a key among 1,000 on three brokers, µs"
 BATCH = "a batch at many busy partitions, µs"
+LOAD_MEMORY = "the peak of strom table load with a ten times larger file, MiB"
+PYTHON_WRITE = "strom.write, rows/s"
 
 
 class Goal(NamedTuple):
@@ -36,6 +38,8 @@ GOALS = [
     Goal(BATCHES, "Redis", least=2.5),
     Goal(THREE_BROKERS, "one broker", most=1.5),
     Goal(BATCH, "few partitions", most=1.3),
+    Goal(LOAD_MEMORY, "the small file", most=1.1),
+    Goal(PYTHON_WRITE, "confluent-kafka", least=5),
 ]
 
 

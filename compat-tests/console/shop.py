@@ -30,6 +30,8 @@ TOUR = [
     ("fields", "topics/shipments/records?fields=key, parcel", "PX-00007"),
     ("mistake", "topics/payments/records?filter=amount >> 5", "amount >> 5"),
     ("empty-topic", "topics/orders.dead-letters", "No records yet"),
+    ("rows", "topics/orders/table?filter=amount > 100", '"country":"DE"'),
+    ("load", "topics", "Lines to skip", "Load a file"),
     ("keys", "topics/orders/keys", "current record"),
     ("query", "topics/orders/query", "Query with Flink"),
     ("partitions", "topics/orders/partitions", "Partition 5"),

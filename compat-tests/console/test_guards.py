@@ -9,8 +9,8 @@ SITE = {"settings": ["strom.api.read.only=true", "strom.api.masked.fields=cards:
 def test_a_read_only_console_offers_no_change(site, tab):
     site.produce("seen", ["x"])
     site.commit("watched", "seen", [0])
-    changes = re.compile(r"^(Create|Add|Delete|Edit|Reset|Import|Produce|Move|Elect|Change)\b")
-    for route in "topics", "topics/seen", "topics/seen/settings", "groups/watched", "schemas", "cluster", "access":
+    changes = re.compile(r"^(Create|Add|Delete|Edit|Reset|Import|Load a|Produce|Move|Elect|Change)\b")
+    for route in "topics", "topics/seen", "topics/seen/table", "topics/seen/settings", "groups/watched", "schemas", "cluster", "access":
         tab.open(route)
         tab.sees("Read-only")
         assert tab.page.get_by_role("button", name=changes).count() == tab.page.get_by_role("alert").count() == 0, route

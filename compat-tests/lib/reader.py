@@ -17,6 +17,8 @@ assert sys.argv[1:3] == ["-csv", "-c"], sys.argv
 result = duck().execute(sys.argv[3])
 csv.writer(sys.stdout, lineterminator="\\n").writerows([[column[0] for column in result.description], *result.fetchall()])
 """
+# The Python of the tests has the package strom, pyarrow and DuckDB.
+PYTHON = f'#!/bin/sh\nexec "{sys.executable}" "$@"\n'
 
 
 @contextmanager
@@ -25,8 +27,9 @@ def readers_shell():
     with tempfile.TemporaryDirectory(prefix="strom-tutorials-") as folder:
         shell = Shell(Path(folder).resolve(), dict(zip(PORTS, map(str, free_ports(len(PORTS))))))
         try:
-            (shell.folder / "bin/duckdb").write_text(DUCKDB)
-            (shell.folder / "bin/duckdb").chmod(0o755)
+            for name, script in ("duckdb", DUCKDB), ("python3", PYTHON):
+                (shell.folder / "bin" / name).write_text(script)
+                (shell.folder / "bin" / name).chmod(0o755)
             shell.run(Command("export STROM_BOOTSTRAP=localhost:9092 STROM_LISTENERS=PLAINTEXT://localhost:9092"))
             yield shell
         except AssertionError:

@@ -100,6 +100,8 @@ FEATURES = [
             dict(orders=60_000, partitions=6, calls=10), 5),
     feature("tables-partitions", "busy:measure", "CPU for a batch at many busy partitions, beside a few",
             dict(partitions=10_000, few=100, seconds=20, memory=4_000_000_000)),
+    feature("tables-load", "loads:file", "CPU and memory for loading a CSV file", dict(orders=1_000_000)),
+    feature("tables-write", "loads:frame", "strom.write, beside confluent-kafka with its Avro serializer", dict(orders=500_000), 3),
     feature("tier", "tier:measure", "uploads and cold reads of segments of 32 MiB, beside curl", dict(segments=32, samples=15)),
     feature("tls", "tls:measure", "records and handshakes over TLS, beside a twin", dict(mebibytes=512, seconds=2, stalled=1000), 3),
     feature("unindexed", "unindexed:measure", "what a topic without an index pays", dict(keys=100_000, seconds=1), 7),

@@ -8,5 +8,7 @@ from strom._contents import Setting
 from strom._fixture import Fixture
 from strom._index import Index, LookupFailed
 from strom._rows import read
+from strom._sql import sql
+from strom._writing import write
 
-__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "lake", "read"]
+__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "lake", "read", "sql", "write"]

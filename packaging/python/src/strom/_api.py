@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import http.client
+import importlib
 import json
 import ssl
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from typing import Mapping, Optional, Tuple, Type
+from typing import Any, Mapping, Optional, Tuple, Type
 
 
 class ApiError(Exception):
@@ -21,9 +22,10 @@ class ApiError(Exception):
 
 
 def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: Mapping[str, str], timeout: float,
-         failure: Type[ApiError] = ApiError, context: Optional[ssl.SSLContext] = None) -> Tuple[bytes, Mapping[str, str]]:
+         failure: Type[ApiError] = ApiError, context: Optional[ssl.SSLContext] = None,
+         method: Optional[str] = None) -> Tuple[bytes, Mapping[str, str]]:
     """The body and the headers of an answer. It asks again for up to `timeout` seconds while the broker is busy."""
-    request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers))
+    request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers), method=method)
     deadline = time.monotonic() + timeout
     while True:
         try:
@@ -36,6 +38,14 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
         except (OSError, http.client.HTTPException) as error:
             raise failure(0, f"{url} does not answer: {error}") from error
         time.sleep(0.25)
+
+
+def require(package: str, user: str) -> Any:
+    """Imports an optional package, or says how to install it."""
+    try:
+        return importlib.import_module(package)
+    except ImportError:
+        raise ImportError(f"{user} needs {package}: pip install {package}") from None
 
 
 def _reason(body: bytes) -> str:

@@ -14,12 +14,14 @@ import traceback
 import warnings
 from pathlib import Path
 from types import TracebackType
-from typing import Any, List, Mapping, Optional, Type, TypeVar
+from typing import Any, Callable, List, Mapping, Optional, Sequence, Type, TypeVar
 
 from strom._contents import Contents, Setting, Topics, as_text
 from strom._processes import BINARY, new_folder
 from strom._quorum import Quorum, knows_all_voters
 from strom._rows import read
+from strom._sql import sql
+from strom._writing import write
 
 Self = TypeVar("Self", bound="Broker")
 
@@ -104,10 +106,23 @@ class Broker:
 
     def read(self, *arguments: str, **options: Any) -> Any:
         """`strom.read` at this broker: `broker.read("orders")`. It also takes a URL first, since the fixture hides the module."""
-        if len(arguments) > 1 or "url" in options:
-            return read(*arguments, **options)
+        return self._at_url(read, len(arguments) > 1, arguments, options)
+
+    def write(self, *arguments: Any, **options: Any) -> int:
+        """`strom.write` at this broker: `broker.write("orders", frame)`. Like `read`, it also takes a URL first."""
+        # The name of a topic has no colon.
+        has_url = len(arguments) > 2 or (bool(arguments) and ":" in arguments[0])
+        return int(self._at_url(write, has_url, arguments, options))
+
+    def sql(self, *arguments: str, **options: Any) -> Any:
+        """`strom.sql` at this broker: `broker.sql("SELECT * FROM orders")`. Like `read`, it also takes a URL first."""
+        return self._at_url(sql, len(arguments) > 1, arguments, options)
+
+    def _at_url(self, function: Callable[..., Any], has_url: bool, arguments: Sequence[Any], options: Mapping[str, Any]) -> Any:
+        if has_url or "url" in options:
+            return function(*arguments, **options)
         login = {} if options.keys() & {"user", "profile", "headers"} else self._contents.login
-        return read(self.url, *arguments, **{**login, **options})
+        return function(self.url, *arguments, **{**login, **options})
 
     def start(self: Self) -> Self:
         """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port.

@@ -58,7 +58,19 @@ class Cluster:
 
     def read(self, topic: str, **options: Any) -> Any:
         """`strom.read` at a broker that runs."""
-        return next((broker for broker in self.brokers if broker.pid), self.brokers[0]).read(topic, **options)
+        return self._running.read(topic, **options)
+
+    def write(self, topic: str, rows: Any = None, **options: Any) -> int:
+        """`strom.write` at a broker that runs."""
+        return self._running.write(topic, rows, **options)
+
+    def sql(self, query: str, **options: Any) -> Any:
+        """`strom.sql` at a broker that runs."""
+        return self._running.sql(query, **options)
+
+    @property
+    def _running(self) -> Broker:
+        return next((broker for broker in self.brokers if broker.pid), self.brokers[0])
 
     def __getitem__(self, index: int) -> Broker:
         return self.brokers[index]

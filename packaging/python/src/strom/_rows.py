@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import itertools
 import json
 import operator
@@ -13,7 +12,7 @@ from datetime import datetime, timezone
 from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Tuple, Union
 
 from strom._access import Access, access
-from strom._api import ApiError, call
+from strom._api import ApiError, call, require
 
 #: Where a read begins or ends.
 Bound = Union[None, datetime, int, Mapping[int, int]]
@@ -88,10 +87,7 @@ class _Reader:
     """Reads the partitions of a topic up to the ends that they had at its creation."""
 
     def __init__(self, broker: Access, topic: str, bad_records: str, timeout: float, start: Bound) -> None:
-        try:
-            self.arrow: Any = importlib.import_module("pyarrow")
-        except ImportError:
-            raise ImportError("strom.read needs pyarrow: pip install pyarrow") from None
+        self.arrow: Any = require("pyarrow", "strom.read")
         self._broker: Access = broker
         self._url: str = f"{broker.url}/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
         self._bad_records: str = bad_records

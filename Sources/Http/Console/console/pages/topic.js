@@ -6,6 +6,8 @@ import { bytes, count, sum } from "../lib/format.js";
 import { browse } from "../records/browser.js";
 import { lookUp } from "../records/keys.js";
 import { countRecords } from "../records/scan.js";
+import { acceptDrops } from "../rows/load.js";
+import { showRows } from "../rows/tab.js";
 import { remove } from "../topics/changes.js";
 import { health, partitionsTable, traits } from "../topics/partitions.js";
 import { readers } from "../topics/readers.js";
@@ -23,6 +25,8 @@ export function show(view, name, tab = "records") {
     let browser;
     /** @type {ReturnType<typeof lookUp> | undefined} */
     let keys;
+    /** @type {ReturnType<typeof showRows> | undefined} */
+    let rows;
     let counted = "";
     /** @param {string} operation */
     const may = (operation) => topic.operations.includes(operation);
@@ -72,8 +76,11 @@ export function show(view, name, tab = "records") {
         topic.internal ||= name === "_schemas";
         return head;
     }
+    const mayLoad = () => !!topic && !topic.internal && may("WRITE");
+    acceptDrops(view, name, mayLoad);
     return showTabs(view, path`#/topics/${name}`, tab, load, {
         Records: () => browser ??= browse(view, name, () => !topic.internal && may("WRITE")),
+        Table: () => rows ??= showRows(view, name, mayLoad),
         Keys: () => (keys ??= lookUp(view, name, () => topic.configs?.["strom.index"]))(),
         Partitions: () => () => partitionsTable(view, topic),
         Groups: () => groupsTable(view, name),

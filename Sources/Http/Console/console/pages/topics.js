@@ -1,5 +1,6 @@
 /** @import {View} from "../ui/view.js" */
 import { bytes, count } from "../lib/format.js";
+import { acceptDrops, loadFile } from "../rows/load.js";
 import { create } from "../topics/changes.js";
 import { health, storedColumn, traits } from "../topics/partitions.js";
 import { toggle } from "../ui/form.js";
@@ -23,9 +24,12 @@ async function load(view) {
 }
 
 /** @param {View} view */
-export const show = (view) =>
-    view.show(() => load(view), ({ topics, total, unreachable }) => [
-        heading("Topics", { actions: action("Create topic", create, "primary") }),
+export function show(view) {
+    acceptDrops(view);
+    return view.show(() => load(view), ({ topics, total, unreachable }) => [
+        heading("Topics", {
+            actions: [action("Load a file", () => loadFile()), action("Create topic", create, "primary")],
+        }),
         incomplete(unreachable),
         table(view, "topics", topics, [
             {
@@ -50,3 +54,4 @@ export const show = (view) =>
             ),
         }),
     ]);
+}

@@ -1,0 +1,187 @@
+// Loads a file into a table. The broker parses it for the preview, and its rows go back as they came, in one import.
+/** @import {Progress} from "../ui/dialog.js" */
+/** @import {Values} from "../ui/form.js" */
+/** @import {View} from "../ui/view.js" */
+import { call, Failure, path, request } from "../lib/api.js";
+import { find, h } from "../lib/dom.js";
+import { count, plural } from "../lib/format.js";
+import { members, pieces } from "../lib/json.js";
+import { session } from "../lib/session.js";
+import { ask } from "../ui/dialog.js";
+import { choice, field } from "../ui/form.js";
+import { notice, row, toast } from "../ui/parts.js";
+import { textOf } from "./file.js";
+import { rowsGrid } from "./grid.js";
+
+/**
+ * @typedef {object} Preview
+ * @property {string} topic
+ * @property {boolean} exists
+ * @property {Api.DeclaredColumn[]} columns
+ * @property {string[]} key
+ * @property {string[]} notes
+ * @property {string[]} rows the JSON of each
+ * @property {number[]} lines
+ */
+
+const SHOWN_ROWS = 5, REQUEST_ROWS = 10_000, REQUEST_LETTERS = 2 ** 20, INPUT = "dialog [name=table-file]";
+
+/** A comma between parentheses is part of a type. @param {string} text */
+const listed = (text = "") => text.split(/,(?![^(]*\))/).map((item) => item.trim()).filter(Boolean);
+
+/** @param {string} topic @param {Values} values @returns {Promise<Preview>} */
+async function parse(topic, { key, types, header, skipLines, encoding, delimiter, decimal, dates }) {
+    const file = find(INPUT)?.files?.[0];
+    if (!file) throw new Error("Choose a file.");
+    const pairs = listed(types).map((pair) => pair.split(/ *= *(?=[^=]*$)/));
+    if (pairs.some((pair) => pair.length !== 2)) throw new Error("Give each type as COLUMN=TYPE.");
+    const options = {
+        key: key && listed(key),
+        types: types && Object.fromEntries(pairs),
+        header: header && listed(header),
+        skipLines: skipLines && Number(skipLines),
+        delimiter,
+        decimal,
+        dates,
+    };
+    const given = Object.entries(options).filter(([, value]) => value !== "");
+    const body = { text: await textOf(file, encoding), ...Object.fromEntries(given) };
+    const text = await (await request("POST", path`topics/${topic}/file/preview`, { body })).text();
+    if (find(INPUT)?.files?.[0] !== file) throw new Error("The file has changed. Press Preview again.");
+    return { ...JSON.parse(text), topic, rows: pieces(members(text).rows) };
+}
+
+/** @param {Preview} preview */
+function shown({ topic, exists, columns, key, notes, rows }) {
+    const described = columns.map(({ name, type, precision, scale }) => ({
+        name,
+        type: type === "decimal" ? `decimal(${precision},${scale})` : type,
+        isKey: key.includes(name),
+    }));
+    const first = rows.slice(0, SHOWN_ROWS).map((text) => new Map(Object.entries(members(text))));
+    const title = `${plural(rows.length, "row")} for the ${exists ? "existing" : "new"} table ${topic}`;
+    const replaces = exists && key.length > 0 ? ["Each replaces the row of its key."] : [];
+    return [
+        notice("info", title, [...replaces, ...notes].map((note) => h("p", {}, note))),
+        h("section.card", {}, rowsGrid("preview", described, first)),
+    ];
+}
+
+/** Deletes a table that a failed load has created. Its schemas would keep its name taken. @param {Preview} preview */
+async function drop({ topic, key }) {
+    await call("DELETE", path`topics/${topic}`);
+    for (const part of key.length ? ["value", "key"] : ["value"]) {
+        await call("DELETE", path`/subjects/${topic}-${part}`);
+    }
+}
+
+/** @param {Preview} preview @param {Progress} progress */
+async function write(preview, { signal, say }) {
+    const { topic, exists, columns, key, rows, lines } = preview;
+    let { transaction } = await call("POST", "imports", { query: { timeoutMs: "max" } });
+    /** @param {boolean} commit */
+    const end = (commit) => call("POST", "imports/end", { body: { transaction, commit } });
+    let sent = 0, hasCreated = false;
+    try {
+        if (!exists) await call("PUT", path`topics/${topic}/table`, { body: { columns, key } });
+        hasCreated = !exists;
+        while (sent < rows.length && !signal.aborted) {
+            say(`${count(sent)} of ${count(rows.length)}…`);
+            let size = 0;
+            const page = rows.slice(sent, sent + REQUEST_ROWS).filter((text, at) =>
+                (size += text.length) < REQUEST_LETTERS || !at
+            );
+            const changes = page.map((text) => `{"insert":${text}}`);
+            const body = `{"rows":[${changes}],"transaction":${JSON.stringify(transaction)}}`;
+            /** @type {Api.ProducedRecords} */
+            const result = await call("POST", path`topics/${topic}/rows`, { body });
+            transaction = result.transaction ?? transaction;
+            if (result.warning && !sent) toast(result.warning);
+            const failed = result.records.findIndex((record) => !record.written);
+            if (failed >= 0) throw new Error(`rows[${failed}]: ${result.records[failed].error}`);
+            sent += page.length;
+        }
+        if (signal.aborted) throw new Error("The load was cancelled");
+    } catch (error) {
+        // If the abort fails too, the transaction's timeout does the same.
+        await end(false).catch(() => {});
+        if (hasCreated) await drop(preview).catch(() => toast(`The new table ${topic} could not be deleted again`));
+        if (!(error instanceof Error)) throw error;
+        const message = error.message.replace(/^rows\[(\d+)\]/, (_, at) => `line ${lines[sent + Number(at)]}`);
+        throw new Failure(422, message, `Nothing was loaded. ${error instanceof Failure && error.advice || ""}`);
+    }
+    const { warning } = await end(true).catch((error) => {
+        throw new Failure(503, error.message, "All rows are loaded, or none. Look at the table before you try again.");
+    });
+    if (warning) toast(warning);
+}
+
+/** Without a topic, it asks for a name. @param {string} [topic] */
+export function loadFile(topic) {
+    /** @type {Preview} */
+    let preview;
+    ask(null, {
+        title: topic ? `Load a file into ${topic}` : "Load a file into a table",
+        verb: "Load",
+        wide: true,
+        body: () => [
+            field("CSV, TSV or JSON, also in gzip", "table-file", { type: "file", required: true }),
+            !topic && row(
+                field("Table", "name", { required: true }),
+                field("Primary key", "key", { placeholder: "none" }),
+                field("Types", "types", { placeholder: "zip=string, price=double" }),
+            ),
+            row(
+                choice("Encoding", "encoding", { "": "Unicode", "windows-1252": "Windows-1252" }),
+                choice("Delimiter", "delimiter", {
+                    "": "automatic",
+                    ",": "Comma",
+                    ";": "Semicolon",
+                    "\t": "Tab",
+                    "|": "Bar",
+                }),
+                choice("Decimals", "decimal", { "": "automatic", ".": "1.5", ",": "1,5" }),
+                choice("Dates", "dates", { "": "automatic", dmy: "Day first", mdy: "Month first" }),
+            ),
+            row(
+                field("Lines to skip", "skipLines", { type: "number", min: 0, placeholder: "automatic" }),
+                field("Columns, if the file has no header", "header", { placeholder: "id, item, price" }),
+            ),
+        ],
+        preview: async (values) => shown(preview = await parse(topic ?? values.name, values)),
+        async act(_, progress) {
+            await write(preview, progress);
+            const route = path`#/topics/${preview.topic}/table`;
+            if (location.hash === route) dispatchEvent(new HashChangeEvent("hashchange"));
+            else if (!progress.signal.aborted) location.hash = route;
+            return `Loaded ${plural(preview.rows.length, "row")}`;
+        },
+    });
+    const input = find(INPUT), name = find("dialog [name=name]");
+    let proposed = "";
+    input?.addEventListener("change", () => {
+        const stem = input.files?.[0]?.name.replace(/(\.\w+)?(\.gz)?$/i, "").replace(/[^\w.-]+/g, "-") ?? "";
+        if (name?.value === proposed) name.value = proposed = stem;
+        // While a call is under way, the button is disabled.
+        find("dialog button.primary")?.click();
+    });
+}
+
+/** Lets the user drop a file anywhere on the page. @param {View} view @param {string} [topic] */
+export function acceptDrops(view, topic, mayWrite = () => true) {
+    /** @param {DragEvent} event */
+    function take(event) {
+        const isFree = !find("dialog") || find(INPUT) && !find("dialog button:disabled");
+        if (!event.dataTransfer?.types.includes("Files") || session.readOnly || !isFree || !mayWrite()) return;
+        event.preventDefault();
+        const { files } = event.dataTransfer;
+        if (event.type !== "drop") return;
+        if (files.length !== 1) return toast("Drop one file at a time");
+        if (!find(INPUT)) loadFile(topic);
+        const input = /** @type {HTMLInputElement} */ (find(INPUT));
+        input.files = files;
+        for (const type of ["input", "change"]) input.dispatchEvent(new Event(type, { bubbles: true }));
+    }
+    addEventListener("dragover", take, { signal: view.signal });
+    addEventListener("drop", take, { signal: view.signal });
+}

@@ -1,0 +1,153 @@
+"""Writes batches of Arrow as the JSON of POST /rows.
+
+Each column becomes a column of JSON texts, and these are joined into rows. Arrow's kernels do both, so Python touches no single
+value except bytes and UUIDs. The broker then checks the values, and encodes the records.
+"""
+
+# pyarrow is optional and not typed.
+# mypy: disable-error-code="import-not-found,import-untyped"
+from __future__ import annotations
+
+import base64
+import json
+import re
+from typing import Any, Iterable, Iterator, List, Mapping, Sequence, Tuple
+
+import pyarrow
+from pyarrow import compute, types
+
+from strom._frames import is_bytes, is_list, is_text, is_uuid, unsupported
+
+#: A column as GET /table describes it; empty if the table lacks it.
+Column = Mapping[str, Any]
+
+#: The most changes of a call.
+MAX_ROWS = 10_000
+#: A quarter of what a call may have, to spare the broker's memory.
+MAX_PAGE_BYTES = 4 << 20
+
+_TEXT = pyarrow.string()
+_CONTROLS = r"\x00-\x1f"
+
+
+def field_name(name: str) -> str:
+    """The name that PUT /table gives a column in Avro, which allows only the letters of ASCII, digits and underscores."""
+    def spelled(found: re.Match[str]) -> str:
+        return "_" if found[0].isascii() else "".join(f"u{int(unit, 16):x}" for unit in found[0].encode("utf-16-be").hex(" ", 2).split())
+
+    return "_" * bool(re.match("[0-9]", name)) + re.sub("[^0-9A-Za-z]", spelled, name)
+
+
+def column_of(name: str, columns: Sequence[Column]) -> Tuple[str, Column]:
+    """The name by which the broker knows a column of a frame, and its description."""
+    for spelling in name, field_name(name):
+        for column in columns:
+            if spelling == column["name"] or spelling in column["sourceNames"]:
+                return spelling, column
+    return name, {}
+
+
+def pages(batches: Iterable[Any], names: Sequence[str], columns: Sequence[Column], verb: str) -> Iterator[Any]:
+    """Yields arrays with a change for each row, such as `{"insert":{"id":1}}`. Each fits into a call, unless it has only one row."""
+    held: List[Any] = []
+    rows = size = 0
+    for batch in batches:
+        step = max(1, min(MAX_ROWS, MAX_PAGE_BYTES * len(batch) // max(1, batch.nbytes)))
+        for first in range(0, len(batch), step):
+            # The copy has no offset, and none of the other rows' bytes.
+            arrays = [pyarrow.concat_arrays([batch.column(name).slice(first, step)]) for name in names]
+            for changes in _halved(_joined(f'{{"{verb}":{{', *_members(names, arrays, columns), "}}")):
+                if held and (rows + len(changes) > MAX_ROWS or size + changes.nbytes > MAX_PAGE_BYTES):
+                    yield pyarrow.concat_arrays(held)
+                    held, rows, size = [], 0, 0
+                held.append(changes)
+                rows += len(changes)
+                size += changes.nbytes
+    if held:
+        yield pyarrow.concat_arrays(held)
+
+
+def listed(changes: Any) -> bytes:
+    """The changes with commas between them."""
+    return bytes(compute.binary_join(pyarrow.ListArray.from_arrays([0, len(changes)], changes), ",")[0].as_buffer())
+
+
+def _halved(changes: Any) -> List[Any]:
+    half = len(changes) // 2
+    return _halved(changes[:half]) + _halved(changes[half:]) if half and changes.nbytes > MAX_PAGE_BYTES else [changes]
+
+
+def _joined(*parts: Any) -> Any:
+    """Null where a part is null."""
+    return compute.binary_join_element_wise(*parts, "")
+
+
+def _members(names: Sequence[str], arrays: Sequence[Any], columns: Sequence[Column]) -> Iterator[Any]:
+    for position, (name, array) in enumerate(zip(names, arrays)):
+        spelling, column = column_of(name, columns)
+        yield "," * bool(position) + json.dumps(spelling) + ":"
+        yield _texts(array, name, column).fill_null("null")
+
+
+def _texts(array: Any, name: str, column: Column) -> Any:
+    """The JSON of each value, or null."""
+    kind, parts = array.type, column.get("fields") or [{}]
+    if is_text(kind):
+        return _quoted(array.cast(_TEXT))
+    if types.is_integer(kind) or types.is_boolean(kind) or types.is_decimal(kind):
+        return array.cast(_TEXT)
+    if types.is_floating(kind):
+        return _numbers(array.cast(pyarrow.float64()))
+    if types.is_timestamp(kind):
+        return _joined('"', array.view(pyarrow.timestamp(kind.unit)).cast(_TEXT), 'Z"' if kind.tz else '"')
+    if types.is_date(kind) or types.is_time(kind):
+        return _joined('"', array.cast(_TEXT), '"')
+    if is_bytes(kind) or is_uuid(kind):
+        spell = str if is_uuid(kind) else base64.b64encode
+        return _joined('"', pyarrow.array([None if value is None else spell(value) for value in array.to_pylist()], _TEXT), '"')
+    if types.is_dictionary(kind):
+        values = array.dictionary.cast(_TEXT) if str(kind.value_type) == "string_view" else array.dictionary
+        return _texts(values.take(array.indices), name, column)
+    if isinstance(kind, pyarrow.BaseExtensionType):
+        return _texts(array.storage, name, column)
+    if types.is_struct(kind):
+        return compute.if_else(array.is_valid(), _objects(array, name, column), None)
+    if types.is_map(kind):
+        entries = array.cast(pyarrow.list_(pyarrow.struct([kind.key_field, kind.item_field])))
+        keys, values = entries.flatten().flatten()
+        return _joined("{", _regrouped(_joined(_quoted(keys.cast(_TEXT)), ":", _texts(values, name, parts[-1]).fill_null("null")), entries), "}")
+    if is_list(kind):
+        return _joined("[", _regrouped(_texts(array.flatten(), name, parts[0]).fill_null("null"), array), "]")
+    raise unsupported(name, kind)
+
+
+def _quoted(texts: Any) -> Any:
+    def has(letters: str) -> bool:
+        return bool(compute.any(compute.match_substring_regex(texts, f"[{letters}]")).as_py())
+
+    if has(r'"\\' + _CONTROLS):
+        for letter in ["\\", '"', *map(chr, range(32 if has(_CONTROLS) else 0))]:
+            texts = compute.replace_substring(texts, letter, json.dumps(letter)[1:-1])
+    return _joined('"', texts, '"')
+
+
+def _numbers(array: Any) -> Any:
+    texts = array.cast(_TEXT)
+    special = compute.index_in(texts, pyarrow.array(["nan", "inf", "-inf", "-0"]))
+    return compute.coalesce(pyarrow.array(['"NaN"', '"Infinity"', '"-Infinity"', "-0.0"]).take(special), texts)
+
+
+def _objects(array: Any, name: str, column: Column) -> Any:
+    names = [field.name for field in array.type]
+    if column.get("type") != "map":
+        return _joined("{", *_members(names, array.flatten(), column.get("fields", [])), "}")
+    # Arrow has made a struct of dictionaries, with null for each key that only other rows have.
+    entries = (_joined(f",{json.dumps(key)}:", _texts(values, name, column["fields"][1])).fill_null("") for key, values in zip(names, array.flatten()))
+    return compute.replace_substring(_joined("{", *entries, "}"), "{,", "{", max_replacements=1)
+
+
+def _regrouped(items: Any, lists: Any) -> Any:
+    """Puts commas between the texts of the items that belong to the same list."""
+    ends = compute.cumulative_sum(compute.list_value_length(lists).fill_null(0)).cast(pyarrow.int32())
+    offsets = pyarrow.concat_arrays([pyarrow.array([0], pyarrow.int32()), ends])
+    return compute.binary_join(pyarrow.ListArray.from_arrays(offsets, items, mask=lists.is_null()), ",")

@@ -1,0 +1,206 @@
+"""Writes a frame to a table in one transaction, through the HTTP API."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import urllib.parse
+import warnings
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Sequence, Union
+
+from strom._access import Access, access
+from strom._api import ApiError, call, require
+
+if TYPE_CHECKING:
+    from strom._frames import Frame
+
+#: `strom.read` adds these to the columns of a row.
+_OF_RECORDS = ("__partition", "__leader_epoch", "__offset", "__timestamp", "__key", "__key_decoded", "__headers", "__value",
+               "__schema_id", "__error", "__schema_name")
+#: A call may have 16 MiB, of which its transaction needs a little.
+_MAX_ROW_BYTES = 15 << 20
+#: Parsing these for each row would keep the broker waiting for the next call.
+_WRITTEN = re.compile(rb'(?:\{"partition":\d+,"offset":\d+,"written":true,"error":null\},)+')
+
+
+def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, primary_key: Union[None, str, Sequence[str]] = None,
+          delete: Any = None, partitions: Optional[int] = None, configs: Optional[Mapping[str, str]] = None,
+          headers: Optional[Mapping[str, str]] = None, timeout: float = 60.0, user: Optional[str] = None,
+          password: Optional[str] = None, profile: Optional[str] = None) -> int:
+    """Writes all `rows` to a table or none, and returns the number of changes.
+
+    `rows` is a frame of pandas or polars, a table or reader of Arrow, a list of dictionaries, or the path of a Parquet file.
+    A missing table is created with their columns, and with `primary_key`, `partitions` and the topic's settings in `configs`.
+    It is deleted again if the write fails.
+
+    In a table with a primary key, a row replaces the row of its key. `delete` has the keys of rows to delete first, in any form
+    that `rows` can have.
+
+    A value that does not fit its column raises `ApiError`, which names the column and the row, counted from 0. `url` and the
+    login are those of `strom.read`, and `timeout` limits each call.
+    """
+    if not topic or (rows is None and delete is None):
+        raise TypeError("write needs a topic, and rows or delete")
+    require("pyarrow", "strom.write")
+    from strom._frames import frame_of
+
+    frames = {verb: frame_of(given) for verb, given in (("delete", delete), ("insert", rows)) if given is not None}
+    for frame in frames.values():
+        if len(set(frame.schema.names)) < len(frame.schema.names):
+            raise ValueError(f"two columns have the name {max(frame.schema.names, key=frame.schema.names.count)}")
+    key = [primary_key] if isinstance(primary_key, str) else list(primary_key or ())
+    writer = _Import(access(url, user, password, profile, headers or {}), topic, timeout)
+    try:
+        writer.open_table(frames.get("insert"), key, {"partitions": partitions, "configs": configs and dict(configs)})
+        count = sum(writer.send(frame, verb) for verb, frame in frames.items())
+        writer.commit()
+    except BaseException:
+        writer.undo()
+        raise
+    for text in writer.warnings:
+        warnings.warn(text, stacklevel=2)
+    return count
+
+
+class _Import:
+    """An open transaction on one table."""
+
+    def __init__(self, broker: Access, topic: str, timeout: float) -> None:
+        self.warnings: Dict[str, None] = {}
+        self._broker, self._topic, self._timeout = broker, topic, timeout
+        self._path = f"/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
+        self._table: Dict[str, Any] = {}
+        # Empty unless this import has created the table.
+        self._subjects: List[str] = []
+        self._may_be_committed = False
+        try:
+            self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
+        except ApiError as error:
+            if error.status not in (400, 404):
+                raise
+            raise ApiError(error.status, f"strom.write needs the HTTP API of a broker of version 0.5.0 or newer; this one says: {error}") from None
+
+    def _call(self, method: str, path: str, body: Optional[bytes], **query: object) -> bytes:
+        headers = {**self._broker.headers, "Content-Type": "application/json"}
+        return call(self._broker.url + path, query, body, headers, self._timeout, context=self._broker.context, method=method)[0]
+
+    def _ask(self, method: str, path: str, body: object = None, **query: object) -> Any:
+        return self._noted(self._call(method, path, None if body is None else json.dumps(body).encode(), **query))
+
+    def _noted(self, body: bytes) -> Any:
+        answer = json.loads(body or b"{}")
+        if answer.get("warning"):
+            self.warnings[answer["warning"]] = None
+        return answer
+
+    def open_table(self, frame: Optional[Frame], key: List[str], options: Mapping[str, object]) -> None:
+        from strom._json import field_name
+
+        try:
+            self._table = self._ask("GET", f"{self._path}/table")
+        except ApiError as error:
+            if error.status != 404 or frame is None:
+                raise
+            names = [name for name in frame.schema.names if name not in _OF_RECORDS]
+            if not names:
+                raise ValueError(f"the table {self._topic} does not exist, and the rows have no columns with which to create it") from None
+            self._create({"columns": [frame.declared(name) for name in names], "key": key, **{name: value for name, value in options.items() if value}})
+            self.warnings.update({f"the column {name} is named {field_name(name)} in the table": None for name in names if field_name(name) != name})
+        own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
+        if key and sorted(map(field_name, key)) != sorted(map(field_name, own)):
+            raise ValueError(f"the table {self._topic} exists with {'the primary key ' + ', '.join(own) if own else 'no primary key'}")
+
+    def _create(self, definition: Mapping[str, object]) -> None:
+        try:
+            self._ask("PUT", f"{self._path}/table", definition)
+            self._subjects = [f"{self._topic}-value"] + [f"{self._topic}-key"] * bool(definition["key"])
+        except ApiError as error:
+            # Another writer may have been faster.
+            if "TOPIC_ALREADY_EXISTS" not in str(error):
+                raise
+        self._table = self._ask("GET", f"{self._path}/table")
+
+    def send(self, frame: Frame, verb: str) -> int:
+        """Makes the JSON of a page while the broker writes the page before it."""
+        from strom._json import listed, pages
+
+        columns, key = self._table["columns"], self._table["key"]
+        has_schema = any(column["part"] == "value" for column in columns)
+        kept = (key or ["__key"]) + ([] if has_schema else ["__value"])
+        names = [name for name in frame.schema.names if name in kept or name not in _OF_RECORDS]
+        if not names and any(len(batch) for batch in frame.batches):
+            raise ValueError(f"the rows have no column of the table {self._topic}")
+        count = 0
+        in_flight: Optional[Future[None]] = None
+        with ThreadPoolExecutor(1) as sender:
+            for page in pages(frame.batches, names, columns, verb):
+                text = listed(page)
+                if in_flight:
+                    in_flight.result()
+                in_flight = sender.submit(self._send_page, page, text, count, " of delete" * (verb == "delete"))
+                count += len(page)
+            if in_flight:
+                in_flight.result()
+        return count
+
+    def _send_page(self, page: Any, text: bytes, first: int, origin: str) -> None:
+        if len(text) > _MAX_ROW_BYTES:
+            raise ApiError(413, f"row {first}{origin}: it has {len(text)} bytes in JSON, and at most {_MAX_ROW_BYTES} can be sent")
+        body = b'{"transaction":%b,"rows":[%b]}' % (json.dumps(self._transaction).encode(), text)
+        try:
+            answer = self._noted(_WRITTEN.sub(b"", self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"])))
+        except ApiError as error:
+            named = re.match(r"rows\[(\d+)\]: ", str(error))
+            if not named and error.status != 422:
+                raise
+            number, reason = (int(named[1]), str(error)[named.end():]) if named else (self._first_refused(page), str(error))
+            raise ApiError(error.status, f"row {first + number}{origin}: {re.sub('^field ', 'column ', reason)}") from None
+        self._transaction = answer.get("transaction", self._transaction)
+        for record in answer["records"]:
+            if not record["written"]:
+                raise ApiError(207, f"the rows {first} to {first + len(page) - 1}{origin} could not all be written: {record['error']}")
+
+    def _first_refused(self, page: Any) -> int:
+        """The broker's error for a bad key names no row."""
+        from strom._json import listed
+
+        good, bad = 0, len(page)
+        while bad - good > 1:
+            middle = (good + bad) // 2
+            try:
+                self._call("POST", f"{self._path}/rows/preview", b'{"rows":[%b]}' % listed(page[good:middle]))
+                good = middle
+            except ApiError as error:
+                if error.status != 422:
+                    raise
+                # The broker checks all keys before the first value.
+                good, bad = (middle, bad) if str(error).startswith("rows[") else (good, middle)
+        return good
+
+    def commit(self) -> None:
+        self._may_be_committed = True
+        try:
+            self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": True})
+        except ApiError as error:
+            if self._abort():
+                raise
+            raise ApiError(error.status, f"{error}. All rows are committed or none, so read the table before you write them again") from None
+
+    def _abort(self) -> bool:
+        """Whether the transaction is known not to be committed. If the call fails, the transaction's timeout aborts it."""
+        with contextlib.suppress(ApiError):
+            self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": False})
+            self._may_be_committed = False
+        return not self._may_be_committed
+
+    def undo(self) -> None:
+        if self._abort() and self._subjects:
+            try:
+                self._ask("DELETE", self._path)
+                # PUT /table refuses a name whose subjects exist.
+                for subject in self._subjects:
+                    self._call("DELETE", f"/subjects/{subject}", None)
+            except ApiError as error:
+                warnings.warn(f"the new table {self._topic} or its schemas could not be deleted again: {error}", stacklevel=3)
