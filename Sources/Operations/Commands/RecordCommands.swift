@@ -5,7 +5,7 @@ package import ArgumentParser
 /// They handle many records or schemas, so they are optimized. Those that only ask a cluster are in `AdminCommands`.
 package enum RecordCommands {
     package static let data: [any ParsableCommand.Type] = [
-        Produce.self, Consume.self, Get.self, SchemaCommand.self,
+        Produce.self, Consume.self, Get.self, TableCommand.self, SchemaCommand.self,
     ]
     package static let redrive: any ParsableCommand.Type = TopicRedrive.self
     package static let repairKeys: any ParsableCommand.Type = TopicRepairKeys.self

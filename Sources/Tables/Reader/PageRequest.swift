@@ -24,7 +24,7 @@ package struct PageRequest {
 
 /// Some rows of a partition, and what the request for the next page needs.
 package struct PartitionPage {
-    package let rows: ArrowRows
+    package let rows: EncodedRows
     /// Where the next page begins; a page can be empty before the end.
     package let next: Offset
     /// The end of the log.

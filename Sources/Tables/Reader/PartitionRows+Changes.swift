@@ -10,7 +10,7 @@ import SchemaFormats
 
 /// The changes of a topic with `strom.changes`, whose key index knows the row that each record has replaced.
 extension PartitionRows {
-    func changes() throws -> ArrowRows {
+    func changes() throws -> EncodedRows {
         var question: LookUpKeysRequest = LookUpKeysRequest()
         question.topic = table.topic.name
         question.partitions = [partition]

@@ -60,7 +60,7 @@ extension PartitionRows {
     }
 
     /// Leads the caller to the nearest offset that can be read; a snapshot with holes is of no use, so it still fails.
-    func emptyPage(after lost: TableReadError, at from: Offset) throws -> ArrowRows {
+    func emptyPage(after lost: TableReadError, at from: Offset) throws -> EncodedRows {
         guard from >= request.snapshot ?? .zero else { throw lost }
         let log: Range<Offset> = try logRange()
         next = min(divergence ?? from, log.upperBound)

@@ -11,7 +11,7 @@ import ServiceMessages
 /// A row for each record, from the log or, below the log's start, from the lake table.
 extension PartitionRows {
     /// Tries the log first, and the lake only if that fails, because retention can move the log's start at any time.
-    func records() throws -> ArrowRows {
+    func records() throws -> EncodedRows {
         let start: Offset =
             try from ?? table.start(of: partition, log: logRange())
         let range: Range<Offset> = start..<max(start, end)
@@ -33,7 +33,7 @@ extension PartitionRows {
                 table.source.plans.take(of: table.topic.id) { _ in true } ?? SpareFrame()
             let fetched: FetchedRecords = try fetch(
                 from: start, maxBytes: max(1, count * Self.recordBytes), reusing: spare)
-            let page: ArrowRows = try rows(of: fetched, in: range)
+            let page: EncodedRows = try rows(of: fetched, in: range)
             spare.keep(fetched)
             table.source.plans.keep(spare, of: table.topic.id, byteCount: spare.byteCount)
             return page
@@ -47,7 +47,7 @@ extension PartitionRows {
     }
 
     private func rows(of fetched: borrowing FetchedRecords, in range: Range<Offset>) throws
-        -> ArrowRows
+        -> EncodedRows
     {
         try table.loadColumns()
         if !fetched.isEmpty { try checkDeletes(before: fetched, from: range.lowerBound) }
@@ -55,7 +55,7 @@ extension PartitionRows {
     }
 
     /// Reads what only the lake table still has.
-    private func storedRows(in range: Range<Int64>, before logStart: Offset) throws -> ArrowRows {
+    private func storedRows(in range: Range<Int64>, before logStart: Offset) throws -> EncodedRows {
         let lost: TableReadError = table.gone(
             partition, lacks: Offset(rawValue: range.lowerBound), logStart: logStart)
         guard !table.isKeyed else {
@@ -95,7 +95,7 @@ extension PartitionRows {
         of stored: any LakeSnapshot, in range: Range<Int64>,
         only isWanted: (Int64) -> Bool = { _ in true }
     )
-        throws -> ArrowRows
+        throws -> EncodedRows
     {
         try table.loadColumns(likeSnapshot: true)
         return try answer { page in

@@ -18,7 +18,7 @@ extension PartitionRows {
     private static let sliceMs: Int64 = 2000
 
     /// Returns nil if the page begins behind the snapshot, or if the index of a topic with `strom.changes` can list its rows.
-    func currentRows(at snapshot: Offset) throws -> ArrowRows? {
+    func currentRows(at snapshot: Offset) throws -> EncodedRows? {
         guard from ?? .zero < min(snapshot, end), !keepsChanges || !table.query.filter.isEmpty
         else { return nil }
         let log: Range<Offset> = try logRange()
@@ -44,7 +44,7 @@ extension PartitionRows {
                 return try answer { _ in }
             }
             let range: Range<Int64> = first..<min(limit, wanted[wanted.endIndex - 1] + 1)
-            let page: ArrowRows =
+            let page: EncodedRows =
                 first < log.lowerBound.rawValue
                 ? try storedRows(in: range, of: Set(wanted), log, snapshot)
                 : try rows(at: wanted, in: range, snapshot)
@@ -105,7 +105,7 @@ extension PartitionRows {
     private func storedRows(
         in range: Range<Int64>, of wanted: Set<Int64>, _ log: Range<Offset>, _ snapshot: Offset
     )
-        throws -> ArrowRows
+        throws -> EncodedRows
     {
         guard
             let stored = try table.upsertTable(
@@ -120,7 +120,7 @@ extension PartitionRows {
 
     /// Fetches only around the wanted offsets, which may lie far apart.
     private func rows(at wanted: ArraySlice<Int64>, in range: Range<Int64>, _ snapshot: Offset)
-        throws -> ArrowRows
+        throws -> EncodedRows
     {
         try answer { page in
             var rest: ArraySlice<Int64> = wanted.prefix { $0 < range.upperBound }

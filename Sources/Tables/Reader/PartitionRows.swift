@@ -50,7 +50,7 @@ final class PartitionRows {
     func page() throws -> PartitionPage {
         var version: LogVersion = leaders.versions[Int(partition)]
         var missedCount: Int64?
-        let rows: ArrowRows
+        let rows: EncodedRows
         do {
             version = try checkedVersion()
             rows = try chosenRows()
@@ -78,7 +78,7 @@ final class PartitionRows {
 
     var readsChanges: Bool { keepsChanges && (request.wantsChanges || request.snapshot != nil) }
 
-    private func chosenRows() throws -> ArrowRows {
+    private func chosenRows() throws -> EncodedRows {
         guard keepsChanges || !request.wantsChanges, table.isKeyed || request.snapshot == nil else {
             throw TableReadError(
                 .conflict, "topic \(table.topic.name) keeps no old rows",
@@ -89,7 +89,7 @@ final class PartitionRows {
     }
 
     /// Answers with the rows that `fill` adds.
-    func answer(_ fill: (RowPage) throws -> Void) throws -> ArrowRows {
+    func answer(_ fill: (RowPage) throws -> Void) throws -> EncodedRows {
         let causes: [String] =
             request.wantsChanges || request.snapshot != nil
             ? ["__change_offset", "__change_timestamp"] : []

@@ -29,7 +29,7 @@ final class RowLookup {
         self.table = table
     }
 
-    func answer() throws -> ArrowRows {
+    func answer() throws -> EncodedRows {
         try table.loadColumns()
         // A lookup would reveal whether a masked key exists.
         if !table.masks.isEmpty { _ = try RowSelection(of: table).ownName(of: ColumnName("__key")) }

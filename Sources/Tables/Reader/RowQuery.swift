@@ -9,6 +9,14 @@ package struct RowQuery: Equatable {
         case fail, skip, keep
     }
 
+    /// The form in which an answer has its rows.
+    package enum Format: Equatable {
+        case arrow
+        /// At most so many rows, by default with only the columns of the key and the value.
+        case json(limit: Int)
+    }
+
+    package var format: Format = .arrow
     /// Nil for the usual columns.
     let columns: [ColumnName]?
     @ExactName var filter: String

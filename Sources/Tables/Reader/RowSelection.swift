@@ -83,7 +83,7 @@ final class RowSelection {
 
     /// Answers with the rows that `fill` adds to a page; without the parameter `columns`, `extra` follow the table's.
     static func answer(of table: OpenTable, extra: [String], _ fill: (RowPage) throws -> Void)
-        throws -> ArrowRows
+        throws -> EncodedRows
     {
         if let (selection, page) = try reading(of: table, extra: extra) {
             do {
@@ -162,7 +162,7 @@ final class RowSelection {
     private func chosen(extra: [String]) throws -> [LeveledField] {
         let hidden: Set<Int> = masked.union(table.droppedIDs)
         let names: [ColumnName] =
-            table.query.columns
+            table.query.columns ?? (table.query.format == .arrow ? nil : rowNames())
             ?? (table.columns.fields.filter { !hidden.contains($0.id) }.map(\.name) + extra)
             .map { ColumnName(steps: [$0]) }
         let chosen: [LeveledField] = try names.flatMap { name in
@@ -173,6 +173,16 @@ final class RowSelection {
         let ids: [Int] = chosen.filter { !aliases.contains($0.field.name) }.map(\.field.id)
         guard Set(ids).count == ids.count else { throw RowQuery.repetition }
         return chosen
+    }
+
+    /// The columns of the key that the value does not repeat, and then those of the value, unless they are masked.
+    private func rowNames() -> [ColumnName] {
+        let twins: Set<Int> = Set(table.twins.map(\.key.id))
+        let values: [String] = table.valueColumns.map(\.name)
+        var key: [String] = table.isKeyed ? table.keyColumns.filter { !twins.contains($0.column.id) }.map(\.name) : []
+        if table.isKeyed ? table.keyColumns.isEmpty : values.isEmpty { key = ["__key"] }
+        let names: [ColumnName] = key.flatMap(ColumnName.list) + (values.isEmpty ? ["__value"] : values).map { ColumnName(steps: [$0]) }
+        return names.filter { name in name.readings.lazy.compactMap(path(along:)).first.map { !masked.contains($0[0].field.id) } ?? false }
     }
 
     /// Parses the call's filter.

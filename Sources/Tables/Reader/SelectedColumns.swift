@@ -60,7 +60,7 @@ final class SelectedColumns {
         !hasMasks && extra == self.extra && columns == table.columns
     }
 
-    func answer(_ page: RowPage, of table: OpenTable) throws -> ArrowRows {
+    func answer(_ page: RowPage, of table: OpenTable) throws -> EncodedRows {
         func name(of row: RowPage.BadRow) -> String {
             "the record at offset \(row.offset) of partition \(row.partition) of \(table.topic.name)"
         }
@@ -93,8 +93,13 @@ final class SelectedColumns {
                 advice: "The type of that field has changed. Ask for both columns.")
         }
         bad += page.badRows(misfits)
-        return ArrowRows(
-            bytes: try page.stream(by: &arrow, where: filter, without: bad),
-            skippedCount: bad.count, warning: table.warning)
+        guard case .json(let limit) = table.query.format else {
+            return EncodedRows(
+                bytes: try page.stream(by: &arrow, where: filter, without: bad),
+                skippedCount: bad.count, warning: table.warning)
+        }
+        return EncodedRows(
+            bytes: try page.json(of: arrow.columns, where: filter, without: bad, limit: limit),
+            namesInJSON: arrow.columns.map(\.field.name), skippedCount: bad.count, warning: table.warning)
     }
 }

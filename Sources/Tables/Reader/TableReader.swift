@@ -32,7 +32,7 @@ package struct TableReader {
     }
 
     /// Returns the current rows of some keys, or of some values of an indexed column.
-    package func lookUp(_ question: KeyQuestion) throws -> ArrowRows {
+    package func lookUp(_ question: KeyQuestion) throws -> EncodedRows {
         try RowLookup(table, question).answer()
     }
 
@@ -56,9 +56,11 @@ package struct TableReader {
 }
 
 /// The rows of an answer.
-package struct ArrowRows {
-    /// An Arrow IPC stream.
+package struct EncodedRows {
+    /// An Arrow IPC stream, or a JSON array with an array for each row.
     package let bytes: [UInt8]
+    /// The names of the columns, which only Arrow has in its bytes.
+    package var namesInJSON: [String]?
     /// How many records were left out because they cannot be decoded.
     package let skippedCount: Int
     /// Why the rows may be incomplete or out of date.

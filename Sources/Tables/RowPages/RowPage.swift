@@ -254,12 +254,28 @@ package final class RowPage {
     package func stream(
         by arrow: inout ArrowWriter, where filter: ColumnFilter, without skipped: [BadRow]
     ) throws -> [UInt8] {
-        var isChosen: [Bool] = try results(of: filter)
-        for row in skipped { isChosen[row.index] = false }
-        repairUpdates(without: Set(skipped.map(\.index)))
+        let isChosen: [Bool] = try choose(where: filter, without: skipped)
         // A struct can be chosen together with its fields, so the stream may be many times the rows.
         try reserve(rows.byteCount + 2 * arrowBytes(of: arrow.columns))
         return arrow.stream(of: rows, where: isChosen)
+    }
+
+    /// Returns the first `limit` of those rows as a JSON array, in which each row is an array.
+    package func json(of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow], limit: Int) throws -> [UInt8] {
+        let isChosen: [Bool] = try choose(where: filter, without: skipped)
+        var writer: JSONRowWriter = JSONRowWriter(chosen, of: table)
+        for isWanted in isChosen where writer.rowCount < limit {
+            writer.next(in: rows, isWanted: isWanted)
+            if writer.rowCount.isMultiple(of: 64) { try reserve(rows.byteCount + 3 * writer.byteCount) }
+        }
+        return writer.bytes
+    }
+
+    private func choose(where filter: ColumnFilter, without skipped: [BadRow]) throws -> [Bool] {
+        var isChosen: [Bool] = try results(of: filter)
+        for row in skipped { isChosen[row.index] = false }
+        repairUpdates(without: Set(skipped.map(\.index)))
+        return isChosen
     }
 
     /// Calls `body` with the bytes of each value of a plain column that is not null.

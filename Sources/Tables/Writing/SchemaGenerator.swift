@@ -38,7 +38,7 @@ package enum SchemaGenerator: String, CaseIterable {
     package var type: SchemaType { self == .avro ? .avro : .json }
 
     /// Returns the name of a column's field; Avro allows only the letters of ASCII, digits and underscores.
-    func fieldName(of name: String) -> String {
+    package func fieldName(of name: String) -> String {
         guard self != .plainJSON else { return name }
         var plain: String = name.utf16.first.map { 0x30...0x39 ~= $0 } == true ? "_" : ""
         for unit in name.utf16 {

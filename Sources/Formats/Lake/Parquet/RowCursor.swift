@@ -17,6 +17,8 @@ package enum RowValue: Equatable, Sendable {
 package struct RowCursor {
     private let fields: [Field]
     private var marks: [Mark]
+    /// The first leaf of the fields, and the definition level of the struct around them.
+    private var start: (leaf: Int, definition: Int) = (0, 0)
 
     /// Starts at the first row of a group with these fields.
     package init(fields: [Field]) {
@@ -24,9 +26,15 @@ package struct RowCursor {
         marks = [Mark](repeating: (0, 0), count: ColumnType.struct(fields).leafCount)
     }
 
+    /// Starts at the first row for one field outside of lists and maps, which is not null from the level `definition` on.
+    package init(_ field: Field, at leaf: Int, definition: Int) {
+        self.init(fields: [field])
+        start = (leaf, definition - (field.isRequired ? 0 : 1))
+    }
+
     /// Returns the values of the next row, which must exist.
     package mutating func next(in rows: borrowing RowGroup) -> [RowValue] {
-        values(of: fields, from: 0, (0, 0), in: rows)
+        values(of: fields, from: start.leaf, (0, start.definition), in: rows)
     }
 
     private typealias Levels = (repetition: Int, definition: Int)
@@ -51,7 +59,7 @@ package struct RowCursor {
         switch type {
         case _ where definition < own.definition, .list where definition == own.definition,
             .map where definition == own.definition:
-            for index in leaf..<leaf + type.leafCount { marks[index].levels += 2 }
+            for index in leaf..<leaf + type.leafCount { marks[index - start.leaf].levels += 2 }
             return definition < own.definition ? .null : .group([])
         case .struct(let fields): return .group(values(of: fields, from: leaf, own, in: rows))
         case .list, .map:
@@ -68,8 +76,8 @@ package struct RowCursor {
 
     /// The levels of a leaf's next entry; zeros at its end.
     private func levels(of leaf: Int, in rows: borrowing RowGroup) -> Levels {
-        guard marks[leaf].levels < rows[leaf].levels.count else { return (0, 0) }
-        let entry = Int(rows[leaf].levels.bytes.integer(at: marks[leaf].levels, as: UInt16.self))
+        guard marks[leaf - start.leaf].levels < rows[leaf].levels.count else { return (0, 0) }
+        let entry = Int(rows[leaf].levels.bytes.integer(at: marks[leaf - start.leaf].levels, as: UInt16.self))
         return (entry >> 8, entry & 0xff)
     }
 
@@ -77,16 +85,16 @@ package struct RowCursor {
         _ leaf: Int, _ buffer: borrowing ColumnBuffer, as type: ColumnType = .binary
     ) -> RowValue {
         let plain = PlainValues(buffer.values.bytes, width: buffer.width)
-        let start = marks[leaf].values
-        let end = plain.end(ofValueAt: start)
-        marks[leaf] = (marks[leaf].levels + 2, end)
+        let first = marks[leaf - start.leaf].values
+        let end = plain.end(ofValueAt: first)
+        marks[leaf - start.leaf] = (marks[leaf - start.leaf].levels + 2, end)
         switch type {
-        case .float, .double: return .floating(plain.floating(at: start))
-        case .string, .binary: return .bytes(plain.bytes.extracting(start + 4..<end).array)
+        case .float, .double: return .floating(plain.floating(at: first))
+        case .string, .binary: return .bytes(plain.bytes.extracting(first + 4..<end).array)
         case .decimal:
-            let bytes = plain.bytes.extracting(start..<end).array
+            let bytes = plain.bytes.extracting(first..<end).array
             return .bytes(buffer.width > 8 ? bytes : bytes.reversed())
-        default: return .integer(Int64(plain.integer(at: start)))
+        default: return .integer(Int64(plain.integer(at: first)))
         }
     }
 }

@@ -50,7 +50,7 @@ package final class RegistryConnection: RegistryTransport {
         var silent: [(address: String, reason: String)] = []
         for _ in addresses {
             do throws(RegistryError) {
-                return try ask(addresses[current], method, path, body: body)
+                return try ask(method, path, body: body)
             } catch {
                 switch error {
                 case .unreachable(let address, let reason): silent.append((address, reason))
@@ -69,10 +69,20 @@ package final class RegistryConnection: RegistryTransport {
     }
 
     private func ask(
-        _ address: RegistryAddress, _ method: String, _ path: String, body: JSON?
+        _ method: String, _ path: String, body: JSON?
     ) throws(RegistryError) -> [UInt8] {
+        let reply: HttpReply = try send(method, path, body: body.map { Array($0.text.utf8) })
+        guard reply.status >= 300 else { return reply.body }
+        throw RegistryError(status: reply.status, body: reply.errorBody, from: url)
+    }
+
+    /// Sends one request to the server that answered last, and returns its reply whatever the status is.
+    ///
+    /// A broker serves its HTTP API beside its registry, so commands reach that in this way too.
+    package func send(_ method: String, _ path: String, body: [UInt8]?, room: Int? = nil) throws(RegistryError) -> HttpReply {
+        let address: RegistryAddress = addresses[current]
         var request = HttpRequest(
-            method: method, url: address.url + path, headers: headers, room: Self.maxResponseBytes,
+            method: method, url: address.url + path, headers: headers, room: room ?? Self.maxResponseBytes,
             ignoresProxy: true)
         if let authorization = address.authorization {
             request.headers.append(("Authorization", authorization))
@@ -81,11 +91,10 @@ package final class RegistryConnection: RegistryTransport {
         }
         if let body {
             request.headers.append(("Content-Type", Self.mediaType))
-            request.body = Array(body.text.utf8)
+            request.body = body
         }
-        let reply: HttpReply
         do throws(HttpFailure) {
-            reply = try http.perform(request)
+            return try http.perform(request)
         } catch {
             switch error {
             case .unreachable: throw .unreachable(address: address.url, reason: error.reason)
@@ -94,7 +103,5 @@ package final class RegistryConnection: RegistryTransport {
             case .missingLibrary, .badHeader: throw .unsent(error.reason)
             }
         }
-        guard reply.status >= 300 else { return reply.body }
-        throw RegistryError(status: reply.status, body: reply.errorBody, from: address.url)
     }
 }

@@ -204,10 +204,16 @@ extension TableReader {
     /// Opens the topic that a call's path names, with the parameters of its query.
     init(for call: ApiCall) throws {
         let given: QueryParameters = call.query
-        let query: RowQuery = try RowQuery(
+        var query: RowQuery = try RowQuery(
             columns: given.text("columns"), filter: given.text("filter"),
             badRecords: given.choice("badRecords", of: RowQuery.BadRecords.allCases, \.rawValue),
             twins: given.text("twins"))
+        let limit: Int64? = try given.integer("limit", in: 0...Int64.max)
+        if try given.word("format", of: ["arrow", "json"]) == "json" {
+            query.format = .json(limit: Int(limit ?? .max))
+        } else if limit != nil {
+            throw ApiError(400, "limit needs format=json")
+        }
         try self.init(
             of: call.parameters[0], query, readsPartition: call.parameters.count > 1, for: call)
     }

@@ -37,7 +37,7 @@ enum DefinitionCalls {
         let topic: String = try call.subject()
         let json: JSON = try call.body()
         let body: BodyValue = try BodyValue(json).object([
-            "columns", "key", "index", "format", "partitions", "replicas", "configs", "dryRun",
+            "columns", "key", "index", "format", "partitions", "replicas", "configs", "dryRun", "adopt",
         ])
         _ = try body["columns"].items()
         let table: NewTable = try NewTable(
@@ -63,19 +63,42 @@ enum DefinitionCalls {
             try validate(topic, with: settings) { try createTopic($0, onlyValidating: true) }
             return .json(.object([("topic", .string(topic)), ("warning", .null)]))
         }
-        for part in RecordPart.allCases where call.broker.image.topics[topic] == nil {
+        let exists: Bool = call.broker.image.topics[topic] != nil
+        let adopts: Bool = try exists && body["adopt"].given?.flag() == true
+        for part in RecordPart.allCases where !exists || adopts {
             try requireNoSubject(part.subject(of: topic), in: registry)
         }
-        try createTopic(topic, onlyValidating: false)
+        if adopts {
+            try adopt(topic, with: settings, call)
+        } else {
+            try createTopic(topic, onlyValidating: false)
+        }
         let warnings: [String] = [
-            try register(table, of: topic, in: registry, call),
-            partitions < 0
+            try register(table, of: topic, in: registry, deletingOnFailure: !adopts, call),
+            partitions < 0 && !adopts
                 ? call.client.warningOfDefaultSize(of: topic, configs: Array(settings.keys)) : nil,
         ].compactMap { $0 }
         let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
         return .json(
             .object([("topic", .string(topic)), ("warning", JSON(warning))]),
             status: 201)
+    }
+
+    /// Gives an empty topic the settings that a table needs, and keeps those that it has.
+    private static func adopt(_ topic: String, with settings: [String: String], _ call: ApiCall) throws {
+        let leaders: TopicLeaders = try TopicLeaders(of: topic, by: call.client)
+        guard try leaders.ranges(of: Array(leaders.partitions), .readUncommitted).values.allSatisfy({ try $0.get().isEmpty }) else {
+            throw ApiError(409, "topic \(topic) has records", advice: "`strom schema infer \(topic)` proposes a schema for JSON.")
+        }
+        let present: [String: String] = call.broker.image.overrides(of: .topic(topic))
+        let wantsKey: Bool = settings["cleanup.policy"] == "compact"
+        guard wantsKey || call.broker.image.topics[topic].map(call.broker.configuration)?.isKeyed != true else {
+            throw ApiError(409, "topic \(topic) is keyed, so its table needs a primary key")
+        }
+        let changes: [(key: String, value: String?)] = settings.sorted { $0.key < $1.key }.filter { name, _ in
+            name == "cleanup.policy" ? wantsKey && present[name]?.contains("compact") != true : present[name] == nil
+        }.map { ($0, $1) }
+        if !changes.isEmpty { try call.client.change(.topic(topic), changes) }
     }
 
     /// Throws unless a topic could be created, once one of the same name has been deleted for its replacement.
@@ -104,12 +127,12 @@ enum DefinitionCalls {
         }
         throw ApiError(
             422, "the subject \(subject) exists without its topic",
-            advice: "Delete it, or create the topic with `strom topic create`.")
+            advice: "Delete it with `strom schema delete \(subject)`, or create the topic with `strom topic create`.")
     }
 
     /// Registers the schemas of a new topic, which it deletes again if that fails; returns a warning.
     private static func register(
-        _ table: NewTable, of topic: String, in registry: RegistryClient, _ call: ApiCall
+        _ table: NewTable, of topic: String, in registry: RegistryClient, deletingOnFailure: Bool, _ call: ApiCall
     ) throws -> String? {
         var registered: [String] = []
         do throws(RegistryError) {
@@ -119,7 +142,7 @@ enum DefinitionCalls {
             }
         } catch {
             for subject in registered { try? registry.delete(subject, only: nil, permanent: false) }
-            let isDeleted: Bool = (try? call.client.deleteTopic(topic)) != nil
+            let isDeleted: Bool = !deletingOnFailure || (try? call.client.deleteTopic(topic)) != nil
             throw ApiError(
                 error.status, "cannot register the schemas of \(topic): \(error)",
                 advice: isDeleted

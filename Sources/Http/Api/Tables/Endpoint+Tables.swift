@@ -13,7 +13,7 @@ extension Endpoint {
         let paged: [String] =
             read + [
                 "from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs",
-                "lostOffsets",
+                "lostOffsets", "format", "limit",
             ]
         return [
             Endpoint(
@@ -110,26 +110,34 @@ extension KeyQuestion {
 }
 
 extension HttpAnswer {
-    fileprivate init(_ rows: ArrowRows) {
+    fileprivate init(_ rows: EncodedRows) {
         self.init(200, type: "application/vnd.apache.arrow.stream", rows.bytes)
         headers = [("Strom-Skipped-Rows", "\(rows.skippedCount)")]
         if let warning = rows.warning { headers.append(("Strom-Warning", warning)) }
     }
 
     init(_ page: PartitionPage) {
+        let version: String =
+            "\(page.version.epoch.rawValue).\(page.version.lossCount)" + (page.origin.map { ".\($0.text)" } ?? "")
+        if let names = page.rows.namesInJSON {
+            let warnings: [String] = [page.rows.warning, page.warningOfKeys].compactMap { $0 }
+            self = .json(
+                .object([
+                    ("columns", .array(names.map(JSON.string))), ("rows", .decimal(String(decoding: page.rows.bytes, as: UTF8.self))),
+                    ("next", .int(page.next.rawValue)), ("logVersion", .string(version)),
+                    ("skipped", JSON(page.rows.skippedCount)), ("warnings", .array(warnings.map(JSON.string))),
+                ]))
+            return
+        }
         self.init(page.rows)
         if let count = page.missedOffsetCount {
             headers.append(("Strom-Missed-Offsets", "\(count)"))
         }
         if let warning = page.warningOfKeys { headers.append(("Strom-Warning", warning)) }
-        let origin: String = page.origin.map { ".\($0.text)" } ?? ""
         headers += [
             ("Strom-Next-Offset", "\(page.next.rawValue)"),
             ("Strom-End-Offset", "\(page.end.rawValue)"), ("Strom-Leader", "\(page.leader)"),
-            (
-                "Strom-Log-Version",
-                "\(page.version.epoch.rawValue).\(page.version.lossCount)\(origin)"
-            ),
+            ("Strom-Log-Version", version),
         ]
     }
 }

@@ -2,6 +2,7 @@ import Commands
 import Encoding
 import KafkaClient
 import Syscalls
+import TableFiles
 
 /// An offset for a partition, as a file gives it.
 struct FileOffset: Equatable {

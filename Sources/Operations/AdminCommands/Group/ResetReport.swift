@@ -2,6 +2,7 @@ import Administration
 import Commands
 import Encoding
 import KafkaClient
+import TableFiles
 
 /// Shows the new offsets of groups: as a table, as CSV or as JSON.
 struct ResetReport {

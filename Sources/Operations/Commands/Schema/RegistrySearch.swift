@@ -15,12 +15,16 @@ struct RegistrySearch {
     /// Whether the command fails without brokers anyway.
     private let needsBrokers: Bool
 
+    /// Whether the command wants the HTTP API, which only a broker serves beside its registry.
+    private let needsApi: Bool
+
     /// Where Confluent's registry listens unless it is told otherwise.
     private static let usual = BootstrapAddress(host: "localhost", port: 8081)
     /// The timeout for a server that the command can do without, so that the search soon tries the next one.
     private static let probeTimeoutMs: Int64 = 5000
 
-    init(_ options: ClientOptions, needsBrokers: Bool) throws(Failure) {
+    init(_ options: ClientOptions, needsBrokers: Bool, needsApi: Bool = false) throws(Failure) {
+        self.needsApi = needsApi
         self.options = options
         self.needsBrokers = needsBrokers
         choice = try options.choice()
@@ -42,14 +46,14 @@ struct RegistrySearch {
             return try properties.registry(at: addresses, timeoutMs: timeoutMs)
         }
         // Scripts rely on the default address. A profile or `schema --bootstrap` means a particular cluster instead.
-        let mayTakeUsual = choice.profile == nil && (needsBrokers || options.bootstrap == nil)
+        let mayTakeUsual = !needsApi && choice.profile == nil && (needsBrokers || options.bootstrap == nil)
         var served: ServedRegistry?
         if needsBrokers || !mayTakeUsual {
             served = try options.client().servedRegistry()
         } else {
             served = try? options.client(maxTimeoutMs: Self.probeTimeoutMs).servedRegistry()
         }
-        if let urls = served?.urls, !choice.namesBrokers,
+        if let urls = served?.urls, !needsApi, !choice.namesBrokers,
             !urls.contains("http://\(Self.usual)"), KafkaClient.isListening(at: Self.usual)
         {
             Notice.print(
@@ -58,6 +62,11 @@ struct RegistrySearch {
             served = nil
         }
         if let served, let found = try connection(to: served) { return found }
+        guard !needsApi || served != nil else {
+            throw Failure(
+                "the brokers serve no HTTP API with a schema registry",
+                advice: "Start them with --http auto, or name the API's address with --registry URL.")
+        }
         guard mayTakeUsual else { throw Self.missing(served) }
         return try choice.own.registry(
             at: try RegistryAddress.list("\(Self.usual)", of: "the default"), timeoutMs: timeoutMs)

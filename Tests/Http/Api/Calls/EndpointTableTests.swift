@@ -56,7 +56,7 @@ import Testing
             "brokers/{broker}/configs/preview", "topics/{topic}/configs/preview",
             "topics/{topic}/delete-records/preview", "topics/{topic}/redrive/preview",
             "topics/{topic}/lookups", "topics/{topic}/places", "topics/{topic}/barrier",
-            "topics/{topic}/rows/preview",
+            "topics/{topic}/rows/preview", "topics/{topic}/file/preview",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }

@@ -155,7 +155,9 @@ struct Linker {
             definitions.symbols.visibleFiles.formUnion(files)
             if item.kind == .public { result.files.formUnion(files) }
         }
-        let missing = file.imports.first { exports[$0.path] == nil }?.path
+        let paths: [String] = file.imports.map(\.path).filter { exports[$0] == nil }
+        // Any of them may have the type.
+        let missing: String? = paths.isEmpty ? nil : paths.prefix(10).joined(separator: " or ")
         try NameResolver(definitions, package: file.package, missingImport: missing).resolve(&file)
         try layOut(&file)
         result.messages = file.root.messages.map(\.index)

@@ -100,16 +100,13 @@ enum Producing {
     }
 
     static func beginImport(_ call: ApiCall) throws -> HttpAnswer {
-        let timeoutMs: Int32? = try call.query.integer("timeoutMs", in: 1...Int64(Int32.max)).map {
-            Int32($0)
-        }
-        return .json(
-            .object([
-                (
-                    "transaction",
-                    .string(try ImportTransaction(timeoutMs: timeoutMs, by: call.client).text)
-                )
-            ]))
+        let timeoutMs: Int32? =
+            try
+            (call.query.text("timeoutMs") == "max"
+            ? call.broker.configuration.transactions.maxTimeoutMs
+            : call.query.integer("timeoutMs", in: 1...Int64(Int32.max))).map { Int32(clamping: $0) }
+        let text: String = try ImportTransaction(timeoutMs: timeoutMs, by: call.client).text
+        return .json(.object([("transaction", .string(text))] + (timeoutMs.map { [("timeoutMs", JSON($0))] } ?? [])))
     }
 
     static func endImport(_ call: ApiCall) throws -> HttpAnswer {

@@ -1,0 +1,117 @@
+import Encoding
+import Syscalls
+
+/// Sends rows in pages, and all pages in one transaction unless the user has declined that.
+struct RowImport {
+    private(set) var writtenCount: Int = 0
+    private let api: TableApi
+    private let rowCount: Int
+    private let start: Instant = .now()
+    private var transaction: (text: String, timeoutMs: Int64)?
+    private var page: [UInt8] = []
+    /// The line in the file of each row of the page.
+    private var lines: [Int] = []
+    private var warnings: Set<String> = []
+
+    private static let maxRows: Int = 10_000
+    private static let maxBytes: Int = 2 << 20
+    private static let declining: String = "With --no-transaction, readers see the rows as they arrive."
+
+    /// Begins the import of so many rows.
+    init(of rowCount: Int, to api: TableApi, inTransaction: Bool) throws {
+        self.api = api
+        self.rowCount = rowCount
+        guard inTransaction else { return }
+        do {
+            let begun: JSON = try api.json("POST", "/imports", query: [("timeoutMs", "max")], body: .object([]))
+            transaction = (begun["transaction"]?.string ?? "", begun["timeoutMs"]?.integer ?? .max)
+        } catch let refusal as TableApi.Refusal where refusal.status == 403 {
+            throw Failure(
+                "the user may not begin a transaction",
+                advice: "That needs WRITE on the transactional IDs that begin with strom-import-. \(Self.declining)")
+        }
+    }
+
+    mutating func add(_ row: JSON, line: Int) throws {
+        page += (page.isEmpty ? #"{"rows":[{"insert":"# : #",{"insert":"#).utf8
+        page += row.text(escaping: .minimal).utf8
+        page.append(UInt8(ascii: "}"))
+        lines.append(line)
+        if lines.count == Self.maxRows || page.count >= Self.maxBytes { try send() }
+    }
+
+    /// Sends the last page, and commits.
+    mutating func finish() throws {
+        if !lines.isEmpty { try send() }
+        guard let transaction else { return }
+        do { warn(try end(transaction.text, commits: true)["warning"]?.string) } catch {
+            // The abort is refused if the commit has succeeded after all.
+            do { _ = try end(transaction.text, commits: false) } catch let refusal as TableApi.Refusal where refusal.status == 409 { return }
+            throw error
+        }
+    }
+
+    /// Aborts the transaction; if that fails, its timeout does.
+    func abort() { if let transaction { _ = try? end(transaction.text, commits: false) } }
+
+    private func end(_ text: String, commits: Bool) throws -> JSON {
+        try api.json("POST", "/imports/end", body: .object([("transaction", .string(text)), ("commit", .bool(commits))]))
+    }
+
+    private mutating func warn(_ sentence: String?) {
+        if let sentence, warnings.insert(sentence).inserted { Notice.print("warning: \(sentence)") }
+    }
+
+    private mutating func send() throws {
+        page += ("]" + (transaction.map { #","transaction":\#(JSON.string($0.text).text)"# } ?? "") + "}").utf8
+        let bytes: [UInt8]
+        do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal as TableApi.Refusal {
+            throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)
+        }
+        let answer: JSON = Self.summary(of: bytes)
+        guard answer["written"]?.integer ?? 0 >= lines.count else {
+            let outcomes: [JSON] = JSON(reading: bytes)?["records"]?.items ?? []
+            let index: Int = outcomes.firstIndex { $0["written"]?.boolean != true } ?? 0
+            throw Failure(withLine("rows[\(index)]: \(outcomes.dropFirst(index).first?["error"]?.string ?? "it was not written")"))
+        }
+        if let text = answer["transaction"]?.string { transaction?.text = text }
+        warn(answer["warning"]?.string)
+        writtenCount += lines.count
+        page.removeAll(keepingCapacity: true)
+        lines.removeAll(keepingCapacity: true)
+        try checkPace()
+    }
+
+    /// The members of an answer without its outcomes of single records, which are most of it.
+    private static func summary(of bytes: [UInt8]) -> JSON {
+        var scanner: JSONScanner = JSONScanner(unsafe bytes.span.bytes)
+        var members: [(String, JSON)] = []
+        var hasMore: Bool = scanner.enter("{")
+        while hasMore {
+            let name: String = String(decoding: bytes[scanner.name()], as: UTF8.self)
+            let value: Range<Int> = scanner.value()
+            if name != "records" { members.append((name, JSON(reading: Array(bytes[value])) ?? .null)) }
+            hasMore = scanner.hasMore(before: "}")
+        }
+        return .object(members)
+    }
+
+    /// Puts the file's line in the place of a row's number in its page.
+    private func withLine(_ message: String) -> String {
+        guard let open = message.firstIndex(of: "["), ["rows", "records"].contains(message[..<open]), let close = message.firstIndex(of: "]"),
+            let index = Int(message[open..<close].dropFirst()), lines.indices ~= index
+        else { return message }
+        return "line \(lines[index])\(message[close...].dropFirst())"
+    }
+
+    /// Gives up within the first seconds if the transaction would time out before the last row.
+    private func checkPace() throws(Failure) {
+        let elapsedMs: Int64 = Instant.now().milliseconds(since: start)
+        guard let timeoutMs = transaction?.timeoutMs, writtenCount < rowCount, elapsedMs >= min(10_000, timeoutMs / 4),
+            case let neededMs = Double(elapsedMs) * Double(rowCount) / Double(writtenCount), neededMs > Double(timeoutMs)
+        else { return }
+        throw Failure(
+            "the load would take about \(Int(neededMs / 1000) + 1) seconds, and a transaction may take \(timeoutMs / 1000)",
+            advice: "Raise transaction.max.timeout.ms on the brokers, or split the file. \(Self.declining)")
+    }
+}

@@ -1,0 +1,61 @@
+import Syscalls
+
+/// The part of a file's text that is being read; it holds about one row at a time.
+struct FileText {
+    private(set) var bytes: [UInt8] = []
+    /// Where the next row begins, in `bytes` and in the file.
+    var position: Int = 0
+    var line: Int = 1
+    private(set) var isAtEnd: Bool = false
+    private var read: () throws -> [UInt8]?
+
+    /// A row can have this size. It also bounds how far a quotation mark that is never closed is followed.
+    static let maxRowBytes: Int = 4 << 20
+
+    /// Reads the first pieces, enough to tell the format.
+    init(_ read: @escaping () throws -> [UInt8]?) throws {
+        self.read = read
+        while bytes.count < 64 << 10, !isAtEnd { try fill() }
+        if bytes.starts(with: [0xef, 0xbb, 0xbf]) { position = 3 }
+    }
+
+    /// Reads on, because the row at ``position`` is not complete.
+    mutating func fill() throws {
+        guard bytes.count - position <= Self.maxRowBytes else {
+            throw Failure(
+                "line \(line): the row has more than \(Self.maxRowBytes >> 20) MiB",
+                advice: "Check that each quotation mark is closed.")
+        }
+        bytes.removeFirst(exchange(&position, with: 0))
+        if let piece = try read() { bytes += piece } else { isAtEnd = true }
+    }
+
+    /// Returns a text that has only what is read so far, for trying a way to read it.
+    func buffered() -> FileText {
+        var copy: FileText = self
+        copy.read = { throw Failure("the sample has ended") }
+        return copy
+    }
+
+    /// Throws if the file begins like one that is no text.
+    func requireText() throws(Failure) {
+        let kinds: [(front: [UInt8], name: String, advice: String)] = [
+            (Array("PAR1".utf8), "Parquet", #"Python loads it: strom.write(URL, TOPIC, "FILE.parquet")."#),
+            ([0x50, 0x4b, 3, 4], "a spreadsheet or a ZIP archive", "Save its table as CSV."),
+            ([0xd0, 0xcf, 0x11, 0xe0], "a spreadsheet", "Save its table as CSV."),
+        ]
+        if let kind = kinds.first(where: { bytes.starts(with: $0.front) }) {
+            throw Failure("the file is \(kind.name)", advice: kind.advice)
+        }
+        guard bytes.prefix(1024).contains(0) else { return }
+        throw Failure(
+            "the file has zero bytes, so it is no text",
+            advice: "Save it as UTF-8, or as UTF-16 with a byte-order mark. Only gzip is unpacked.")
+    }
+
+    static func notUTF8(at line: Int) -> Failure {
+        Failure(
+            "line \(line): the text is not UTF-8",
+            advice: "If Excel has saved it in Western Europe or the Americas, use --encoding windows-1252. Otherwise save it as UTF-8.")
+    }
+}
