@@ -46,6 +46,7 @@ def test_a_change_that_no_row_could_take_is_refused_and_logged(api):
 def test_a_version_that_would_lose_changes_is_refused_with_one_that_helps(api):
     topic = Topic(api, "teams", {"visits": "long", "age": OPTIONAL}, "strom.merge=aggregate:sum(visits)")
     second = optional("Row", visits="long", zip="long")
+    assert "field age" in run(api.broker, "schema", "check", "teams-value", "-", "--registry", api.url, text=json.dumps(second), code=1).stdout
     register(api, "teams-value", refusal_of(api, "teams__in-value", second).partition("first: ")[2])
     send(api, "teams", ("k", topic.value({"visits": 1, "age": 30})), ("k", topic.encoder("value", second)({"visits": 1, "zip": 5003})))
     assert rows(api, "teams", "visits", "age", "zip")[0] == [(2, 30, 5003)]
@@ -58,7 +59,9 @@ def test_an_older_table_takes_such_a_version_with_a_warning(api):
     send(api, "older", ("k", topic.value({"visits": 1, "age": 30})))
     topic.encoder("value", optional("Row", visits="long", zip="long"))
     until(lambda: "the schemas of older do not suit" in status(api), "the alert")
-    topic.encoder("value", optional("Row", visits="long", zip="long", age="long"))
+    strom(api.broker, "config", "set", "--topic", "older", "strom.merge.validation=true")
+    assert len(send(api, "older", ("k", topic.value({"visits": 1, "age": 31})))) == 2
+    strom(api.broker, "schema", "delete", "older-value", "--version", "2", "--registry", api.url)
     until(lambda: "the schemas of older" not in status(api), "the end of the alert")
 
 
@@ -136,6 +139,17 @@ def test_the_engines_work_on_the_row_in_an_event(api, engine, wanted):
     assert rows(api, name, "name", "city", "v")[0] == [wanted]
     send(api, name, ("k", event("d", v=2)))
     assert rows(api, name, "v")[0] == []
+
+
+def test_placeholders_in_arrays_and_maps_leave_their_fields_alone(api):
+    def event(**row):
+        return "k", topic.value({"before": None, "after": row, "op": "u"})
+
+    text = "__debezium_unavailable_value"
+    row = optional("Value", tags={"type": "array", "items": ["null", "string"]}, ns={"type": "array", "items": "int"}, kv={"type": "map", "values": ["null", "string"]})
+    topic = Topic(api, "toasted", {"before": ["null", row], "after": ["null", "Value"], "op": "string"}, "strom.merge=partial", "strom.lake.unwrap=debezium")
+    first, second = send(api, "toasted", event(tags=["a"], ns=[1], kv={"a": "b"}), event(tags=[text], ns=list(text.encode()), kv={text: text}))
+    assert second == first
 
 
 def test_the_rows_that_small_changes_write_count_against_the_quota(api):

@@ -215,11 +215,7 @@ class Table:
         assert sorted(((int(id), *rest) for id, *rest in found), key=repr) == self.expected(), reader
 
     def check_consumer(self, broker, reader):
-        records = (current if self.is_keyed and not self.is_rescaled else consumed)(broker, self.name)
-        if self.is_rescaled:
-            # A moved key may still be in its old partition, whose number is lower.
-            last = {each.key(): each for each in sorted(records, key=lambda each: each.partition())}
-            records = [each for each in last.values() if each.value() is not None]
+        records = (current if self.is_keyed else consumed)(broker, self.name)
         decoded = [self.format.decode(each.key(), each.value()) for each in records]
         self.assert_rows([(id, *map(row.get, self.format.columns)) for id, row in decoded], reader)
 

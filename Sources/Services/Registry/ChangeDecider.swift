@@ -72,11 +72,8 @@ final class ChangeDecider: Sendable {
             return try await prepare(until: change.time.upperBound) ? nil : .answered(.unprepared)
         }
         guard !decision.batches.isEmpty else { return .answered(decision.answer) }
-        let image: MetadataImage = runner.broker.image
-        if !image.derivedTopics.isEmpty,
-            let refusal = change.refusal(of: decision, by: image, copy.use { $0.registry })
-        {
-            return .answered(refusal)
+        if let objection = MergedSubject(of: change.request, in: runner.broker.image)?.objection(in: copy.use { $0.registry }) {
+            return .answered(RegistryResponse(error: 409, objection))
         }
         if let topicProblem = log.topicProblem { throw topicProblem }
         try checkRoom(for: change)

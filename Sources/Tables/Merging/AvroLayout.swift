@@ -1,5 +1,6 @@
 import Avro
 import Configuration
+import Fields
 import KafkaProtocol
 import SchemaClient
 import SchemaCore
@@ -15,8 +16,8 @@ final class AvroLayout {
     /// The type of the row.
     private let record: Int
     private let frame: [UInt8]
-    /// The encoded text that stands for a value that has not changed.
-    private let placeholder: [UInt8]?
+    /// The encoded values that stand for one that has not changed.
+    private let placeholders: [[UInt8]]
     private let nulls: [ArraySlice<UInt8>?]
     private let functions: [MergeEngine.Function?]
     /// For other versions, where each of their fields is in this one.
@@ -30,7 +31,7 @@ final class AvroLayout {
         event = rules.unwraps ? try AvroEvent(schema) : nil
         record = event?.record ?? schema.root
         fields = schema.types[record].fields
-        placeholder = rules.placeholder.map { [UInt8](zigzag: $0.count) + $0 }
+        placeholders = rules.placeholder?.inAvro ?? []
         frame = SchemaFrame(.id(compiled.registered.id ?? 0)).bytes
         nulls = fields.map { schema.null(of: $0.type)?[...] }
         functions = fields.map { field in
@@ -79,10 +80,8 @@ final class AvroLayout {
         retracts: Bool
     ) throws(DataError) -> ArraySlice<UInt8> {
         let null: ArraySlice<UInt8>? = nulls[place]
-        // A union has the number of its branch before the text.
-        if let new, let placeholder, new.count <= placeholder.count + 1,
-            new.suffix(placeholder.count) == placeholder[...]
-        {
+        // A union has the number of its branch before the value.
+        if let new, placeholders.contains(where: { 0...1 ~= new.count - $0.count && new.suffix($0.count) == $0[...] }) {
             return old ?? null ?? new
         }
         if let new, new != null, isNamed != false {

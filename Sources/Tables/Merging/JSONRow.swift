@@ -1,5 +1,6 @@
 import Configuration
 import Encoding
+import Fields
 import SchemaCore
 
 /// The members of a JSON object, whose values stay the bytes that they were.
@@ -44,6 +45,7 @@ struct JSONRow {
             throw DataError(.noObject)
         }
         guard members.count != 2 || members[0].name != "schema" || members[1].name != "payload"
+            || members[0].value.map({ text[$0.lowerBound] != UInt8(ascii: "{") }) == true
         else {
             throw DataError(.connectJSON)
         }
@@ -76,15 +78,12 @@ struct JSONRow {
     }
 
     /// Returns the row in this change event of Debezium, without the members that have the placeholder.
-    func after(placeholder: [UInt8]?) throws(DataError) -> JSONRow {
+    func after(placeholder: DebeziumPlaceholder?) throws(DataError) -> JSONRow {
         guard let value = members.last(where: { $0.name == "after" })?.value,
             var row = try? JSONRow(Array(text[value]))
         else { throw DataError(.noEvent) }
         row.members.removeAll { [text = row.text] member in
-            guard let value = member.value, text[value.lowerBound] == UInt8(ascii: "\"") else {
-                return false
-            }
-            return Self.characters(of: text[value]) == placeholder?[...]
+            member.value.map { placeholder?.isSpelled(by: text[$0]) == true } ?? false
         }
         return row
     }

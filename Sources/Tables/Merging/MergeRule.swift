@@ -51,6 +51,9 @@ package final class MergeRule {
     /// Whether the outcome of a change depends on the old row.
     package var needsOldRows: Bool { engine != .last }
 
+    /// Whether a new row has fields of the old one.
+    package var mergesFields: Bool { if case .fields = engine { true } else { false } }
+
     /// Whether it needs the headers of the tombstones among the old rows.
     package var remembersDeletes: Bool {
         if case .versioned = engine { table.mergeOptions.remembersDeletes } else { false }
@@ -62,8 +65,8 @@ package final class MergeRule {
     /// Why the versions of the table's schema cannot all be merged with each other; nil also while none are known.
     package var conflict: SchemaConflict? {
         if let knownConflict { return knownConflict }
-        guard case .fields = engine, table.rows.value != "latest" else { return nil }
-        knownConflict = .some(SchemaConflict(among: schemas.ownVersions))
+        guard mergesFields, table.rows.value != "latest" else { return nil }
+        knownConflict = .some(SchemaConflict(among: schemas.ownVersions.filter { !$0.registered.isDeleted }))
         return knownConflict ?? nil
     }
 
@@ -80,8 +83,7 @@ package final class MergeRule {
     /// Throws if a change could not be merged, whatever the old row is.
     package func check(_ change: borrowing Record) throws {
         _ = try apply(change, to: MergedRow())
-        guard case .fields = engine, change.value != nil else { return }
-        if let conflict { throw schemas.refusal(conflict.error) }
+        guard mergesFields, change.value != nil else { return }
         guard schemas.ownVersions.last?.type == .avro, change.value?[at: 0] != 0,
             change.header(named: MergedRow.schemaHeader) == nil
         else { return }

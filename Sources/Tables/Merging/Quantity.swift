@@ -15,7 +15,8 @@ enum Quantity {
     init?(number bytes: [UInt8]) {
         let text: String = String(decoding: bytes, as: UTF8.self)
         let point: Int? = bytes.firstIndex(of: UInt8(ascii: "."))
-        if let digits = Int128(point == nil ? text : text.filter { $0 != "." }) {
+        let rest: [UInt8] = point.map { Array(bytes[..<$0] + bytes[($0 + 1)...]) } ?? bytes
+        if let digits = Int128(String(decoding: rest, as: UTF8.self)) {
             self = .exact(digits, scale: point.map { bytes.count - $0 - 1 } ?? 0)
         } else if let number = Double(text), number.isFinite {
             self = .floating(number)

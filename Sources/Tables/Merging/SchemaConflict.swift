@@ -26,7 +26,8 @@ package struct SchemaConflict {
                 versions.allSatisfy { Self.holds(wide.schema, $0.schema) }
             })
         else { return nil }
-        error = DataError(.noWideVersion)
+        let field: String? = versions.lazy.compactMap { Self.misfit(of: $0.schema, in: newest.schema) }.first
+        error = field.map { DataError(.noWideVersion).inside(field: $0) } ?? DataError(.noWideVersion)
         let texts: [JSON] = versions.compactMap {
             try? JSON.read(Array($0.registered.text.utf8), numbers: .exact)
         }
@@ -42,10 +43,24 @@ package struct SchemaConflict {
         return wide.holds(other.root, of: other, as: wide.root)
     }
 
-    /// Adds the fields that a type lacks of another version; in Avro they become optional.
+    /// The name of the first field whose values do not fit into another version.
+    private static func misfit(of other: any Schema, in wide: any Schema) -> String? {
+        guard let wide = wide as? AvroSchema, let other = other as? AvroSchema else {
+            return Set(other.outerFieldNames).subtracting(wide.outerFieldNames).min()
+        }
+        return other.types[other.root].fields.first { field in
+            guard let place = wide.position(of: field, in: wide.root) else { return true }
+            return !wide.holds(field.type, of: other, as: wide.types[wide.root].fields[place].type)
+        }?.name
+    }
+
+    /// Adds the fields and symbols that a type lacks of another version; a field of Avro without a default becomes optional.
     private static func combined(_ type: JSON, _ other: JSON) -> JSON {
         if let branches = type.items {
             return .array(branches.map { (other.items ?? [other]).reduce($0, combined) })
+        }
+        if let own = type["symbols"]?.items, let others = other["symbols"]?.items {
+            return type.setting("symbols", to: .array(own + others.filter { !own.contains($0) }))
         }
         if let own = type["properties"]?.members, let others = other["properties"]?.members {
             return type.setting(
@@ -59,6 +74,8 @@ package struct SchemaConflict {
             if let place = fields.firstIndex(where: { $0["name"] == field["name"] }) {
                 fields[place] = fields[place].setting(
                     "type", to: combined(fields[place]["type"] ?? "null", given))
+            } else if field["default"] != nil {
+                fields.append(field)
             } else {
                 let branches: [JSON] = ["null"] + (given.items ?? [given]).filter { $0 != "null" }
                 fields.append(

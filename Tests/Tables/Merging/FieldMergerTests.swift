@@ -46,6 +46,23 @@ import Testing
         #expect(try key.flaw(of: Array(#"{"n":1}"#.utf8)) == .noEvent)
     }
 
+    @Test(arguments: [#""ab""#, #""YWI=""#, #"["ab"]"#, "[97, 98]", "[97.0,98.0]", #"{"ab":"ab"}"#, #""{\"ab\":\"ab\"}""#])
+    func `each variant of the placeholder leaves its field alone`(variant: String) throws {
+        let key = try MergedKey("partial", ["strom.lake.unwrap": "debezium", "strom.lake.unwrap.placeholder": "hex:6162"])
+        try key.apply(#"{"after":{"kept":[1],"changed":1},"op":"c"}"#)
+        try key.apply(#"{"after":{"kept":\#(variant),"changed":["ab","c"]},"op":"u"}"#)
+        #expect(key.json == #"{"after":{"kept":[1],"changed":["ab","c"]},"op":"u"}"#)
+    }
+
+    @Test func `a row may have the members schema and payload`() throws {
+        #expect(try MergedKey("partial").apply(#"{"schema":"v1","payload":"x"}"#))
+    }
+
+    @Test func `a version with several points is a text`() throws {
+        let key = try MergedKey("versioned:v")
+        #expect(try key.apply(all: [#"{"v":"2.9.1"}"#, #"{"v":"3.0.0.1"}"#, #"{"v":"2.95.0"}"#]) == [true, true, false])
+    }
+
     @Test func `aggregate applies each function, and takes the other members`() throws {
         let key = try MergedKey("aggregate:sum(n),min(lo),max(hi),first(f)")
         try key.apply(#"{"n":0.1,"lo":5,"hi":5,"f":"a","o":1}"#)

@@ -15,6 +15,8 @@ package struct RegisteredSchema: Equatable, Sendable {
     package let references: [SchemaReference]
     /// When the version was registered, in milliseconds since 1970; only a broker's own registry tells.
     package var timestamp: Int64?
+    /// Whether the version is soft-deleted.
+    package private(set) var isDeleted: Bool = false
     /// The name of a rule by which serializers encrypt fields or the whole payload.
     package private(set) var encryptingRule: String?
 
@@ -36,6 +38,7 @@ package struct RegisteredSchema: Equatable, Sendable {
         self.text = text
         type = json["schemaType"]?.string ?? SchemaType.avro.rawValue
         subject = json["subject"]?.string
+        isDeleted = json["deleted"]?.boolean ?? false
         version = json["version"]?.integer.map(Int.init)
         id = json["id"]?.integer.flatMap { Int32(exactly: $0) }
         guid = json["guid"]?.string.flatMap { SchemaIdentifier(guid: $0) }

@@ -18,7 +18,7 @@ struct TopicResume: ParsableCommand {
 
             The command also ends the alert about changes that the table could not merge.
             With strom.merge.errors=stop, a partition stops before such a change instead,
-            and --skip lets it pass that one change.
+            and --skip lets it pass that one change, which leaves the alert.
 
             EXAMPLES
               strom topic resume profiles
@@ -40,7 +40,8 @@ struct TopicResume: ParsableCommand {
         let before: ControlTableResponse = try client.control(.describe, topic: topic)
         var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
         // An older controller has no count, and does not know the action.
-        if before.skippedCount > 0 { _ = try client.control(.acknowledge, topic: topic) }
+        let skippedCount: Int64 = skip ? 0 : before.skippedCount
+        if skippedCount > 0 { _ = try client.control(.acknowledge, topic: topic) }
         if skip {
             stopped += try client.control(.skip, topic: topic).partitions.filter { !$0.isStopped }
                 .map(\.index)
@@ -56,12 +57,12 @@ struct TopicResume: ParsableCommand {
             return try Output.print(
                 .object([
                     ("topic", .string(topic)), ("resumed", .array(stopped.map { JSON($0) })),
-                    ("acknowledged", .int(before.skippedCount)),
+                    ("acknowledged", .int(skippedCount)),
                 ]))
         }
         let acknowledged: String =
-            before.skippedCount > 0
-            ? ", \(Count.of(Int(before.skippedCount), "skipped change")) acknowledged" : ""
+            skippedCount > 0
+            ? ", \(Count.of(Int(skippedCount), "skipped change")) acknowledged" : ""
         try Output.print([
             "\(topic): \(Count.of(stopped.count, "partition")) resumed\(acknowledged)"
         ])

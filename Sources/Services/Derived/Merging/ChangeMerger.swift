@@ -88,7 +88,9 @@ final class ChangeMerger {
             revision = nil
         }
         // A new version may begin or end a conflict among the schemas.
-        if let rule = rule?.rule, let revision, revision != registry?.revision {
+        if let rule = rule?.rule, revision != registry?.revision,
+            revision != nil || rule.mergesFields && runner.broker.image.topics[SchemasTopic.name] != nil
+        {
             _ = try await loadSchemas(for: rule)
         }
         rule?.rule.expireSchemas()

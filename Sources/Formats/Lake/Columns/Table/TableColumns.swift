@@ -15,6 +15,8 @@ package struct TableColumns: Equatable, Sendable {
     package let unwraps: Bool
     /// The topic's `strom.lake.unwrap.placeholder` and `strom.lake.numeric.scale`, which may change.
     package var placeholder: String?
+    /// The variants of that placeholder in Parquet's PLAIN encoding.
+    package var placeholders: [[UInt8]] { DebeziumPlaceholder(placeholder).inParquet }
     package var numericScale: Int?
     /// Empty unless it unwraps.
     package private(set) var altered: AlteredColumns = AlteredColumns()
