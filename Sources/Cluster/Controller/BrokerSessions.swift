@@ -106,12 +106,14 @@ package struct BrokerSessions: Sendable {
         sessions[broker]?.shutdownOffset != nil
     }
 
+    /// The last offset of the metadata that all of these brokers have reported; nil if there are none.
+    package func metadataOffset(ofAll brokers: some Sequence<Int32>) -> Offset? {
+        brokers.map { sessions[$0]?.metadataOffset ?? Offset(rawValue: -1) }.min()
+    }
+
     /// Whether a broker that shuts down may end: all of `others` know who leads in its place.
     package func mayEnd(_ broker: Int32, others: some Sequence<Int32>) -> Bool {
         guard let goal = sessions[broker]?.shutdownOffset else { return false }
-        return others.allSatisfy { other in
-            guard other != broker, !isShuttingDown(other) else { return true }
-            return sessions[other].map { $0.metadataOffset >= goal } ?? false
-        }
+        return metadataOffset(ofAll: others.filter { $0 != broker && !isShuttingDown($0) }) ?? goal >= goal
     }
 }

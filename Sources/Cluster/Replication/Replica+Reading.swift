@@ -79,6 +79,10 @@ extension Replica {
                 let readSnapshot = try state.withLock { state throws(ReplicaError) in
                     var readSnapshot = try state.readSnapshot(for: request, at: offset)
                     if state.hasScaling {
+                        // A follower may learn of the switch late.
+                        if request.placedAmong > 1, state.configuration.definition.state.scaling?.attempt != nil {
+                            try state.checkLeading()
+                        }
                         readSnapshot.hideMovedKeys(
                             of: partition.partition.rawValue, state.configuration, request,
                             at: offset)

@@ -47,11 +47,11 @@ extension LoopContext {
 extension LoopContext {
     /// The follower in the consumer's rack to which this leader redirects it; nil if the leader serves the fetch.
     ///
-    /// Only ISR members are chosen, because they have all committed records.
+    /// Only ISR members are chosen, because they have all committed records. During a rescaling, only the leader serves consumers.
     func preferredReplica(of topic: TopicImage, _ partition: Int32, in rack: String) -> Int32? {
         guard !rack.isEmpty, configuration.replication.prefersSameRack,
             let partition = topic.anyPartition(partition), partition.leader == broker.nodeID,
-            image.brokers[broker.nodeID]?.rack != rack
+            image.brokers[broker.nodeID]?.rack != rack, topic.scaling?.attempt == nil
         else { return nil }
         return partition.isr.first { id in
             guard let member = image.brokers[id] else { return false }

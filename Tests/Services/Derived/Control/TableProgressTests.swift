@@ -35,6 +35,25 @@ import Testing
         #expect(after.partitions.map(\.own.lossCount) == [0])
     }
 
+    @Test(arguments: [-1, 0] as [Int64])
+    func `a rescaling does not go on before all brokers know of it`(distance: Int64) throws {
+        let world = try BrokerWorld()
+        let topic = try world.create(
+            "t", configs: [("cleanup.policy", "compact"), ("strom.keys.partitioner", "murmur2")])
+        let (now, instant) = (world.now, Instant(nanoseconds: 0))
+        let phase = try world.broker.controller.decide(now: now) { original -> TopicScaling.Phase? in
+            var draft: Draft = original
+            try? draft.rescale("t", to: 2)
+            guard let derivation = Derivation(topic.id, in: draft.image), let round = derivation.attempt?.round else { return nil }
+            var (progress, report) = (TableProgress(), TableProgress.Report())
+            (report.index, report.round, report.isReady) = (1, round, true)
+            progress.note([report], at: instant)
+            _ = progress.proceed(derivation, in: &draft, known: round + distance, now: instant, now)
+            return draft.image.topics["t"]?.scaling?.attempt?.phase
+        }.value
+        #expect(phase == (distance < 0 ? .copying : .draining))
+    }
+
     /// A transaction is always open. Each `checkpointMs` one ends, and the next begins unless it is held back.
     @Test(arguments: [(checkpointMs: 91_000, switches: true), (601_000, true), (9_000_000, false)])
     func `overlapping transactions are held back for longer, and one that is stuck is not`(
