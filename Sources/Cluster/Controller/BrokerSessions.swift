@@ -114,6 +114,7 @@ package struct BrokerSessions: Sendable {
     /// Whether a broker that shuts down may end: all of `others` know who leads in its place.
     package func mayEnd(_ broker: Int32, others: some Sequence<Int32>) -> Bool {
         guard let goal = sessions[broker]?.shutdownOffset else { return false }
-        return metadataOffset(ofAll: others.filter { $0 != broker && !isShuttingDown($0) }) ?? goal >= goal
+        return metadataOffset(ofAll: others.filter { $0 != broker && !isShuttingDown($0) }) ?? goal
+            >= goal
     }
 }

@@ -80,7 +80,9 @@ extension Replica {
                     var readSnapshot = try state.readSnapshot(for: request, at: offset)
                     if state.hasScaling {
                         // A follower may learn of the switch late.
-                        if request.placedAmong > 1, state.configuration.definition.state.scaling?.attempt != nil {
+                        if request.placedAmong > 1,
+                            state.configuration.definition.state.scaling?.attempt != nil
+                        {
                             try state.checkLeading()
                         }
                         readSnapshot.hideMovedKeys(

@@ -1,6 +1,6 @@
 import Avro
 import Bytes
-package import Encoding
+import Encoding
 import SchemaCore
 import SchemaFormats
 
@@ -61,9 +61,13 @@ package struct DebeziumPlaceholder: Sendable {
         ]
         var all: [[UInt8]] = counted
         for branch: [UInt8] in [[], [2]] {
-            var lists: [[[UInt8]]] = (counted.map { [$0] } + ofNumbers).map { $0.map { branch + $0 } }
+            var lists: [[[UInt8]]] = (counted.map { [$0] } + ofNumbers).map {
+                $0.map { branch + $0 }
+            }
             lists.append([counted[1] + branch + counted[1]])
-            for items in lists { all.append([UInt8](zigzag: items.count) + Array(items.joined()) + [0]) }
+            for items in lists {
+                all.append([UInt8](zigzag: items.count) + Array(items.joined()) + [0])
+            }
         }
         return all
     }
@@ -73,9 +77,14 @@ package struct DebeziumPlaceholder: Sendable {
         guard text.count <= 16 * numbers.count + 64, text.count >= min(numbers.count, 36),
             let value = JSON(reading: Array(text))
         else { return false }
-        func isText(_ part: JSON) -> Bool { part.string.map { textsInJSON.contains(Array($0.utf8)) } ?? false }
-        if let members = value.members { return members.count == 1 && isText(.string(members[0].0)) && isText(members[0].1) }
+        func isText(_ part: JSON) -> Bool {
+            part.string.map { textsInJSON.contains(Array($0.utf8)) } ?? false
+        }
+        if let members = value.members {
+            return members.count == 1 && isText(.string(members[0].0)) && isText(members[0].1)
+        }
         guard let items = value.items else { return isText(value) }
-        return items.count == 1 && isText(items[0]) || items.elementsEqual(numbers) { Double($0.text) == Double($1) }
+        return items.count == 1 && isText(items[0])
+            || items.elementsEqual(numbers) { Double($0.text) == Double($1) }
     }
 }

@@ -72,7 +72,9 @@ final class ChangeDecider: Sendable {
             return try await prepare(until: change.time.upperBound) ? nil : .answered(.unprepared)
         }
         guard !decision.batches.isEmpty else { return .answered(decision.answer) }
-        if let objection = MergedSubject(of: change.request, in: runner.broker.image)?.objection(in: copy.use { $0.registry }) {
+        if let objection = MergedSubject(of: change.request, in: runner.broker.image)?.objection(
+            in: copy.use { $0.registry })
+        {
             return .answered(RegistryResponse(error: 409, objection))
         }
         if let topicProblem = log.topicProblem { throw topicProblem }

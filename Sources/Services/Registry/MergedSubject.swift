@@ -1,6 +1,7 @@
 import ClusterMetadata
 import Configuration
 import Encoding
+import Fields
 import MergeEngines
 import SchemaClient
 import SchemaCore
@@ -31,7 +32,8 @@ struct MergedSubject: Sendable {
     /// Says why the version must not be registered; nil if it may be, or if the registry itself refuses it.
     func objection(in registry: Registry) -> String? {
         guard let conflict = trial(of: request.body, in: registry)?.conflict else { return nil }
-        let sentence: String = "The merged table \(table) could not merge all changes with this schema: \(conflict.error)."
+        let sentence: String =
+            "The merged table \(table) could not merge all changes with this schema: \(conflict.error)."
         guard let combined = conflict.combinedSchema,
             let body = JSON(reading: request.body)?.setting("schema", to: .string(combined)),
             let rule = trial(of: Array(body.text.utf8), in: registry), rule.conflict == nil
@@ -45,7 +47,9 @@ struct MergedSubject: Sendable {
             let objection = objection(in: registry)
         else { return answer }
         json = json.setting("is_compatible", to: .bool(false))
-        if json["messages"] != nil { json = json.setting("messages", to: .array([.string(objection)])) }
+        if json["messages"] != nil {
+            json = json.setting("messages", to: .array([.string(objection)]))
+        }
         return RegistryResponse(status: answer.status, body: Array(json.text.utf8))
     }
 
@@ -53,7 +57,8 @@ struct MergedSubject: Sendable {
     private func trial(of body: [UInt8], in registry: Registry) -> MergeRule? {
         var trial: Registry = registry
         let registration: RegistryRequest = RegistryRequest(
-            method: "POST", segments: ["subjects", "\(table)-value", "versions"], query: request.query, body: body)
+            method: "POST", segments: ["subjects", "\(table)-value", "versions"],
+            query: request.query, body: body)
         let decision: Registry.Decision = trial.decide(registration) { _ in true }
         guard !decision.batches.isEmpty else { return nil }
         for record in decision.batches.joined() { _ = trial.apply(record, at: .max) }

@@ -47,10 +47,13 @@ struct RegistryReader: Sendable {
                 if let failure {
                     let answer = copy.use { known(request, permissions, in: &$0) }
                     done(answer.map { .success($0) } ?? .failure(failure))
-                } else if case let merged = MergedSubject(of: request, in: runner.broker.image), request.isList || merged != nil {
+                } else if case let merged = MergedSubject(of: request, in: runner.broker.image),
+                    request.isList || merged != nil
+                {
                     lists.add { [snapshot = copy.use { $0.registry }] in
                         var registry: Registry = snapshot
-                        let answer: RegistryResponse = Self.audited(request, permissions, in: &registry)
+                        let answer: RegistryResponse = Self.audited(
+                            request, permissions, in: &registry)
                         done(.success(merged?.amending(answer, by: registry) ?? answer))
                     }
                 } else {

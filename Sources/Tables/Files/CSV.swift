@@ -35,7 +35,8 @@ package struct CSV {
             if isQuoted {
                 guard let quoted = Self.quoted(in: bytes, at: &index) else {
                     guard text.isAtEnd else { return nil }
-                    throw Failure("line \(line), column \(cells.count + 1): the quotation mark is not closed")
+                    throw Failure(
+                        "line \(line), column \(cells.count + 1): the quotation mark is not closed")
                 }
                 content = quoted
                 line += content.count { $0 == 0x0a }
@@ -53,12 +54,15 @@ package struct CSV {
                     "line \(line), column \(cells.count + 1): the cell goes on behind its closing quotation mark",
                     advice: "Inside a quoted cell, write a quotation mark twice.")
             }
-            guard let cell = String(validating: content, as: UTF8.self) else { throw FileText.notUTF8(at: line) }
+            guard let cell = String(validating: content, as: UTF8.self) else {
+                throw FileText.notUTF8(at: line)
+            }
             cells.append(isQuoted || !cell.isEmpty ? .string(cell) : .null)
             guard index < bytes.count, bytes[index] == delimiter else { break }
             index += 1
         }
-        text.position = min(index + (bytes[index...].starts(with: [0x0d, 0x0a]) ? 2 : 1), bytes.count)
+        text.position = min(
+            index + (bytes[index...].starts(with: [0x0d, 0x0a]) ? 2 : 1), bytes.count)
         text.line = line + 1
         return cells
     }
@@ -78,7 +82,9 @@ package struct CSV {
     /// The cells of one line; a line that is malformed is one cell.
     package static func fields(of line: String, separator: Character) -> [String] {
         var rest: [UInt8]? = Array(line.utf8)
-        var csv: CSV? = (try? FileText { rest.take() }).map { CSV(text: $0, delimiter: separator.asciiValue ?? 0) }
+        var csv: CSV? = (try? FileText { rest.take() }).map {
+            CSV(text: $0, delimiter: separator.asciiValue ?? 0)
+        }
         return (try? csv?.next())?.cells.map { $0.string ?? "" } ?? [line]
     }
 
@@ -86,7 +92,9 @@ package struct CSV {
     package static func line(_ cells: [String?]) -> String {
         cells.map { cell in
             guard let cell else { return "" }
-            guard cell.isEmpty || cell.utf8.first == 0x20 || cell.utf8.last == 0x20 || cell.utf8.contains(where: "\",;\t|\n\r".utf8.contains)
+            guard
+                cell.isEmpty || cell.utf8.first == 0x20 || cell.utf8.last == 0x20
+                    || cell.utf8.contains(where: "\",;\t|\n\r".utf8.contains)
             else { return cell }
             let doubled: [UInt8] = cell.utf8.flatMap { $0 == quote ? [quote, quote] : [$0] }
             return "\"\(String(decoding: doubled, as: UTF8.self))\""
@@ -94,11 +102,14 @@ package struct CSV {
     }
 
     /// Puts an apostrophe before a text that a spreadsheet would run as a formula.
-    package static func harmless(_ text: String) -> String { isLikeFormula(text) ? "'" + text : text }
+    package static func harmless(_ text: String) -> String {
+        isLikeFormula(text) ? "'" + text : text
+    }
 
     /// Undoes ``harmless(_:)``.
     static func original(of text: String) -> String {
-        text.utf8.first == UInt8(ascii: "'") && isLikeFormula(text) ? String(text.unicodeScalars.dropFirst()) : text
+        text.utf8.first == UInt8(ascii: "'") && isLikeFormula(text)
+            ? String(text.unicodeScalars.dropFirst()) : text
     }
 
     private static func isLikeFormula(_ text: String) -> Bool {

@@ -23,16 +23,20 @@ struct CSVRows {
             delimiter = delimiter ?? front[4]
             _ = try lines.next()
         }
-        let samples: [(delimiter: UInt8, rows: [[JSON]])] = (delimiter.map { [$0] } ?? Self.delimiters).map {
-            ($0, Self.sample(of: CSV(text: lines.text.buffered(), delimiter: $0)))
+        let samples: [(delimiter: UInt8, rows: [[JSON]])] =
+            (delimiter.map { [$0] } ?? Self.delimiters).map {
+                ($0, Self.sample(of: CSV(text: lines.text.buffered(), delimiter: $0)))
+            }
+        let best = samples.reversed().reduce(samples[0]) {
+            Self.score($1.rows) >= Self.score($0.rows) ? $1 : $0
         }
-        let best = samples.reversed().reduce(samples[0]) { Self.score($1.rows) >= Self.score($0.rows) ? $1 : $0 }
         csv = CSV(text: lines.text, delimiter: best.delimiter)
         guard options.header.isEmpty else {
             (names, header) = (options.header, [])
             return
         }
-        let width: Int = best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
+        let width: Int =
+            best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
         var row = try Self.nextWithText(in: &csv)
         while let title = row, options.skipLines == nil, Self.hasText(title.cells[0]),
             title.cells.count(where: Self.hasText) <= width / 2
@@ -41,10 +45,14 @@ struct CSVRows {
             row = try Self.nextWithText(in: &csv)
         }
         guard let (cells, line) = row else {
-            throw Failure("the file has no header", advice: titleLine.map { _ in "If its first line is one, use --skip-lines 0." })
+            throw Failure(
+                "the file has no header",
+                advice: titleLine.map { _ in "If its first line is one, use --skip-lines 0." })
         }
         header = cells
-        names = try Self.names(in: cells.prefix(max(width, cells.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0)), at: line)
+        names = try Self.names(
+            in: cells.prefix(max(width, cells.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0)),
+            at: line)
     }
 
     var delimiter: UInt8 { csv.delimiter }
@@ -60,26 +68,34 @@ struct CSVRows {
     private static func sample(of start: CSV) -> [[JSON]] {
         var csv: CSV = start
         var rows: [[JSON]] = []
-        while rows.count < sampleCount, let row = try? nextWithText(in: &csv) { rows.append(row.cells) }
+        while rows.count < sampleCount, let row = try? nextWithText(in: &csv) {
+            rows.append(row.cells)
+        }
         return rows
     }
 
     /// The right delimiter gives the most rows of one width, and of two such the wider rows.
     private static func score(_ rows: [[JSON]]) -> (Int, Int) {
-        let counts: [Int: Int] = Dictionary(rows.filter { $0.count > 1 }.map { ($0.count, 1) }, uniquingKeysWith: +)
+        let counts: [Int: Int] = Dictionary(
+            rows.filter { $0.count > 1 }.map { ($0.count, 1) }, uniquingKeysWith: +)
         return counts.map { ($1, $0) }.max(by: <) ?? (0, 0)
     }
 
-    private static func names(in cells: ArraySlice<JSON>, at line: Int) throws(Failure) -> [String] {
+    private static func names(in cells: ArraySlice<JSON>, at line: Int) throws(Failure) -> [String]
+    {
         try cells.enumerated().map { index, cell throws(Failure) in
             guard let name = cell.string, !name.isEmpty else { return "column_\(index + 1)" }
             // A year can name a column.
-            let isNumber: Bool = FileOptions.DecimalMark.allCases.contains { NumberText(name, $0) != nil }
+            let isNumber: Bool = FileOptions.DecimalMark.allCases.contains {
+                NumberText(name, $0) != nil
+            }
             let isYear: Bool = Int(name).map((1900...2100).contains) ?? false
             guard !isNumber || isYear, DateText(name, order: nil) == nil else {
                 throw Failure(
                     "line \(line), column \(index + 1): \(JSON.string(name).text) looks like a value, and not like the name of a column",
-                    advice: "If the file has no header, name its columns with --header. Otherwise use --skip-lines or --delimiter.")
+                    advice:
+                        "If the file has no header, name its columns with --header. Otherwise use --skip-lines or --delimiter."
+                )
             }
             return CSV.original(of: name)
         }
@@ -88,14 +104,20 @@ struct CSVRows {
     mutating func next() throws -> FileRow? {
         guard let (given, line) = try Self.nextWithText(in: &csv) else { return nil }
         var cells: [JSON] = given
-        while cells.count > names.count, !Self.hasText(cells[cells.count - 1]) { cells.removeLast() }
+        while cells.count > names.count, !Self.hasText(cells[cells.count - 1]) {
+            cells.removeLast()
+        }
         guard cells.count == names.count else {
             throw Failure(
                 "line \(line), column \(min(cells.count, names.count) + 1): the row has \(cells.count) cell(s), and the header has \(names.count)",
-                advice: "Put a cell that has the delimiter into quotation marks. If the header or the delimiter was mistaken, use --skip-lines or --delimiter.")
+                advice:
+                    "Put a cell that has the delimiter into quotation marks. If the header or the delimiter was mistaken, use --skip-lines or --delimiter."
+            )
         }
         guard header.count < 2 || !zip(cells, header).allSatisfy({ $0.string == $1.string }) else {
-            throw Failure("line \(line): the header is repeated", advice: "Remove that line, or load the parts one by one.")
+            throw Failure(
+                "line \(line): the header is repeated",
+                advice: "Remove that line, or load the parts one by one.")
         }
         return FileRow(values: cells, line: line)
     }

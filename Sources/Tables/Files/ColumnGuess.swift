@@ -1,4 +1,5 @@
 import Encoding
+import Fields
 
 /// What all values of a column have in common, which gives the narrowest type that loses nothing of them.
 struct ColumnGuess {
@@ -83,7 +84,9 @@ struct ColumnGuess {
             for item in items { add(item, as: "", options) }
         case .object(let members):
             kinds.insert(max(members.count, parts.count) > Self.maxMembers ? .text : .object)
-            for (name, member) in members where !kinds.contains(.text) { add(member, as: name, options) }
+            for (name, member) in members where !kinds.contains(.text) {
+                add(member, as: name, options)
+            }
         }
     }
 
@@ -97,7 +100,9 @@ struct ColumnGuess {
     }
 
     private mutating func add(number text: String) -> Bool {
-        let (withPoint, withComma): (NumberText?, NumberText?) = (NumberText(text, .point), NumberText(text, .comma))
+        let (withPoint, withComma): (NumberText?, NumberText?) = (
+            NumberText(text, .point), NumberText(text, .comma)
+        )
         guard withPoint != nil || withComma != nil else { return false }
         if let withPoint { point?.add(withPoint) } else { point = nil }
         if let withComma { comma?.add(withComma) } else { comma = nil }
@@ -110,11 +115,16 @@ struct ColumnGuess {
 
     private mutating func add(text: String, _ options: FileOptions) {
         guard let date = DateText(text, order: options.dates) else {
-            let isDate: Bool = options.dates == nil && FileOptions.DateOrder.allCases.contains { DateText(text, order: $0) != nil }
+            let isDate: Bool =
+                options.dates == nil
+                && FileOptions.DateOrder.allCases.contains { DateText(text, order: $0) != nil }
             return kinds.formUnion(isDate ? .doubtfulDate : .text)
         }
         kinds.insert(.date)
-        times = (times.hasTime || date.hasTime, times.hasZone || date.hasZone, times.hasNanoseconds || date.hasNanoseconds)
+        times = (
+            times.hasTime || date.hasTime, times.hasZone || date.hasZone,
+            times.hasNanoseconds || date.hasNanoseconds
+        )
     }
 
     /// Whether one of so many rows may have null in this column.
@@ -128,32 +138,57 @@ struct ColumnGuess {
     /// A point alone groups thousands only where semicolons separate the cells, as they do beside decimal commas.
     func marks(withSemicolons: Bool) -> [FileOptions.DecimalMark] {
         guard kinds == .number else { return [] }
-        return (point == nil ? [] : [.point]) + (comma != nil && (hasComma || withSemicolons || !hasPoint) ? [.comma] : [])
+        return (point == nil ? [] : [.point])
+            + (comma != nil && (hasComma || withSemicolons || !hasPoint) ? [.comma] : [])
     }
 
     /// Returns the column of a new table; `mark` is nil if its values are no numbers.
-    func column(named name: String, _ mark: FileOptions.DecimalMark?, _ options: FileOptions) -> FileColumn {
+    func column(named name: String, _ mark: FileOptions.DecimalMark?, _ options: FileOptions)
+        -> FileColumn
+    {
         func column(_ kind: FileColumn.Kind) -> FileColumn { FileColumn(name: name, kind: kind) }
         switch kinds {
         case .boolean: return column(.boolean)
         case .number:
-            guard let digits = mark.flatMap({ $0 == .point ? point : comma }) else { return column(.string) }
-            if digits.scale == 0, !digits.isFloating { return column(digits.fitsLong ? .long : .string) }
-            let isMeasured: Bool = digits.isFloating || digits.scale > Self.maxAmountScale || options.storesJSON
+            guard let digits = mark.flatMap({ $0 == .point ? point : comma }) else {
+                return column(.string)
+            }
+            if digits.scale == 0, !digits.isFloating {
+                return column(digits.fitsLong ? .long : .string)
+            }
+            let isMeasured: Bool =
+                digits.isFloating || digits.scale > Self.maxAmountScale || options.storesJSON
             if isMeasured, digits.fitsDouble { return column(.double) }
             // A later file may have cents where this one has none.
             let scale: Int = max(digits.scale, 2)
-            guard !digits.isFloating, !options.storesJSON, digits.whole + scale <= 38 else { return column(.string) }
-            return FileColumn(name: name, kind: .decimal, precision: digits.whole + scale <= 14 ? 18 : 38, scale: scale)
+            guard !digits.isFloating, !options.storesJSON, digits.whole + scale <= 38 else {
+                return column(.string)
+            }
+            return FileColumn(
+                name: name, kind: .decimal, precision: digits.whole + scale <= 14 ? 18 : 38,
+                scale: scale)
         case .date:
             guard times.hasTime else { return column(.date) }
-            guard !options.storesJSON else { return column(times.hasNanoseconds ? .string : .timestamptz) }
-            return column(times.hasNanoseconds ? times.hasZone ? .timestampNanos : .localNanos : times.hasZone ? .timestamptz : .timestamp)
+            guard !options.storesJSON else {
+                return column(times.hasNanoseconds ? .string : .timestamptz)
+            }
+            return column(
+                times.hasNanoseconds
+                    ? times.hasZone ? .timestampNanos : .localNanos
+                    : times.hasZone ? .timestamptz : .timestamp)
         case .list:
-            return FileColumn(name: name, kind: .list, fields: [(parts.first?.guess ?? ColumnGuess()).column(named: "element", .point, options)])
+            return FileColumn(
+                name: name, kind: .list,
+                fields: [
+                    (parts.first?.guess ?? ColumnGuess()).column(named: "element", .point, options)
+                ])
         case .object where !parts.isEmpty:
-            let fields: [FileColumn] = parts.map { $0.guess.column(named: $0.name, .point, options) }
-            return FileColumn(name: name, kind: .record, fields: options.storesJSON ? fields : FileColumn.withPlainNames(fields))
+            let fields: [FileColumn] = parts.map {
+                $0.guess.column(named: $0.name, .point, options)
+            }
+            return FileColumn(
+                name: name, kind: .record,
+                fields: options.storesJSON ? fields : FileColumn.withPlainNames(fields))
         default: return column(.string)
         }
     }

@@ -20,19 +20,29 @@ struct DateText {
 
     /// Brings the date into the order and the widths of ISO 8601, unless its order is not known.
     private static func standard(_ bytes: [UInt8], _ order: FileOptions.DateOrder?) -> [UInt8] {
-        guard bytes[4] != UInt8(ascii: "-") || bytes[7] != UInt8(ascii: "-") || bytes[0...3].contains(UInt8(ascii: "-")) else { return bytes }
+        guard
+            bytes[4] != UInt8(ascii: "-") || bytes[7] != UInt8(ascii: "-")
+                || bytes[0...3].contains(UInt8(ascii: "-"))
+        else { return bytes }
         let date: ArraySlice<UInt8> = bytes.prefix { $0 != 0x20 && $0 != UInt8(ascii: "T") }
         guard let separator = date.first(where: "-/.".utf8.contains),
-            case var parts = date.split(separator: separator, omittingEmptySubsequences: false), parts.count == 3
+            case var parts = date.split(separator: separator, omittingEmptySubsequences: false),
+            parts.count == 3
         else { return bytes }
         if parts[0].count != 4 {
             // Wherever dates have dots, the day comes first.
-            guard let order = order ?? (separator == UInt8(ascii: ".") ? .dmy : nil) else { return bytes }
+            guard let order = order ?? (separator == UInt8(ascii: ".") ? .dmy : nil) else {
+                return bytes
+            }
             parts = order == .dmy ? parts.reversed() : [parts[2], parts[0], parts[1]]
         }
         var time: ArraySlice<UInt8> = bytes[date.endIndex...]
-        if time.dropFirst(2).first == UInt8(ascii: ":") { time.insert(0x30, at: time.startIndex + 1) }
-        return Array(parts.map { $0.count == 1 ? [0x30] + $0 : $0 }.joined(separator: [UInt8(ascii: "-")])) + time
+        if time.dropFirst(2).first == UInt8(ascii: ":") {
+            time.insert(0x30, at: time.startIndex + 1)
+        }
+        return Array(
+            parts.map { $0.count == 1 ? [0x30] + $0 : $0 }.joined(separator: [UInt8(ascii: "-")]))
+            + time
     }
 
     /// Whether it has digits that a time in microseconds would lose.
@@ -46,7 +56,9 @@ struct DateText {
 
     /// Its text by ISO 8601, without zeros that a field of a coarser unit would refuse; nil if it is out of range.
     func time(withZone: Bool) -> String? {
-        guard let number = Int64(exactly: hasNanoseconds ? instant : instant / 1000) else { return nil }
+        guard let number = Int64(exactly: hasNanoseconds ? instant : instant / 1000) else {
+            return nil
+        }
         var text: String = Self.text(of: number, as: hasNanoseconds ? .localNanos : .localMicros)
         while text.utf8.last == 0x30 { text.removeLast() }
         if text.utf8.last == UInt8(ascii: ".") { text.removeLast() }

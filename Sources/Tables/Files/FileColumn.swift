@@ -23,7 +23,9 @@ extension FileColumn {
     /// Reads a column of a table's description.
     package init(described json: JSON) {
         let type: String = json["type"]?.string ?? ""
-        self.init(name: json["name"]?.string ?? "", kind: Kind(rawValue: json["kind"]?.string ?? type) ?? .json)
+        self.init(
+            name: json["name"]?.string ?? "",
+            kind: Kind(rawValue: json["kind"]?.string ?? type) ?? .json)
         precision = Int(json["precision"]?.integer ?? 0)
         scale = Int(json["scale"]?.integer ?? 0)
         fields = (json["fields"]?.items ?? []).map(FileColumn.init)
@@ -35,21 +37,33 @@ extension FileColumn {
     /// Creates a column of a type that a user has named.
     init(_ name: String, ofType text: String) throws(Failure) {
         let words: [String] = text.lowercased().split { "(), ".contains($0) }.map(String.init)
-        let synonyms: [String: Kind] = ["int": .long, "integer": .long, "bigint": .long, "text": .string, "varchar": .string, "bool": .boolean]
-        let simple: [Kind] = [.string, .boolean, .long, .float, .double, .decimal, .date, .timestamp, .timestamptz]
+        let synonyms: [String: Kind] = [
+            "int": .long, "integer": .long, "bigint": .long, "text": .string, "varchar": .string,
+            "bool": .boolean,
+        ]
+        let simple: [Kind] = [
+            .string, .boolean, .long, .float, .double, .decimal, .date, .timestamp, .timestamptz,
+        ]
         let digits: [Int] = words.dropFirst().compactMap { Int($0) }
-        guard let kind = words.first.flatMap({ synonyms[$0] ?? Kind(rawValue: $0) }), simple.contains(kind),
-            kind == .decimal ? digits.count == 2 && 1...38 ~= digits[0] && 0...digits[0] ~= digits[1] : words.count == 1
+        guard let kind = words.first.flatMap({ synonyms[$0] ?? Kind(rawValue: $0) }),
+            simple.contains(kind),
+            kind == .decimal
+                ? digits.count == 2 && 1...38 ~= digits[0] && 0...digits[0] ~= digits[1]
+                : words.count == 1
         else {
             throw Failure(
                 "\(text) is no type for the column \(name)",
-                advice: "The types are string, boolean, int, long, float, double, decimal(PRECISION,SCALE), date, timestamp and timestamptz.")
+                advice:
+                    "The types are string, boolean, int, long, float, double, decimal(PRECISION,SCALE), date, timestamp and timestamptz."
+            )
         }
         self.init(name: name, kind: kind, precision: digits.first ?? 0, scale: digits.last ?? 0)
         isSmall = words[0].hasPrefix("int")
     }
 
-    private var typeWord: String { kind == .record ? "struct" : kind == .long && isSmall ? "int" : kind.rawValue }
+    private var typeWord: String {
+        kind == .record ? "struct" : kind == .long && isSmall ? "int" : kind.rawValue
+    }
 
     /// The column as PUT /table takes it.
     package var declaration: JSON {
@@ -64,7 +78,8 @@ extension FileColumn {
         switch kind {
         case .decimal: "decimal(\(precision),\(scale))"
         case .list, .map: "\(typeWord)<\(fields.map(\.typeName).joined(separator: ", "))>"
-        case .record, .union: "\(typeWord)<\(fields.map { "\($0.name) \($0.typeName)" }.joined(separator: ", "))>"
+        case .record, .union:
+            "\(typeWord)<\(fields.map { "\($0.name) \($0.typeName)" }.joined(separator: ", "))>"
         case .extra: "json"
         default: typeWord
         }
@@ -78,8 +93,10 @@ extension FileColumn {
     /// Returns the column that a name in a file means; the case and the spelling count only if they tell two columns apart.
     static func find(_ name: String, among columns: [FileColumn]) -> Int? {
         columns.firstIndex { $0.name == name } ?? columns.firstIndex { $0.aliases.contains(name) }
-            ?? [plainName(name), SchemaGenerator.avro.fieldName(of: name)].lazy.compactMap { plain in
-                columns.firstIndex { $0.name == plain } ?? columns.firstIndex { $0.name.lowercased() == plain.lowercased() }
+            ?? [plainName(name), SchemaGenerator.avro.fieldName(of: name)].lazy.compactMap {
+                plain in
+                columns.firstIndex { $0.name == plain }
+                    ?? columns.firstIndex { $0.name.lowercased() == plain.lowercased() }
             }.first
     }
 
@@ -90,7 +107,10 @@ extension FileColumn {
             var named: FileColumn = column
             let plain: String = plainName(column.name)
             named.aliases = [column.name]
-            named.name = (1...).lazy.map { $0 == 1 ? plain : "\(plain)_\($0)" }.first { taken.insert($0.lowercased()).inserted } ?? plain
+            named.name =
+                (1...).lazy.map { $0 == 1 ? plain : "\(plain)_\($0)" }.first {
+                    taken.insert($0.lowercased()).inserted
+                } ?? plain
             return named
         }
     }
@@ -98,20 +118,28 @@ extension FileColumn {
     /// `Größe (cm)` becomes `Groesse_cm`.
     private static func plainName(_ name: String) -> String {
         let isKept: (Character) -> Bool = { $0.isLetter || $0.isNumber || $0 == "_" }
-        guard !name.allSatisfy({ $0.isASCII && isKept($0) }) || name.isEmpty || name.hasPrefix("__") else {
+        guard !name.allSatisfy({ $0.isASCII && isKept($0) }) || name.isEmpty || name.hasPrefix("__")
+        else {
             return SchemaGenerator.avro.fieldName(of: name)
         }
         let words: [String] = name.split { !isKept($0) || $0 == "_" }.map { word in
             word.map { letter in
-                guard let plain = spellings.first(where: { $0.key.contains(letter.lowercased().first ?? letter) })?.value else { return String(letter) }
+                guard
+                    let plain = spellings.first(where: {
+                        $0.key.contains(letter.lowercased().first ?? letter)
+                    })?.value
+                else { return String(letter) }
                 return letter.isUppercase ? plain.prefix(1).uppercased() + plain.dropFirst() : plain
             }.joined()
         }
-        return words.isEmpty ? "column" : SchemaGenerator.avro.fieldName(of: words.joined(separator: "_"))
+        return words.isEmpty
+            ? "column" : SchemaGenerator.avro.fieldName(of: words.joined(separator: "_"))
     }
 
     private static let spellings: KeyValuePairs<String, String> = [
-        "äæ": "ae", "öœø": "oe", "ü": "ue", "ß": "ss", "àáâãåąă": "a", "çćč": "c", "ď": "d", "èéêëęě": "e", "ğ": "g", "ìíîïı": "i",
-        "ł": "l", "ñńň": "n", "òóôõő": "o", "ř": "r", "śšşș": "s", "ťț": "t", "ùúûůű": "u", "ýÿ": "y", "źżž": "z",
+        "äæ": "ae", "öœø": "oe", "ü": "ue", "ß": "ss", "àáâãåąă": "a", "çćč": "c", "ď": "d",
+        "èéêëęě": "e", "ğ": "g", "ìíîïı": "i",
+        "ł": "l", "ñńň": "n", "òóôõő": "o", "ř": "r", "śšşș": "s", "ťț": "t", "ùúûůű": "u",
+        "ýÿ": "y", "źżž": "z",
     ]
 }

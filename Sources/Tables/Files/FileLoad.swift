@@ -24,7 +24,10 @@ package struct FileLoad {
     private let options: FileOptions
 
     /// Checks a file; `table` is nil if the topic does not exist. `progress` gets the number of rows so far.
-    package init(_ open: @escaping Opener, _ options: FileOptions, into table: TableColumnList?, progress: (Int) throws -> Void) throws {
+    package init(
+        _ open: @escaping Opener, _ options: FileOptions, into table: TableColumnList?,
+        progress: (Int) throws -> Void
+    ) throws {
         self.open = open
         self.options = options
         var rows: FileRows = try FileRows(open(), options)
@@ -33,17 +36,33 @@ package struct FileLoad {
         while let row = try rows.next() {
             while guesses.count < row.values.count { guesses.append(ColumnGuess()) }
             for (index, value) in row.values.enumerated() {
-                if isCSV { guesses[index].add(cell: value, options) } else { guesses[index].add(value, options) }
+                if isCSV {
+                    guesses[index].add(cell: value, options)
+                } else {
+                    guesses[index].add(value, options)
+                }
             }
             rowCount += 1
             try progress(rowCount)
         }
         names = rows.names
         guard !names.isEmpty else { throw Failure("the file has no columns") }
-        isNew = table.map { [names] in !$0.hasSchema && $0.isEmpty && !names.contains("__value") } ?? true
-        if let line = rows.csv?.titleLine { notes.append("the text up to line \(line) was taken for a title; --skip-lines overrides that") }
-        let found: [[FileOptions.DecimalMark]] = isCSV ? marks(in: guesses, withSemicolons: rows.csv?.delimiter == UInt8(ascii: ";")) : guesses.map { _ in [.point] }
-        if let table, !isNew { try find(in: table) } else { try choose(by: guesses, found.map(\.first)) }
+        isNew =
+            table.map { [names] in !$0.hasSchema && $0.isEmpty && !names.contains("__value") }
+            ?? true
+        if let line = rows.csv?.titleLine {
+            notes.append(
+                "the text up to line \(line) was taken for a title; --skip-lines overrides that")
+        }
+        let found: [[FileOptions.DecimalMark]] =
+            isCSV
+            ? marks(in: guesses, withSemicolons: rows.csv?.delimiter == UInt8(ascii: ";"))
+            : guesses.map { _ in [.point] }
+        if let table, !isNew {
+            try find(in: table)
+        } else {
+            try choose(by: guesses, found.map(\.first))
+        }
         for (index, guess) in guesses.enumerated() {
             let kind: FileColumn.Kind = columns[index].kind
             if found[index].count > 1, let example = guess.example, kind != .string {
@@ -52,28 +71,45 @@ package struct FileLoad {
                     advice: "Name the decimal mark with --decimal . or --decimal ,")
             }
             if guess.hasDoubtfulDates, kind == .string, isNew {
-                notes.append("the column \(names[index]) stays text, because its dates can begin with the day or the month; --dates dmy or --dates mdy makes it a date")
+                notes.append(
+                    "the column \(names[index]) stays text, because its dates can begin with the day or the month; --dates dmy or --dates mdy makes it a date"
+                )
             }
         }
         marks = found.map { $0.first ?? options.decimal ?? .point }
-        guard !isNew || !options.types.isEmpty || key.contains(where: { name in columns.indices.contains { columns[$0].name == name && guesses[$0].mayLackValues(of: rowCount) } })
+        guard
+            !isNew || !options.types.isEmpty
+                || key.contains(where: { name in
+                    columns.indices.contains {
+                        columns[$0].name == name && guesses[$0].mayLackValues(of: rowCount)
+                    }
+                })
         else { return }
         try forEachRow { _, _ in }
     }
 
     /// Returns for each column the decimal marks that it may have; a column in doubt follows the others.
-    private func marks(in guesses: [ColumnGuess], withSemicolons: Bool) -> [[FileOptions.DecimalMark]] {
-        let own: [[FileOptions.DecimalMark]] = guesses.map { $0.marks(withSemicolons: withSemicolons || options.decimal == .comma) }
+    private func marks(in guesses: [ColumnGuess], withSemicolons: Bool) -> [[FileOptions
+        .DecimalMark]]
+    {
+        let own: [[FileOptions.DecimalMark]] = guesses.map {
+            $0.marks(withSemicolons: withSemicolons || options.decimal == .comma)
+        }
         if let given = options.decimal { return own.map { $0.filter { $0 == given } } }
         let certain: Set<FileOptions.DecimalMark> = Set(own.filter { $0.count == 1 }.joined())
         return own.map { $0.count > 1 && certain.count == 1 ? Array(certain) : $0 }
     }
 
-    private mutating func choose(by guesses: [ColumnGuess], _ marks: [FileOptions.DecimalMark?]) throws {
+    private mutating func choose(by guesses: [ColumnGuess], _ marks: [FileOptions.DecimalMark?])
+        throws
+    {
         columns = guesses.indices.map { index in
             // A later file may have a code that begins with a zero.
-            let isCode: Bool = ["zip", "zipcode", "postcode", "postalcode", "plz", "phone"].contains(names[index].lowercased().filter(\.isLetter))
-            return isCode ? FileColumn(name: names[index], kind: .string) : guesses[index].column(named: names[index], marks[index], options)
+            let isCode: Bool = ["zip", "zipcode", "postcode", "postalcode", "plz", "phone"]
+                .contains(names[index].lowercased().filter(\.isLetter))
+            return isCode
+                ? FileColumn(name: names[index], kind: .string)
+                : guesses[index].column(named: names[index], marks[index], options)
         }
         for (name, type) in options.types {
             let index: Int = try position(of: name)
@@ -94,11 +130,15 @@ package struct FileLoad {
 
     private mutating func find(in table: TableColumnList) throws(Failure) {
         key = table.key
-        let wanted: Set<String> = Set(options.key.map { name in FileColumn.find(name, among: table.columns).map { table.columns[$0].name } ?? name })
+        let wanted: Set<String> = Set(
+            options.key.map { name in
+                FileColumn.find(name, among: table.columns).map { table.columns[$0].name } ?? name
+            })
         guard wanted.isEmpty || wanted == Set(key), options.types.isEmpty else {
             throw Failure(
                 "the table exists, so its key and its types cannot be chosen",
-                advice: key.isEmpty ? "It has no primary key." : "Its primary key is \(Self.listed(key)).")
+                advice: key.isEmpty
+                    ? "It has no primary key." : "Its primary key is \(Self.listed(key)).")
         }
         for name in names {
             guard let index = FileColumn.find(name, among: table.columns) else {
@@ -106,7 +146,8 @@ package struct FileLoad {
                     "the table has no column \(name)",
                     advice: table.hasSchema
                         ? "It has \(Self.listed(table.columns.map(\.name)))."
-                        : "Its topic has records without a schema. `strom schema infer TOPIC` proposes one for JSON.")
+                        : "Its topic has records without a schema. `strom schema infer TOPIC` proposes one for JSON."
+                )
             }
             var column: FileColumn = table.columns[index]
             guard !columns.contains(where: { $0.name == column.name }) else {
@@ -115,11 +156,17 @@ package struct FileLoad {
             column.isRequired = column.isRequired || key.contains(column.name)
             columns.append(column)
         }
-        let missing: [FileColumn] = table.columns.filter { own in !columns.contains { $0.name == own.name } && own.kind != .extra }
+        let missing: [FileColumn] = table.columns.filter { own in
+            !columns.contains { $0.name == own.name } && own.kind != .extra
+        }
         if let needed = missing.first(where: { $0.isRequired || key.contains($0.name) }) {
             throw Failure("the file lacks the column \(needed.name), which cannot be null")
         }
-        if !missing.isEmpty, table.hasSchema { notes.append("the file lacks \(Self.listed(missing.map(\.name))), which its rows will have as null") }
+        if !missing.isEmpty, table.hasSchema {
+            notes.append(
+                "the file lacks \(Self.listed(missing.map(\.name))), which its rows will have as null"
+            )
+        }
     }
 
     private static func listed(_ names: [String]) -> String {
@@ -136,9 +183,15 @@ package struct FileLoad {
             members.reserveCapacity(columns.count)
             for index in columns.indices {
                 let given: JSON = index < row.values.count ? row.values[index] : .null
-                switch isCSV ? columns[index].value(ofCell: given, marks[index], options) : columns[index].value(of: given, options) {
+                switch isCSV
+                    ? columns[index].value(ofCell: given, marks[index], options)
+                    : columns[index].value(of: given, options)
+                {
                 case nil: throw misfit(given, in: index, at: row.line)
-                case .null? where columns[index].isRequired: throw Failure("line \(row.line), column \(names[index]): it has no value, and cannot be null")
+                case .null? where columns[index].isRequired:
+                    throw Failure(
+                        "line \(row.line), column \(names[index]): it has no value, and cannot be null"
+                    )
                 case .null?: continue
                 case let value?: members.append((columns[index].name, value))
                 }
@@ -154,6 +207,8 @@ package struct FileLoad {
         guess.add(value, options)
         return Failure(
             "line \(line), column \(names[index]): \(value.text.prefix(100)) does not fit the type \(columns[index].typeName)",
-            advice: guess.hasDoubtfulDates ? "Say with --dates dmy or --dates mdy whether the day or the month comes first." : nil)
+            advice: guess.hasDoubtfulDates
+                ? "Say with --dates dmy or --dates mdy whether the day or the month comes first."
+                : nil)
     }
 }

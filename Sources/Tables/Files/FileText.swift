@@ -40,7 +40,10 @@ struct FileText {
     /// Throws if the file begins like one that is no text.
     func requireText() throws(Failure) {
         let kinds: [(front: [UInt8], name: String, advice: String)] = [
-            (Array("PAR1".utf8), "Parquet", #"Python loads it: strom.write(URL, TOPIC, "FILE.parquet")."#),
+            (
+                Array("PAR1".utf8), "Parquet",
+                #"Python loads it: strom.write(URL, TOPIC, "FILE.parquet")."#
+            ),
             ([0x50, 0x4b, 3, 4], "a spreadsheet or a ZIP archive", "Save its table as CSV."),
             ([0xd0, 0xcf, 0x11, 0xe0], "a spreadsheet", "Save its table as CSV."),
         ]
@@ -56,6 +59,8 @@ struct FileText {
     static func notUTF8(at line: Int) -> Failure {
         Failure(
             "line \(line): the text is not UTF-8",
-            advice: "If Excel has saved it in Western Europe or the Americas, use --encoding windows-1252. Otherwise save it as UTF-8.")
+            advice:
+                "If Excel has saved it in Western Europe or the Americas, use --encoding windows-1252. Otherwise save it as UTF-8."
+        )
     }
 }

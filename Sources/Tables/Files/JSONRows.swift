@@ -16,7 +16,9 @@ struct JSONRows {
     /// Nil if the text does not begin like JSON.
     init?(_ text: FileText) {
         let front: [UInt8] = Array(text.bytes[text.position...].lazy.filter { $0 > 0x20 }.prefix(2))
-        guard front.count == 2, front[0] == UInt8(ascii: "{") || front[0] == UInt8(ascii: "[") && "{[]\"-0123456789".utf8.contains(front[1])
+        guard front.count == 2,
+            front[0] == UInt8(ascii: "{")
+                || front[0] == UInt8(ascii: "[") && "{[]\"-0123456789".utf8.contains(front[1])
         else { return nil }
         self.text = text
     }
@@ -50,7 +52,9 @@ struct JSONRows {
             }
             text.position += 1
         }
-        guard !array.isOpen else { throw Failure("line \(text.line): the file ends inside its array") }
+        guard !array.isOpen else {
+            throw Failure("line \(text.line): the file ends inside its array")
+        }
         return nil
     }
 
@@ -63,7 +67,9 @@ struct JSONRows {
             let range: Range<Int> = scanner.value()
             guard let failure = scanner.failure else { return Array(bytes[range]) }
             // A value that is cut off fails within its last escape or word.
-            guard !text.isAtEnd, failure.position + 16 >= bytes.count else { return Array(bytes[text.position...]) }
+            guard !text.isAtEnd, failure.position + 16 >= bytes.count else {
+                return Array(bytes[text.position...])
+            }
             try text.fill()
         }
     }
@@ -72,10 +78,15 @@ struct JSONRows {
         let bytes: [UInt8] = try valueBytes()
         let object: JSON
         do { object = try JSON.read(bytes, numbers: .exact) } catch {
-            let lines: [ArraySlice<UInt8>] = bytes.split(separator: 0x0a, maxSplits: error.line, omittingEmptySubsequences: false)
+            let lines: [ArraySlice<UInt8>] = bytes.split(
+                separator: 0x0a, maxSplits: error.line, omittingEmptySubsequences: false)
             let line: Int = text.line + error.line - 1
-            guard String(validating: lines[error.line - 1], as: UTF8.self) != nil else { throw FileText.notUTF8(at: line) }
-            throw Failure("line \(line): the row is not valid JSON, at its character \(error.column) in that line")
+            guard String(validating: lines[error.line - 1], as: UTF8.self) != nil else {
+                throw FileText.notUTF8(at: line)
+            }
+            throw Failure(
+                "line \(line): the row is not valid JSON, at its character \(error.column) in that line"
+            )
         }
         var row: FileRow = FileRow(values: names.map { _ in .null }, line: text.line)
         for (name, value) in object.members ?? [] {
@@ -83,7 +94,9 @@ struct JSONRows {
                 row.values[position] = value
                 continue
             }
-            guard names.count < Self.maxNames else { throw Failure("line \(text.line): a table can have \(Self.maxNames) columns") }
+            guard names.count < Self.maxNames else {
+                throw Failure("line \(text.line): a table can have \(Self.maxNames) columns")
+            }
             positions[name] = names.count
             names.append(name)
             row.values.append(value)

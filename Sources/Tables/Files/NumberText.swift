@@ -41,13 +41,19 @@ struct NumberText {
             guard 1...3 ~= digits() else { return nil }
             hasExponent = true
         }
-        guard byte == nil, wholeDigits + scale > 0, !beginsWithZero || wholeDigits == 1 else { return nil }
+        guard byte == nil, wholeDigits + scale > 0, !beginsWithZero || wholeDigits == 1 else {
+            return nil
+        }
         guard isGrouped || wholeDigits == 0 || scale > 0 && mark == .comma else {
             plain = text
             return
         }
-        let rest: [UInt8] = text.utf8.dropFirst(isNegative ? 1 : 0).filter { $0 != grouping }.map { $0 == decimal ? point : $0 }
-        plain = (isNegative ? "-" : "") + (wholeDigits == 0 ? "0" : "") + String(decoding: rest, as: UTF8.self)
+        let rest: [UInt8] = text.utf8.dropFirst(isNegative ? 1 : 0).filter { $0 != grouping }.map {
+            $0 == decimal ? point : $0
+        }
+        plain =
+            (isNegative ? "-" : "") + (wholeDigits == 0 ? "0" : "")
+            + String(decoding: rest, as: UTF8.self)
     }
 
     /// Whether a double gives back the same digits.

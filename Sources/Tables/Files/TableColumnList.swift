@@ -15,12 +15,19 @@ package struct TableColumnList {
         let all: [JSON] = description["columns"]?.items ?? []
         let values: [JSON] = all.filter { $0["part"]?.string == "value" }
         hasSchema = !values.isEmpty
-        isEmpty = (description["partitions"]?.items ?? []).allSatisfy { $0["startOffset"]?.integer == $0["endOffset"]?.integer }
+        isEmpty = (description["partitions"]?.items ?? []).allSatisfy {
+            $0["startOffset"]?.integer == $0["endOffset"]?.integer
+        }
         let given: [String] = description["key"]?.items?.compactMap(\.string) ?? []
         for name in given.isEmpty && !hasSchema ? ["__key"] : given {
             let steps: [Substring] = name.split(separator: ".", maxSplits: 1)
             let outer: JSON? = all.first { $0["name"]?.string == String(steps[0]) }
-            guard let field = steps.count == 1 ? outer : outer?["fields"]?.items?.first(where: { $0["name"]?.string == String(steps[1]) })
+            guard
+                let field = steps.count == 1
+                    ? outer
+                    : outer?["fields"]?.items?.first(where: {
+                        $0["name"]?.string == String(steps[1])
+                    })
             else { continue }
             if !given.isEmpty { key.append(field["twin"]?.string ?? name) }
             guard field["twin"]?.string == nil else { continue }
@@ -28,6 +35,7 @@ package struct TableColumnList {
             column.aliases.append(exchange(&column.name, with: name))
             columns.append(column)
         }
-        columns += hasSchema ? values.map(FileColumn.init) : [FileColumn(name: "__value", kind: .binary)]
+        columns +=
+            hasSchema ? values.map(FileColumn.init) : [FileColumn(name: "__value", kind: .binary)]
     }
 }

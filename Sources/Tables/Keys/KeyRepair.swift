@@ -51,7 +51,8 @@ package final class KeyRepair {
 
     /// Returns the byte patterns of Debezium's placeholders for unavailable values, also in Base64 and as lists of numbers.
     private static func placeholders(of configuration: TopicConfiguration) -> [[UInt8]] {
-        let plain: [[UInt8]] = DebeziumPlaceholder(configuration.definition.lake?.placeholder).inParquet.map { Array($0.dropFirst(4)) }
+        let plain: [[UInt8]] = DebeziumPlaceholder(configuration.definition.lake?.placeholder)
+            .inParquet.map { Array($0.dropFirst(4)) }
         let texts: [String] =
             [Base64.text(plain[0])]
             + [",", ".0,"].map { plain[0].map { "\($0)" }.joined(separator: $0) }

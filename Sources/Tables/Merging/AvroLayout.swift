@@ -81,7 +81,11 @@ final class AvroLayout {
     ) throws(DataError) -> ArraySlice<UInt8> {
         let null: ArraySlice<UInt8>? = nulls[place]
         // A union has the number of its branch before the value.
-        if let new, placeholders.contains(where: { 0...1 ~= new.count - $0.count && new.suffix($0.count) == $0[...] }) {
+        if let new,
+            placeholders.contains(where: {
+                0...1 ~= new.count - $0.count && new.suffix($0.count) == $0[...]
+            })
+        {
             return old ?? null ?? new
         }
         if let new, new != null, isNamed != false {

@@ -44,8 +44,9 @@ struct JSONRow {
         guard isObject, scanner.finish() else {
             throw DataError(.noObject)
         }
-        guard members.count != 2 || members[0].name != "schema" || members[1].name != "payload"
-            || members[0].value.map({ text[$0.lowerBound] != UInt8(ascii: "{") }) == true
+        guard
+            members.count != 2 || members[0].name != "schema" || members[1].name != "payload"
+                || members[0].value.map({ text[$0.lowerBound] != UInt8(ascii: "{") }) == true
         else {
             throw DataError(.connectJSON)
         }

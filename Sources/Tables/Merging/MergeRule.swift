@@ -66,7 +66,8 @@ package final class MergeRule {
     package var conflict: SchemaConflict? {
         if let knownConflict { return knownConflict }
         guard mergesFields, table.rows.value != "latest" else { return nil }
-        knownConflict = .some(SchemaConflict(among: schemas.ownVersions.filter { !$0.registered.isDeleted }))
+        knownConflict = .some(
+            SchemaConflict(among: schemas.ownVersions.filter { !$0.registered.isDeleted }))
         return knownConflict ?? nil
     }
 

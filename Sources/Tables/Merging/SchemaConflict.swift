@@ -26,8 +26,11 @@ package struct SchemaConflict {
                 versions.allSatisfy { Self.holds(wide.schema, $0.schema) }
             })
         else { return nil }
-        let field: String? = versions.lazy.compactMap { Self.misfit(of: $0.schema, in: newest.schema) }.first
-        error = field.map { DataError(.noWideVersion).inside(field: $0) } ?? DataError(.noWideVersion)
+        let field: String? = versions.lazy.compactMap {
+            Self.misfit(of: $0.schema, in: newest.schema)
+        }.first
+        error =
+            field.map { DataError(.noWideVersion).inside(field: $0) } ?? DataError(.noWideVersion)
         let texts: [JSON] = versions.compactMap {
             try? JSON.read(Array($0.registered.text.utf8), numbers: .exact)
         }

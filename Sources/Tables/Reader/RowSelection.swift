@@ -179,10 +179,18 @@ final class RowSelection {
     private func rowNames() -> [ColumnName] {
         let twins: Set<Int> = Set(table.twins.map(\.key.id))
         let values: [String] = table.valueColumns.map(\.name)
-        var key: [String] = table.isKeyed ? table.keyColumns.filter { !twins.contains($0.column.id) }.map(\.name) : []
+        var key: [String] =
+            table.isKeyed
+            ? table.keyColumns.filter { !twins.contains($0.column.id) }.map(\.name) : []
         if table.isKeyed ? table.keyColumns.isEmpty : values.isEmpty { key = ["__key"] }
-        let names: [ColumnName] = key.flatMap(ColumnName.list) + (values.isEmpty ? ["__value"] : values).map { ColumnName(steps: [$0]) }
-        return names.filter { name in name.readings.lazy.compactMap(path(along:)).first.map { !masked.contains($0[0].field.id) } ?? false }
+        let names: [ColumnName] =
+            key.flatMap(ColumnName.list)
+            + (values.isEmpty ? ["__value"] : values).map { ColumnName(steps: [$0]) }
+        return names.filter { name in
+            name.readings.lazy.compactMap(path(along:)).first.map {
+                !masked.contains($0[0].field.id)
+            } ?? false
+        }
     }
 
     /// Parses the call's filter.

@@ -100,6 +100,7 @@ final class SelectedColumns {
         }
         return EncodedRows(
             bytes: try page.json(of: arrow.columns, where: filter, without: bad, limit: limit),
-            namesInJSON: arrow.columns.map(\.field.name), skippedCount: bad.count, warning: table.warning)
+            namesInJSON: arrow.columns.map(\.field.name), skippedCount: bad.count,
+            warning: table.warning)
     }
 }

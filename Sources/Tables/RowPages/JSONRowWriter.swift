@@ -21,7 +21,12 @@ struct JSONRowWriter {
             known[column.id] = column
             unseen += column.parts
         }
-        readers = chosen.map { (RowCursor($0.field, at: $0.leaf, definition: $0.definition), $0.field.type, known[$0.field.id]) }
+        readers = chosen.map {
+            (
+                RowCursor($0.field, at: $0.leaf, definition: $0.definition), $0.field.type,
+                known[$0.field.id]
+            )
+        }
     }
 
     var byteCount: Int { text.count }
@@ -34,7 +39,11 @@ struct JSONRowWriter {
         var values: [JSON] = []
         for index in readers.indices {
             let value: RowValue = readers[index].cursor.next(in: rows)[0]
-            if isWanted { values.append(readers[index].column.map(value.json) ?? Self.json(of: value, as: readers[index].type)) }
+            if isWanted {
+                values.append(
+                    readers[index].column.map(value.json)
+                        ?? Self.json(of: value, as: readers[index].type))
+            }
         }
         guard isWanted else { return }
         text += (JSON.array(values).text + ",").utf8
@@ -48,10 +57,13 @@ struct JSONRowWriter {
             TimeFormat.timestampMicros.write(number, to: &writer)
             return .decimal(writer.text)
         case (.integer(let number), _): return .int(number)
-        case (.bytes(let bytes), _): return .string(type == .string ? String(decoding: bytes, as: UTF8.self) : Base64.text(bytes))
+        case (.bytes(let bytes), _):
+            return .string(
+                type == .string ? String(decoding: bytes, as: UTF8.self) : Base64.text(bytes))
         case (.group(let parts), .struct(let fields)):
             return .object(zip(parts, fields).map { ($1.name, json(of: $0, as: $1.type)) })
-        case (.group(let parts), _): return .array(parts.map { json(of: $0, as: type.children[0].type) })
+        case (.group(let parts), _):
+            return .array(parts.map { json(of: $0, as: type.children[0].type) })
         default: return .null
         }
     }

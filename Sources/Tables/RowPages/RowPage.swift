@@ -261,12 +261,16 @@ package final class RowPage {
     }
 
     /// Returns the first `limit` of those rows as a JSON array, in which each row is an array.
-    package func json(of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow], limit: Int) throws -> [UInt8] {
+    package func json(
+        of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow], limit: Int
+    ) throws -> [UInt8] {
         let isChosen: [Bool] = try choose(where: filter, without: skipped)
         var writer: JSONRowWriter = JSONRowWriter(chosen, of: table)
         for isWanted in isChosen where writer.rowCount < limit {
             writer.next(in: rows, isWanted: isWanted)
-            if writer.rowCount.isMultiple(of: 64) { try reserve(rows.byteCount + 3 * writer.byteCount) }
+            if writer.rowCount.isMultiple(of: 64) {
+                try reserve(rows.byteCount + 3 * writer.byteCount)
+            }
         }
         return writer.bytes
     }

@@ -46,9 +46,14 @@ import Testing
         #expect(try key.flaw(of: Array(#"{"n":1}"#.utf8)) == .noEvent)
     }
 
-    @Test(arguments: [#""ab""#, #""YWI=""#, #"["ab"]"#, "[97, 98]", "[97.0,98.0]", #"{"ab":"ab"}"#, #""{\"ab\":\"ab\"}""#])
+    @Test(arguments: [
+        #""ab""#, #""YWI=""#, #"["ab"]"#, "[97, 98]", "[97.0,98.0]", #"{"ab":"ab"}"#,
+        #""{\"ab\":\"ab\"}""#,
+    ])
     func `each variant of the placeholder leaves its field alone`(variant: String) throws {
-        let key = try MergedKey("partial", ["strom.lake.unwrap": "debezium", "strom.lake.unwrap.placeholder": "hex:6162"])
+        let key = try MergedKey(
+            "partial",
+            ["strom.lake.unwrap": "debezium", "strom.lake.unwrap.placeholder": "hex:6162"])
         try key.apply(#"{"after":{"kept":[1],"changed":1},"op":"c"}"#)
         try key.apply(#"{"after":{"kept":\#(variant),"changed":["ab","c"]},"op":"u"}"#)
         #expect(key.json == #"{"after":{"kept":[1],"changed":["ab","c"]},"op":"u"}"#)
@@ -60,7 +65,10 @@ import Testing
 
     @Test func `a version with several points is a text`() throws {
         let key = try MergedKey("versioned:v")
-        #expect(try key.apply(all: [#"{"v":"2.9.1"}"#, #"{"v":"3.0.0.1"}"#, #"{"v":"2.95.0"}"#]) == [true, true, false])
+        #expect(
+            try key.apply(all: [#"{"v":"2.9.1"}"#, #"{"v":"3.0.0.1"}"#, #"{"v":"2.95.0"}"#]) == [
+                true, true, false,
+            ])
     }
 
     @Test func `aggregate applies each function, and takes the other members`() throws {

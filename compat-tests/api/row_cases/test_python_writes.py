@@ -84,6 +84,12 @@ def test_a_keyed_table_takes_upserts_and_deletes(url):
         strom.write(url, "stock", [], primary_key="item")
 
 
+def test_an_empty_topic_gets_the_columns_of_its_first_rows(url, api):
+    create(api, "blank", 2)
+    strom.write(url, "blank", [{"id": 1, "n": 1}, {"id": 1, "n": 2}], primary_key="id")
+    assert rows(url, "blank") == [(1, 2)]
+
+
 def test_a_failed_write_changes_nothing_and_names_row_and_column(url, api):
     strom.write(url, "whole", pa.table({"id": [-1], "n": pa.array([0], pa.int32())}), primary_key="id")
     with pytest.raises(strom.ApiError, match="^row 10001: column n: "):

@@ -77,7 +77,8 @@ package struct RowCursor {
     /// The levels of a leaf's next entry; zeros at its end.
     private func levels(of leaf: Int, in rows: borrowing RowGroup) -> Levels {
         guard marks[leaf - start.leaf].levels < rows[leaf].levels.count else { return (0, 0) }
-        let entry = Int(rows[leaf].levels.bytes.integer(at: marks[leaf - start.leaf].levels, as: UInt16.self))
+        let entry = Int(
+            rows[leaf].levels.bytes.integer(at: marks[leaf - start.leaf].levels, as: UInt16.self))
         return (entry >> 8, entry & 0xff)
     }
 

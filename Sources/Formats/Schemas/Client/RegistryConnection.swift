@@ -79,10 +79,13 @@ package final class RegistryConnection: RegistryTransport {
     /// Sends one request to the server that answered last, and returns its reply whatever the status is.
     ///
     /// A broker serves its HTTP API beside its registry, so commands reach that in this way too.
-    package func send(_ method: String, _ path: String, body: [UInt8]?, room: Int? = nil) throws(RegistryError) -> HttpReply {
+    package func send(_ method: String, _ path: String, body: [UInt8]?, room: Int? = nil)
+        throws(RegistryError) -> HttpReply
+    {
         let address: RegistryAddress = addresses[current]
         var request = HttpRequest(
-            method: method, url: address.url + path, headers: headers, room: room ?? Self.maxResponseBytes,
+            method: method, url: address.url + path, headers: headers,
+            room: room ?? Self.maxResponseBytes,
             ignoresProxy: true)
         if let authorization = address.authorization {
             request.headers.append(("Authorization", authorization))

@@ -37,7 +37,8 @@ enum DefinitionCalls {
         let topic: String = try call.subject()
         let json: JSON = try call.body()
         let body: BodyValue = try BodyValue(json).object([
-            "columns", "key", "index", "format", "partitions", "replicas", "configs", "dryRun", "adopt",
+            "columns", "key", "index", "format", "partitions", "replicas", "configs", "dryRun",
+            "adopt",
         ])
         _ = try body["columns"].items()
         let table: NewTable = try NewTable(
@@ -85,18 +86,31 @@ enum DefinitionCalls {
     }
 
     /// Gives an empty topic the settings that a table needs, and keeps those that it has.
-    private static func adopt(_ topic: String, with settings: [String: String], _ call: ApiCall) throws {
+    private static func adopt(_ topic: String, with settings: [String: String], _ call: ApiCall)
+        throws
+    {
         let leaders: TopicLeaders = try TopicLeaders(of: topic, by: call.client)
-        guard try leaders.ranges(of: Array(leaders.partitions), .readUncommitted).values.allSatisfy({ try $0.get().isEmpty }) else {
-            throw ApiError(409, "topic \(topic) has records", advice: "`strom schema infer \(topic)` proposes a schema for JSON.")
+        guard
+            try leaders.ranges(of: Array(leaders.partitions), .readUncommitted).values.allSatisfy({
+                try $0.get().isEmpty
+            })
+        else {
+            throw ApiError(
+                409, "topic \(topic) has records",
+                advice: "`strom schema infer \(topic)` proposes a schema for JSON.")
         }
         let present: [String: String] = call.broker.image.overrides(of: .topic(topic))
         let wantsKey: Bool = settings["cleanup.policy"] == "compact"
-        guard wantsKey || call.broker.image.topics[topic].map(call.broker.configuration)?.isKeyed != true else {
+        guard
+            wantsKey
+                || call.broker.image.topics[topic].map(call.broker.configuration)?.isKeyed != true
+        else {
             throw ApiError(409, "topic \(topic) is keyed, so its table needs a primary key")
         }
-        let changes: [(key: String, value: String?)] = settings.sorted { $0.key < $1.key }.filter { name, _ in
-            name == "cleanup.policy" ? wantsKey && present[name]?.contains("compact") != true : present[name] == nil
+        let changes: [(key: String, value: String?)] = settings.sorted { $0.key < $1.key }.filter {
+            name, _ in
+            name == "cleanup.policy"
+                ? wantsKey && present[name]?.contains("compact") != true : present[name] == nil
         }.map { ($0, $1) }
         if !changes.isEmpty { try call.client.change(.topic(topic), changes) }
     }
@@ -127,12 +141,15 @@ enum DefinitionCalls {
         }
         throw ApiError(
             422, "the subject \(subject) exists without its topic",
-            advice: "Delete it with `strom schema delete \(subject)`, or create the topic with `strom topic create`.")
+            advice:
+                "Delete it with `strom schema delete \(subject)`, or create the topic with `strom topic create`."
+        )
     }
 
     /// Registers the schemas of a new topic, which it deletes again if that fails; returns a warning.
     private static func register(
-        _ table: NewTable, of topic: String, in registry: RegistryClient, deletingOnFailure: Bool, _ call: ApiCall
+        _ table: NewTable, of topic: String, in registry: RegistryClient, deletingOnFailure: Bool,
+        _ call: ApiCall
     ) throws -> String? {
         var registered: [String] = []
         do throws(RegistryError) {

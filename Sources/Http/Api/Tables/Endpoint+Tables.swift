@@ -118,14 +118,17 @@ extension HttpAnswer {
 
     init(_ page: PartitionPage) {
         let version: String =
-            "\(page.version.epoch.rawValue).\(page.version.lossCount)" + (page.origin.map { ".\($0.text)" } ?? "")
+            "\(page.version.epoch.rawValue).\(page.version.lossCount)"
+            + (page.origin.map { ".\($0.text)" } ?? "")
         if let names = page.rows.namesInJSON {
             let warnings: [String] = [page.rows.warning, page.warningOfKeys].compactMap { $0 }
             self = .json(
                 .object([
-                    ("columns", .array(names.map(JSON.string))), ("rows", .decimal(String(decoding: page.rows.bytes, as: UTF8.self))),
+                    ("columns", .array(names.map(JSON.string))),
+                    ("rows", .decimal(String(decoding: page.rows.bytes, as: UTF8.self))),
                     ("next", .int(page.next.rawValue)), ("logVersion", .string(version)),
-                    ("skipped", JSON(page.rows.skippedCount)), ("warnings", .array(warnings.map(JSON.string))),
+                    ("skipped", JSON(page.rows.skippedCount)),
+                    ("warnings", .array(warnings.map(JSON.string))),
                 ]))
             return
         }

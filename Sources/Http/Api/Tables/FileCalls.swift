@@ -8,7 +8,11 @@ import TableReading
 /// Reads a file for the console as `strom table load` would, which then writes its rows like any others.
 enum FileCalls {
     static var endpoints: [Endpoint] {
-        [Endpoint("POST", "/topics/{topic}/file/preview", pool: .writes, changes: false) { .json(try preview($0)) }]
+        [
+            Endpoint("POST", "/topics/{topic}/file/preview", pool: .writes, changes: false) {
+                .json(try preview($0))
+            }
+        ]
     }
 
     private static let maxBytes: Int = 8 << 20
@@ -19,11 +23,15 @@ enum FileCalls {
             "text", "key", "types", "delimiter", "decimal", "dates", "skipLines", "header",
         ])
         guard let text = json["text"]?.string, text.utf8.count <= maxBytes else {
-            throw ApiError(400, "text must be a string of at most \(maxBytes >> 20) MiB", advice: "`strom table load` takes files of any size.")
+            throw ApiError(
+                400, "text must be a string of at most \(maxBytes >> 20) MiB",
+                advice: "`strom table load` takes files of any size.")
         }
         let topic: String = try call.subject()
         try call.requireRead(of: topic)
-        let table: TableColumnList? = call.broker.image.topics[topic] == nil ? nil : TableColumnList(try TableReader(for: call).describe())
+        let table: TableColumnList? =
+            call.broker.image.topics[topic] == nil
+            ? nil : TableColumnList(try TableReader(for: call).describe())
         let open: FileLoad.Opener = {
             var rest: [UInt8]? = Array(text.utf8)
             return { rest.take() }
@@ -46,14 +54,17 @@ enum FileCalls {
         }
         return .object([
             ("exists", .bool(!load.isNew)), ("columns", .array(load.columns.map(\.declaration))),
-            ("key", .array(load.key.map(JSON.string))), ("notes", .array(load.notes.map(JSON.string))),
-            ("rowCount", JSON(load.rowCount)), ("rows", .array(rows.map(JSON.decimal))), ("lines", .array(lines)),
+            ("key", .array(load.key.map(JSON.string))),
+            ("notes", .array(load.notes.map(JSON.string))),
+            ("rowCount", JSON(load.rowCount)), ("rows", .array(rows.map(JSON.decimal))),
+            ("lines", .array(lines)),
         ])
     }
 
     private static func options(in body: BodyValue, _ json: JSON) throws -> FileOptions {
         func names(_ member: String) throws -> [String] {
-            json[member]?.items?.isEmpty == true ? [] : try body[member].given?.items().map { try $0.text() } ?? []
+            json[member]?.items?.isEmpty == true
+                ? [] : try body[member].given?.items().map { try $0.text() } ?? []
         }
         var options: FileOptions = FileOptions()
         options.key = try names("key")
@@ -62,9 +73,13 @@ enum FileCalls {
             options.types = try (body["types"].given?.entries() ?? []).map { ($0, try $1.text()) }
         }
         options.delimiter = try body["delimiter"].given?.word([",", ";", "\t", "|"]).utf8.first
-        options.decimal = try body["decimal"].given?.choice(of: FileOptions.DecimalMark.allCases, \.rawValue)
-        options.dates = try body["dates"].given?.choice(of: FileOptions.DateOrder.allCases, \.rawValue)
-        options.skipLines = try (body["skipLines"].given?.integer(from: 0, to: 1000)).map { Int($0) }
+        options.decimal = try body["decimal"].given?.choice(
+            of: FileOptions.DecimalMark.allCases, \.rawValue)
+        options.dates = try body["dates"].given?.choice(
+            of: FileOptions.DateOrder.allCases, \.rawValue)
+        options.skipLines = try (body["skipLines"].given?.integer(from: 0, to: 1000)).map {
+            Int($0)
+        }
         return options
     }
 }

@@ -187,8 +187,13 @@ struct Consume: ParsableCommand {
         let client = try options.client(movesRecords: true)
         let properties = try options.properties()
         if let word = format?.lowercased(), ["csv", "tsv", "json", "table"].contains(word) {
-            let hint: String = word == "json" ? "--json prints JSON" : "`\(commandLine("table read", topic ?? "TOPIC")) --csv` prints CSV"
-            Notice.print("warning: --format takes tokens such as %k and %s, so each record is printed as the word \(word); \(hint)")
+            let hint: String =
+                word == "json"
+                ? "--json prints JSON"
+                : "`\(commandLine("table read", topic ?? "TOPIC")) --csv` prints CSV"
+            Notice.print(
+                "warning: --format takes tokens such as %k and %s, so each record is printed as the word \(word); \(hint)"
+            )
         }
         for (place, option) in [(from, "--from"), (to, "--to")] {
             if case .time(let time)? = place { Notice.print(time, for: option) }

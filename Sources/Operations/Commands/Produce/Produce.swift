@@ -163,7 +163,9 @@ struct Produce: ParsableCommand {
                     try producer.flush()
                 }
                 guard try lines.advance() else { break }
-                if lines.number == 1, let warning = InputCheck.warning(about: lines.line, of: self, try syntax()) {
+                if lines.number == 1,
+                    let warning = InputCheck.warning(about: lines.line, of: self, try syntax())
+                {
                     Notice.print("warning: \(warning)")
                 }
                 try sender.send(lines.line, number: lines.number)

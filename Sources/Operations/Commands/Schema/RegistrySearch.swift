@@ -46,7 +46,8 @@ struct RegistrySearch {
             return try properties.registry(at: addresses, timeoutMs: timeoutMs)
         }
         // Scripts rely on the default address. A profile or `schema --bootstrap` means a particular cluster instead.
-        let mayTakeUsual = !needsApi && choice.profile == nil && (needsBrokers || options.bootstrap == nil)
+        let mayTakeUsual =
+            !needsApi && choice.profile == nil && (needsBrokers || options.bootstrap == nil)
         var served: ServedRegistry?
         if needsBrokers || !mayTakeUsual {
             served = try options.client().servedRegistry()
@@ -65,7 +66,8 @@ struct RegistrySearch {
         guard !needsApi || served != nil else {
             throw Failure(
                 "the brokers serve no HTTP API with a schema registry",
-                advice: "Start them with --http auto, or name the API's address with --registry URL.")
+                advice:
+                    "Start them with --http auto, or name the API's address with --registry URL.")
         }
         guard mayTakeUsual else { throw Self.missing(served) }
         return try choice.own.registry(

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Encoding
 import SchemaClient
 import SchemaFormats
 import Syscalls
@@ -44,23 +45,33 @@ struct SchemaFileOptions: ParsableArguments {
             } catch RegistryError.unusable(let reason) {
                 throw Failure("\(file.name): \(reason)")
             } catch let failure as Failure where type == .protobuf {
-                throw Failure(failure.sentence, advice: Self.advice(aboutImportsOf: file, at: path, references))
+                throw Failure(
+                    failure.sentence,
+                    advice: Self.advice(aboutImportsOf: file, at: path, references))
             }
         }
         return RegisteredSchema(type, text: file.text, references: references)
     }
 
     /// Says how to refer to the imports of a .proto file that lie beside it, and are no references yet.
-    private static func advice(aboutImportsOf file: SchemaFile, at path: FilePath, _ references: [SchemaReference]) -> String? {
+    private static func advice(
+        aboutImportsOf file: SchemaFile, at path: FilePath, _ references: [SchemaReference]
+    ) -> String? {
         let folder: String = FileSystem.parent(of: FileSystem.absolutePath(path.text))
-        let pieces: [Substring] = file.text.split(omittingEmptySubsequences: false) { $0 == "\"" || $0 == "'" }
+        let pieces: [Substring] = file.text.split(omittingEmptySubsequences: false) {
+            $0 == "\"" || $0 == "'"
+        }
         let missing: [String] = pieces.map(String.init).filter { name in
-            name.hasSuffix(".proto") && !references.contains { $0.name == name } && FileSystem.exists("\(folder)/\(name)")
+            name.hasSuffix(".proto") && !references.contains { $0.name == name }
+                && FileSystem.exists("\(folder)/\(name)")
         }
         guard !missing.isEmpty else { return nil }
-        let commands: [String] = missing.map { "`strom schema add \($0.shellWord) \("\(folder)/\($0)".shellWord)`" }
+        let commands: [String] = missing.map {
+            "`strom schema add \($0.shellWord) \("\(folder)/\($0)".shellWord)`"
+        }
         let options: [String] = missing.map { "--reference \("\($0)=\($0)".shellWord)" }
-        return "A registry needs each import as a subject of its own. Run \(commands.joined(separator: " and ")), and add \(options.joined(separator: " "))."
+        return
+            "A registry needs each import as a subject of its own. Run \(commands.joined(separator: " and ")), and add \(options.joined(separator: " "))."
     }
 
     /// Divides `SUBJECT[:VERSION]`.

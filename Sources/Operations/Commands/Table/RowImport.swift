@@ -15,7 +15,8 @@ struct RowImport {
 
     private static let maxRows: Int = 10_000
     private static let maxBytes: Int = 2 << 20
-    private static let declining: String = "With --no-transaction, readers see the rows as they arrive."
+    private static let declining: String =
+        "With --no-transaction, readers see the rows as they arrive."
 
     /// Begins the import of so many rows.
     init(of rowCount: Int, to api: TableApi, inTransaction: Bool) throws {
@@ -23,12 +24,15 @@ struct RowImport {
         self.rowCount = rowCount
         guard inTransaction else { return }
         do {
-            let begun: JSON = try api.json("POST", "/imports", query: [("timeoutMs", "max")], body: .object([]))
+            let begun: JSON = try api.json(
+                "POST", "/imports", query: [("timeoutMs", "max")], body: .object([]))
             transaction = (begun["transaction"]?.string ?? "", begun["timeoutMs"]?.integer ?? .max)
         } catch let refusal as TableApi.Refusal where refusal.status == 403 {
             throw Failure(
                 "the user may not begin a transaction",
-                advice: "That needs WRITE on the transactional IDs that begin with strom-import-. \(Self.declining)")
+                advice:
+                    "That needs WRITE on the transactional IDs that begin with strom-import-. \(Self.declining)"
+            )
         }
     }
 
@@ -46,7 +50,9 @@ struct RowImport {
         guard let transaction else { return }
         do { warn(try end(transaction.text, commits: true)["warning"]?.string) } catch {
             // The abort is refused if the commit has succeeded after all.
-            do { _ = try end(transaction.text, commits: false) } catch let refusal as TableApi.Refusal where refusal.status == 409 { return }
+            do { _ = try end(transaction.text, commits: false) } catch let refusal
+                as TableApi.Refusal where refusal.status == 409
+            { return }
             throw error
         }
     }
@@ -55,7 +61,9 @@ struct RowImport {
     func abort() { if let transaction { _ = try? end(transaction.text, commits: false) } }
 
     private func end(_ text: String, commits: Bool) throws -> JSON {
-        try api.json("POST", "/imports/end", body: .object([("transaction", .string(text)), ("commit", .bool(commits))]))
+        try api.json(
+            "POST", "/imports/end",
+            body: .object([("transaction", .string(text)), ("commit", .bool(commits))]))
     }
 
     private mutating func warn(_ sentence: String?) {
@@ -63,16 +71,23 @@ struct RowImport {
     }
 
     private mutating func send() throws {
-        page += ("]" + (transaction.map { #","transaction":\#(JSON.string($0.text).text)"# } ?? "") + "}").utf8
+        page +=
+            ("]" + (transaction.map { #","transaction":\#(JSON.string($0.text).text)"# } ?? "")
+            + "}").utf8
         let bytes: [UInt8]
-        do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal as TableApi.Refusal {
+        do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal
+            as TableApi.Refusal
+        {
             throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)
         }
         let answer: JSON = Self.summary(of: bytes)
         guard answer["written"]?.integer ?? 0 >= lines.count else {
             let outcomes: [JSON] = JSON(reading: bytes)?["records"]?.items ?? []
             let index: Int = outcomes.firstIndex { $0["written"]?.boolean != true } ?? 0
-            throw Failure(withLine("rows[\(index)]: \(outcomes.dropFirst(index).first?["error"]?.string ?? "it was not written")"))
+            throw Failure(
+                withLine(
+                    "rows[\(index)]: \(outcomes.dropFirst(index).first?["error"]?.string ?? "it was not written")"
+                ))
         }
         if let text = answer["transaction"]?.string { transaction?.text = text }
         warn(answer["warning"]?.string)
@@ -90,7 +105,9 @@ struct RowImport {
         while hasMore {
             let name: String = String(decoding: bytes[scanner.name()], as: UTF8.self)
             let value: Range<Int> = scanner.value()
-            if name != "records" { members.append((name, JSON(reading: Array(bytes[value])) ?? .null)) }
+            if name != "records" {
+                members.append((name, JSON(reading: Array(bytes[value])) ?? .null))
+            }
             hasMore = scanner.hasMore(before: "}")
         }
         return .object(members)
@@ -98,7 +115,8 @@ struct RowImport {
 
     /// Puts the file's line in the place of a row's number in its page.
     private func withLine(_ message: String) -> String {
-        guard let open = message.firstIndex(of: "["), ["rows", "records"].contains(message[..<open]), let close = message.firstIndex(of: "]"),
+        guard let open = message.firstIndex(of: "["),
+            ["rows", "records"].contains(message[..<open]), let close = message.firstIndex(of: "]"),
             let index = Int(message[open..<close].dropFirst()), lines.indices ~= index
         else { return message }
         return "line \(lines[index])\(message[close...].dropFirst())"
@@ -107,11 +125,15 @@ struct RowImport {
     /// Gives up within the first seconds if the transaction would time out before the last row.
     private func checkPace() throws(Failure) {
         let elapsedMs: Int64 = Instant.now().milliseconds(since: start)
-        guard let timeoutMs = transaction?.timeoutMs, writtenCount < rowCount, elapsedMs >= min(10_000, timeoutMs / 4),
-            case let neededMs = Double(elapsedMs) * Double(rowCount) / Double(writtenCount), neededMs > Double(timeoutMs)
+        guard let timeoutMs = transaction?.timeoutMs, writtenCount < rowCount,
+            elapsedMs >= min(10_000, timeoutMs / 4),
+            case let neededMs = Double(elapsedMs) * Double(rowCount) / Double(writtenCount),
+            neededMs > Double(timeoutMs)
         else { return }
         throw Failure(
             "the load would take about \(Int(neededMs / 1000) + 1) seconds, and a transaction may take \(timeoutMs / 1000)",
-            advice: "Raise transaction.max.timeout.ms on the brokers, or split the file. \(Self.declining)")
+            advice:
+                "Raise transaction.max.timeout.ms on the brokers, or split the file. \(Self.declining)"
+        )
     }
 }

@@ -29,14 +29,21 @@ struct RowPrinter {
 
     mutating func add(_ rows: [JSON], named given: [String]) throws {
         guard names ?? given == given || style == .json else {
-            throw Failure("the table has got other columns while it was read", advice: "Run the command again.")
+            throw Failure(
+                "the table has got other columns while it was read",
+                advice: "Run the command again.")
         }
-        if names == nil, style == .csv { try Output.print(verbatim: [CSV.line(given.map(CSV.harmless))]) }
+        if names == nil, style == .csv {
+            try Output.print(verbatim: [CSV.line(given.map(CSV.harmless))])
+        }
         names = given
         rowCount += rows.count
         switch style {
-        case .json: try Output.print(verbatim: rows.map { JSON.object(Array(zip(given, $0.items ?? []))).text })
-        case .csv: try Output.print(verbatim: rows.map { CSV.line(zip(given, $0.items ?? []).map(cell)) })
+        case .json:
+            try Output.print(
+                verbatim: rows.map { JSON.object(Array(zip(given, $0.items ?? []))).text })
+        case .csv:
+            try Output.print(verbatim: rows.map { CSV.line(zip(given, $0.items ?? []).map(cell)) })
         case .aligned:
             waiting += rows.map { $0.items ?? [] }
             if waiting.count >= Self.blockRows { try printWaiting() }
@@ -57,15 +64,19 @@ struct RowPrinter {
     private mutating func printWaiting() throws {
         let rows: [[JSON]] = exchange(&waiting, with: [])
         // Most rows of plain JSON have no members beside their columns.
-        let shown: [(offset: Int, element: String)] = (names ?? []).enumerated().filter { index, name in
+        let shown: [(offset: Int, element: String)] = (names ?? []).enumerated().filter {
+            index, name in
             name != "__extra" || rows.contains { $0[index] != .null }
         }
         var table: Table = Table(shown.map(\.element.printableLine))
         for row in rows {
             table.add(
                 shown.map { index, name in
-                    guard let text = row[index].string else { return row[index] == .null ? "NULL" : row[index].text }
-                    let bytes: [UInt8]? = name == "__key" || name == "__value" ? Base64.bytes(text) : nil
+                    guard let text = row[index].string else {
+                        return row[index] == .null ? "NULL" : row[index].text
+                    }
+                    let bytes: [UInt8]? =
+                        name == "__key" || name == "__value" ? Base64.bytes(text) : nil
                     return bytes.map { String(decoding: $0.printable, as: UTF8.self) } ?? text
                 })
         }

@@ -2,6 +2,7 @@ import Encoding
 import HttpClient
 import SchemaClient
 import Syscalls
+import UserInput
 
 /// The calls of the HTTP API for one topic.
 struct TableApi {
@@ -19,9 +20,18 @@ struct TableApi {
     private static let maxAnswerBytes: Int = 256 << 20
 
     /// Runs a command with the API, and turns a refusal into its failure.
-    static func with(_ topic: String, _ registry: RegistryOption, _ options: ClientOptions, _ body: (TableApi) throws -> Void) throws {
-        let connection: RegistryConnection = try RegistrySearch(options, needsBrokers: registry.urls == nil, needsApi: true).connection(named: registry.urls)
-        do { try body(TableApi(topic: topic, connection: connection, timeoutMs: options.timeout.milliseconds)) } catch let refusal as Refusal {
+    static func with(
+        _ topic: String, _ registry: RegistryOption, _ options: ClientOptions,
+        _ body: (TableApi) throws -> Void
+    ) throws {
+        let connection: RegistryConnection = try RegistrySearch(
+            options, needsBrokers: registry.urls == nil, needsApi: true
+        ).connection(named: registry.urls)
+        do {
+            try body(
+                TableApi(
+                    topic: topic, connection: connection, timeoutMs: options.timeout.milliseconds))
+        } catch let refusal as Refusal {
             throw refusal.failure
         }
     }
@@ -32,25 +42,34 @@ struct TableApi {
     private static func escaped(_ text: String) -> String {
         text.utf8.map { byte in
             let letter: Character = Character(Unicode.Scalar(byte))
-            return byte < 0x80 && (letter.isLetter || letter.isNumber) ? String(letter) : "%" + String(Int(byte) | 0x100, radix: 16).dropFirst()
+            return byte < 0x80 && (letter.isLetter || letter.isNumber)
+                ? String(letter) : "%" + String(Int(byte) | 0x100, radix: 16).dropFirst()
         }.joined()
     }
 
     /// Returns the body of an answer; it asks again while the broker is busy, which means that it has done nothing.
-    func bytes(_ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil) throws -> [UInt8] {
+    func bytes(
+        _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil
+    ) throws -> [UInt8] {
         let parameters: String = query.map { "\($0)=\(Self.escaped($1))" }.joined(separator: "&")
         let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
         while true {
             let reply: HttpReply = try connection.send(
-                method, "/api/v1\(path)\(query.isEmpty ? "" : "?")\(parameters)", body: body, room: Self.maxAnswerBytes)
+                method, "/api/v1\(path)\(query.isEmpty ? "" : "?")\(parameters)", body: body,
+                room: Self.maxAnswerBytes)
             guard reply.status >= 300 else { return reply.body }
-            guard [429, 503].contains(reply.status), Instant.now() < deadline else { throw refusal(in: reply) }
+            guard [429, 503].contains(reply.status), Instant.now() < deadline else {
+                throw refusal(in: reply)
+            }
             Thread.sleep(milliseconds: 250)
         }
     }
 
-    func json(_ method: String, _ path: String, query: [(String, String)] = [], body: JSON? = nil) throws -> JSON {
-        let answer: [UInt8] = try bytes(method, path, query: query, body: body.map { Array($0.text.utf8) })
+    func json(_ method: String, _ path: String, query: [(String, String)] = [], body: JSON? = nil)
+        throws -> JSON
+    {
+        let answer: [UInt8] = try bytes(
+            method, path, query: query, body: body.map { Array($0.text.utf8) })
         guard let json = answer.isEmpty ? .null : try? JSON.read(answer, numbers: .exact) else {
             throw Failure("\(connection.url) does not answer as the HTTP API of Strom does")
         }
@@ -67,6 +86,7 @@ struct TableApi {
                 "\(connection.url) does not serve the HTTP API of Strom; it answers with status \(reply.status)",
                 advice: "Start the brokers with --http auto, or add api to strom.admin.services.")
         }
-        return Refusal(status: reply.status, failure: Failure(message, advice: error?["advice"]?.string))
+        return Refusal(
+            status: reply.status, failure: Failure(message, advice: error?["advice"]?.string))
     }
 }

@@ -15,7 +15,9 @@ import Syscalls
 
         init?(argument: String) {
             let name: String = argument.lowercased().filter { $0 != "-" }
-            guard ["utf8", "windows1252", "cp1252", "latin1", "iso88591"].contains(name) else { return nil }
+            guard ["utf8", "windows1252", "cp1252", "latin1", "iso88591"].contains(name) else {
+                return nil
+            }
             self = name == "utf8" ? .utf8 : .windows
         }
     }
@@ -28,7 +30,8 @@ import Syscalls
 
     private static let pieceBytes: Int = 256 << 10
     /// The characters of the bytes from 0x80 to 0x9f; all others are those of Unicode.
-    private static let windowsCharacters: [Unicode.Scalar] = Array("€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ".unicodeScalars)
+    private static let windowsCharacters: [Unicode.Scalar] = Array(
+        "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ".unicodeScalars)
 
     init(_ path: FilePath, encoding: Encoding) throws(Failure) {
         self.encoding = encoding
@@ -39,15 +42,19 @@ import Syscalls
         } catch {
             throw Failure("cannot read \(name) through a temporary file: \(error)")
         }
-        guard let opened = unsafe gzdopen(file.release(), "rb") else { throw Failure("cannot read \(name)") }
+        guard let opened = unsafe gzdopen(file.release(), "rb") else {
+            throw Failure("cannot read \(name)")
+        }
         unsafe handle = opened
     }
 
     deinit { unsafe gzclose(handle) }
 
     private static func copy(of pipe: borrowing FileDescriptor) throws(Errno) -> FileDescriptor {
-        let path: String = "\(Environment.value(of: "TMPDIR") ?? "/tmp")/strom-\(UInt64.random(in: 0...(.max))).tmp"
-        let copy: FileDescriptor = try FileDescriptor.open(path, [.write, .create], permissions: 0o600)
+        let path: String =
+            "\(Environment.value(of: "TMPDIR") ?? "/tmp")/strom-\(UInt64.random(in: 0...(.max))).tmp"
+        let copy: FileDescriptor = try FileDescriptor.open(
+            path, [.write, .create], permissions: 0o600)
         try FileSystem.remove(path)
         var offset: Int = 0
         while true {
@@ -73,22 +80,28 @@ import Syscalls
         var code: Int32 = 0
         let reason: String = unsafe String(cString: gzerror(handle, &code))
         guard count >= 0, code == Z_OK else {
-            throw Failure("cannot read \(name):\(reason.drop { $0 != ":" }.dropFirst().drop { $0 != ":" }.dropFirst())")
+            throw Failure(
+                "cannot read \(name):\(reason.drop { $0 != ":" }.dropFirst().drop { $0 != ":" }.dropFirst())"
+            )
         }
         piece.removeLast(piece.count - count)
         if exchange(&isAtStart, with: false),
-            case (.utf16(let isBigEndian), let markCount)? = unsafe TextEncoding.marked(piece.span.bytes, isAtEnd: true)
+            case (.utf16(let isBigEndian), let markCount)? = unsafe TextEncoding.marked(
+                piece.span.bytes, isAtEnd: true)
         {
             utf16 = UTF16Reader(isBigEndian: isBigEndian)
             piece.removeFirst(markCount)
         }
         var text: ByteBuffer = ByteBuffer()
         switch unsafe utf16?.read(piece.span.bytes, into: &text, isAtEnd: count == 0) {
-        case false?: throw Failure("\(name) is not valid UTF-16, though its byte-order mark says so")
+        case false?:
+            throw Failure("\(name) is not valid UTF-16, though its byte-order mark says so")
         case true?: return count == 0 ? nil : text.bytes.array
         case nil: break
         }
         guard count > 0, encoding == .windows else { return count == 0 ? nil : piece }
-        return piece.flatMap { (0x80...0x9f ~= $0 ? Self.windowsCharacters[Int($0 - 0x80)] : Unicode.Scalar($0)).utf8 }
+        return piece.flatMap {
+            (0x80...0x9f ~= $0 ? Self.windowsCharacters[Int($0 - 0x80)] : Unicode.Scalar($0)).utf8
+        }
     }
 }

@@ -12,7 +12,8 @@ import TableWriting
 struct TableLoad: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "load",
-        abstract: "Write the rows of a CSV or JSON file to a table, which is created if it is missing.",
+        abstract:
+            "Write the rows of a CSV or JSON file to a table, which is created if it is missing.",
         discussion: """
             The file can be CSV, TSV, a JSON array or JSON Lines, also compressed by gzip.
             The command checks all rows first, and chooses types that lose no digit.
@@ -31,10 +32,15 @@ struct TableLoad: ParsableCommand {
     @Argument(help: "The file, or - for standard input.")
     var file: FilePath
 
-    @Option(help: ArgumentHelp("The primary key of a new table, with commas between several columns.", valueName: "columns"))
+    @Option(
+        help: ArgumentHelp(
+            "The primary key of a new table, with commas between several columns.",
+            valueName: "columns"))
     var primaryKey: String?
 
-    @Option(help: ArgumentHelp("The type of a column of a new table; can be repeated.", valueName: "column=type"))
+    @Option(
+        help: ArgumentHelp(
+            "The type of a column of a new table; can be repeated.", valueName: "column=type"))
     var type: [KeyValue] = []
 
     @Flag(help: "Only check the file, and print its columns.")
@@ -46,25 +52,37 @@ struct TableLoad: ParsableCommand {
     @Option(help: "The number of partitions of a new topic. (default: the broker's)")
     var partitions: Int32?
 
-    @Option(help: ArgumentHelp("A setting of a new topic; can be repeated.", valueName: "key=value"))
+    @Option(
+        help: ArgumentHelp("A setting of a new topic; can be repeated.", valueName: "key=value"))
     var config: [KeyValue] = []
 
-    @Option(help: ArgumentHelp("The character between cells, such as ';' or '\\t'. (default: by the file)", valueName: "character"))
+    @Option(
+        help: ArgumentHelp(
+            "The character between cells, such as ';' or '\\t'. (default: by the file)",
+            valueName: "character"))
     var delimiter: String?
 
     @Option(help: ArgumentHelp("The decimal mark. (default: by the file)", valueName: "mark"))
     var decimal: FileOptions.DecimalMark?
 
-    @Option(help: ArgumentHelp("Whether the day or the month comes first in a date such as 03/04/2026.", valueName: "order"))
+    @Option(
+        help: ArgumentHelp(
+            "Whether the day or the month comes first in a date such as 03/04/2026.",
+            valueName: "order"))
     var dates: FileOptions.DateOrder?
 
     @Option(help: "The encoding of a file without a byte-order mark.")
     var encoding: TableFile.Encoding = .utf8
 
-    @Option(help: ArgumentHelp("How many lines precede the header. (default: those of a title)", valueName: "count"))
+    @Option(
+        help: ArgumentHelp(
+            "How many lines precede the header. (default: those of a title)", valueName: "count"))
     var skipLines: UInt16?
 
-    @Option(help: ArgumentHelp("The names of the columns, with commas, for a file that has no header.", valueName: "columns"))
+    @Option(
+        help: ArgumentHelp(
+            "The names of the columns, with commas, for a file that has no header.",
+            valueName: "columns"))
     var header: String?
 
     @Flag(help: "Write without a transaction, so that a load that fails leaves its first rows.")
@@ -96,7 +114,9 @@ struct TableLoad: ParsableCommand {
         let source: TableFile = try TableFile(file, encoding: encoding)
         try TableApi.with(topic, registry, options) { api in
             let table: TableColumnList?
-            do { table = TableColumnList(try api.describe()) } catch let refusal as TableApi.Refusal where refusal.status == 404 {
+            do { table = TableColumnList(try api.describe()) } catch let refusal as TableApi.Refusal
+                where refusal.status == 404
+            {
                 table = nil
             }
             var progress: LoadProgress = LoadProgress()
@@ -107,7 +127,8 @@ struct TableLoad: ParsableCommand {
             progress.clear()
             for note in load.notes { Notice.print(note) }
             if !load.isNew, partitions != nil || !config.isEmpty {
-                Notice.print("warning: the table exists, so --partitions and --config have no effect")
+                Notice.print(
+                    "warning: the table exists, so --partitions and --config have no effect")
             }
             if !options.json, load.isNew || dryRun { try Output.print(lines(of: load)) }
             if !dryRun { try write(load, to: api, hasTopic: table != nil, &progress) }
@@ -120,29 +141,37 @@ struct TableLoad: ParsableCommand {
         let isRenamed: Bool = load.columns.map(\.name) != load.names
         var table: Table = Table(["COLUMN", "TYPE", "KEY"] + (isRenamed ? ["IN THE FILE"] : []))
         for (column, name) in zip(load.columns, load.names) {
-            table.add([column.name, column.typeName, load.key.contains(column.name) ? "yes" : ""] + (isRenamed ? [name] : []))
+            table.add(
+                [column.name, column.typeName, load.key.contains(column.name) ? "yes" : ""]
+                    + (isRenamed ? [name] : []))
         }
         return table.lines
     }
 
-    private func write(_ load: FileLoad, to api: TableApi, hasTopic: Bool, _ progress: inout LoadProgress) throws {
+    private func write(
+        _ load: FileLoad, to api: TableApi, hasTopic: Bool, _ progress: inout LoadProgress
+    ) throws {
         // An open transaction would hold up the topic's readers until its timeout.
         let signals: Signals = try Signals()
-        var rows: RowImport = try RowImport(of: load.rowCount, to: api, inTransaction: !noTransaction)
+        var rows: RowImport = try RowImport(
+            of: load.rowCount, to: api, inTransaction: !noTransaction)
         if load.isNew { try create(load, by: api) }
         do {
             try load.forEachRow { row, line in
                 let before: Int = rows.writtenCount
                 try rows.add(row, line: line)
                 guard rows.writtenCount > before else { return }
-                guard try signals.wait(milliseconds: 0) == nil else { throw Failure("the load was interrupted") }
+                guard try signals.wait(milliseconds: 0) == nil else {
+                    throw Failure("the load was interrupted")
+                }
                 progress.show("loaded \(rows.writtenCount) of \(load.rowCount) rows")
             }
         } catch {
             rows.abort()
             progress.clear()
             if noTransaction {
-                Notice.print("at least \(Count.of(rows.writtenCount, "row")) of the file are written")
+                Notice.print(
+                    "at least \(Count.of(rows.writtenCount, "row")) of the file are written")
             } else if load.isNew {
                 removeTable(by: api, withTopic: !hasTopic)
             }
@@ -153,11 +182,14 @@ struct TableLoad: ParsableCommand {
 
     private func create(_ load: FileLoad, by api: TableApi) throws {
         var members: [(String, JSON)] = [
-            ("columns", .array(load.columns.map(\.declaration))), ("key", .array(load.key.map(JSON.string))),
+            ("columns", .array(load.columns.map(\.declaration))),
+            ("key", .array(load.key.map(JSON.string))),
             ("format", .string(format.rawValue)), ("adopt", .bool(true)),
         ]
         if let partitions { members.append(("partitions", JSON(partitions))) }
-        if !config.isEmpty { members.append(("configs", .object(config.map { ($0.key, .string($0.value)) }))) }
+        if !config.isEmpty {
+            members.append(("configs", .object(config.map { ($0.key, .string($0.value)) })))
+        }
         let answer: JSON = try api.json("PUT", api.path("/table"), body: .object(members))
         if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
     }
@@ -166,19 +198,24 @@ struct TableLoad: ParsableCommand {
     private func removeTable(by api: TableApi, withTopic: Bool) {
         guard withTopic, (try? api.json("DELETE", api.path())) != nil else { return }
         for part in RecordPart.allCases {
-            try? RegistryClient(api.connection).delete(part.subject(of: topic), only: nil, permanent: false)
+            try? RegistryClient(api.connection).delete(
+                part.subject(of: topic), only: nil, permanent: false)
         }
     }
 
     private func report(_ load: FileLoad) throws {
         guard options.json else {
             let created: String = load.isNew && !dryRun ? "created, " : ""
-            return try Output.print(["\(topic): \(created)\(Count.of(load.rowCount, "row")) \(dryRun ? "would be loaded" : "loaded")"])
+            return try Output.print([
+                "\(topic): \(created)\(Count.of(load.rowCount, "row")) \(dryRun ? "would be loaded" : "loaded")"
+            ])
         }
         try Output.print(
             .object([
-                ("topic", .string(topic)), ("created", .bool(load.isNew && !dryRun)), ("rows", JSON(load.rowCount)),
-                ("columns", .array(load.columns.map(\.declaration))), ("key", .array(load.key.map(JSON.string))),
+                ("topic", .string(topic)), ("created", .bool(load.isNew && !dryRun)),
+                ("rows", JSON(load.rowCount)),
+                ("columns", .array(load.columns.map(\.declaration))),
+                ("key", .array(load.key.map(JSON.string))),
             ]))
     }
 }

@@ -25,10 +25,15 @@ struct TableRead: ParsableCommand {
     @Argument(help: "The topic.")
     var topic: String
 
-    @Option(help: ArgumentHelp("Print only these columns, with commas between them.", valueName: "names"))
+    @Option(
+        help: ArgumentHelp(
+            "Print only these columns, with commas between them.", valueName: "names"))
     var columns: String?
 
-    @Option(name: .customLong("where"), help: ArgumentHelp("Print only the rows that meet this condition in SQL.", valueName: "condition"))
+    @Option(
+        name: .customLong("where"),
+        help: ArgumentHelp(
+            "Print only the rows that meet this condition in SQL.", valueName: "condition"))
     var condition: String?
 
     @Option(help: ArgumentHelp("Print at most so many rows.", valueName: "count"))
@@ -56,7 +61,9 @@ struct TableRead: ParsableCommand {
         try TableApi.with(topic, registry, options) { api in
             let table: JSON = try api.describe()
             let list: TableColumnList = TableColumnList(table)
-            var printer: RowPrinter = RowPrinter(options.json ? .json : aligned || Output.isTerminal && !csv ? .aligned : .csv, list.columns)
+            var printer: RowPrinter = RowPrinter(
+                options.json ? .json : aligned || Output.isTerminal && !csv ? .aligned : .csv,
+                list.columns)
             var warnings: [String] = table["warnings"]?.items?.compactMap(\.string) ?? []
             var skipped: Int64 = 0
             for partition in table["partitions"]?.items ?? [] {
@@ -65,28 +72,44 @@ struct TableRead: ParsableCommand {
                     let page: JSON = try api.json(
                         "GET", api.path("/partitions/\(partition["partition"]?.text ?? "")/rows"),
                         query: query(for: partition, of: table, after: printer.rowCount) + position)
-                    try printer.add(page["rows"]?.items ?? [], named: page["columns"]?.items?.compactMap(\.string) ?? [])
-                    warnings += (page["warnings"]?.items?.compactMap(\.string) ?? []).filter { !warnings.contains($0) }
+                    try printer.add(
+                        page["rows"]?.items ?? [],
+                        named: page["columns"]?.items?.compactMap(\.string) ?? [])
+                    warnings += (page["warnings"]?.items?.compactMap(\.string) ?? []).filter {
+                        !warnings.contains($0)
+                    }
                     skipped += page["skipped"]?.integer ?? 0
-                    guard let next = page["next"]?.integer, next < partition["endOffset"]?.integer ?? 0 else { break }
-                    position = [("from", "\(next)"), ("logVersion", page["logVersion"]?.string ?? "")]
+                    guard let next = page["next"]?.integer,
+                        next < partition["endOffset"]?.integer ?? 0
+                    else { break }
+                    position = [
+                        ("from", "\(next)"), ("logVersion", page["logVersion"]?.string ?? ""),
+                    ]
                 }
             }
             try printer.finish()
-            if skipped > 0 { warnings.append("\(Count.of(Int(skipped), "record")) could not be decoded") }
+            if skipped > 0 {
+                warnings.append("\(Count.of(Int(skipped), "record")) could not be decoded")
+            }
             for warning in warnings { Notice.print("warning: \(warning)") }
             if !list.hasSchema, printer.rowCount > 0 {
-                Notice.print("the topic has no schema; if its values are JSON, `\(commandLine("schema infer", topic))` gives them columns")
+                Notice.print(
+                    "the topic has no schema; if its values are JSON, `\(commandLine("schema infer", topic))` gives them columns"
+                )
             }
         }
     }
 
-    private func query(for partition: JSON, of table: JSON, after count: Int) -> [(String, String)] {
+    private func query(for partition: JSON, of table: JSON, after count: Int) -> [(String, String)]
+    {
         let end: String? = partition["endOffset"]?.text
         let all: [(String, String?)] = [
-            ("format", "json"), ("topicId", table["topicId"]?.string), ("to", end), ("maxWaitMs", "500"),
-            ("snapshotOffset", table["key"]?.items?.isEmpty == false ? end : nil), ("columns", columns), ("filter", condition),
-            ("badRecords", skipBadRecords ? "skip" : nil), ("limit", limit.map { "\(Int($0) - count)" }),
+            ("format", "json"), ("topicId", table["topicId"]?.string), ("to", end),
+            ("maxWaitMs", "500"),
+            ("snapshotOffset", table["key"]?.items?.isEmpty == false ? end : nil),
+            ("columns", columns), ("filter", condition),
+            ("badRecords", skipBadRecords ? "skip" : nil),
+            ("limit", limit.map { "\(Int($0) - count)" }),
         ]
         return all.compactMap { name, value in value.map { (name, $0) } }
     }

@@ -28,8 +28,12 @@ final class TableControl: Sendable {
         guard broker.controller.isActive else { return nil }
         let now: Instant = broker.clock()
         let wallTime: Timestamp = broker.wallTime
-        let others: [Int32] = broker.image.brokers.values.filter { !$0.isFenced && $0.id != broker.nodeID }.map(\.id)
-        let known: Int64 = broker.controller.sessions.withLock { $0.metadataOffset(ofAll: others) }?.rawValue ?? .max
+        let others: [Int32] = broker.image.brokers.values.filter {
+            !$0.isFenced && $0.id != broker.nodeID
+        }.map(\.id)
+        let known: Int64 =
+            broker.controller.sessions.withLock { $0.metadataOffset(ofAll: others) }?.rawValue
+            ?? .max
         do throws(ClusterError) {
             return try broker.controller.decide(within: allowance, now: wallTime) { draft in
                 Result { () throws(ClusterError) in
@@ -69,7 +73,8 @@ final class TableControl: Sendable {
     }
 
     private func decide(
-        _ request: ControlTableRequest, in draft: inout Draft, known: Int64, now: Instant, _ wallTime: Timestamp
+        _ request: ControlTableRequest, in draft: inout Draft, known: Int64, now: Instant,
+        _ wallTime: Timestamp
     ) throws(ClusterError) -> ControlTableResponse {
         guard let topic = draft.image.topics[request.topic],
             request.topicId.isZero || request.topicId == topic.id
@@ -106,7 +111,8 @@ final class TableControl: Sendable {
             progress.note(request.reports, at: now)
             if let derivation { draft.note(request.skipped, of: derivation) }
             if let derivation,
-                let event = progress.proceed(derivation, in: &draft, known: known, now: now, wallTime)
+                let event = progress.proceed(
+                    derivation, in: &draft, known: known, now: now, wallTime)
             {
                 log.info("\(event)", ["topic": topic.name])
             }

@@ -58,7 +58,8 @@ struct TableProgress: Sendable {
     /// All brokers have the metadata up to the offset `known`. Each must know of a rescaling before its switch, or it could take
     /// a group's commit, or serve a parent as a follower, as if there were none.
     mutating func proceed(
-        _ derivation: Derivation, in draft: inout Draft, known: Int64 = .max, now: Instant, _ wallTime: Timestamp
+        _ derivation: Derivation, in draft: inout Draft, known: Int64 = .max, now: Instant,
+        _ wallTime: Timestamp
     ) -> String? {
         guard let attempt = derivation.attempt else { return nil }
         let topic: TopicImage = derivation.topic
@@ -101,7 +102,8 @@ struct TableProgress: Sendable {
                 Int64(putOff?.count ?? 0) % 20 * 1000
                 + (overlaps || current.allSatisfy(\.isQuiet)
                     ? Self.pauseMs.quiet : Self.pauseMs.open)
-            guard isClose, known >= attempt.round, putOff.map({ now.milliseconds(since: $0.time) >= pauseMs }) ?? true
+            guard isClose, known >= attempt.round,
+                putOff.map({ now.milliseconds(since: $0.time) >= pauseMs }) ?? true
             else { break }
             if overlaps { drainingMs.longest = min(4 * drainingMs.longest, Self.maxDrainingMs) }
             drainingMs.present = overlaps ? drainingMs.longest : Self.minDrainingMs

@@ -89,7 +89,8 @@ final class ChangeMerger {
         }
         // A new version may begin or end a conflict among the schemas.
         if let rule = rule?.rule, revision != registry?.revision,
-            revision != nil || rule.mergesFields && runner.broker.image.topics[SchemasTopic.name] != nil
+            revision != nil
+                || rule.mergesFields && runner.broker.image.topics[SchemasTopic.name] != nil
         {
             _ = try await loadSchemas(for: rule)
         }

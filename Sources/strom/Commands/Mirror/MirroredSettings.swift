@@ -88,7 +88,8 @@ struct MirroredSettings {
         .map { "\(TopicSettings.lakeName).\($0)" } + [
             IndexedField.setting, TopicSettings.changesName, TopicSettings.deletesName,
             TopicSettings.partitionerName, TopicSettings.protectionName, "strom.table.definition",
-            TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName, TopicSettings.rememberDeletesName,
+            TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
+            TopicSettings.rememberDeletesName,
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.

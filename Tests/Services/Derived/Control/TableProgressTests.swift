@@ -41,10 +41,13 @@ import Testing
         let topic = try world.create(
             "t", configs: [("cleanup.policy", "compact"), ("strom.keys.partitioner", "murmur2")])
         let (now, instant) = (world.now, Instant(nanoseconds: 0))
-        let phase = try world.broker.controller.decide(now: now) { original -> TopicScaling.Phase? in
+        let phase = try world.broker.controller.decide(now: now) {
+            original -> TopicScaling.Phase? in
             var draft: Draft = original
             try? draft.rescale("t", to: 2)
-            guard let derivation = Derivation(topic.id, in: draft.image), let round = derivation.attempt?.round else { return nil }
+            guard let derivation = Derivation(topic.id, in: draft.image),
+                let round = derivation.attempt?.round
+            else { return nil }
             var (progress, report) = (TableProgress(), TableProgress.Report())
             (report.index, report.round, report.isReady) = (1, round, true)
             progress.note([report], at: instant)

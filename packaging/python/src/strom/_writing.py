@@ -103,19 +103,26 @@ class _Import:
         except ApiError as error:
             if error.status != 404 or frame is None:
                 raise
-            names = [name for name in frame.schema.names if name not in _OF_RECORDS]
+        names = [name for name in frame.schema.names if name not in _OF_RECORDS] if frame else []
+        if frame and (not self._table or (names and self._is_blank())):
             if not names:
-                raise ValueError(f"the table {self._topic} does not exist, and the rows have no columns with which to create it") from None
+                raise ValueError(f"the table {self._topic} does not exist, and the rows have no columns with which to create it")
             self._create({"columns": [frame.declared(name) for name in names], "key": key, **{name: value for name, value in options.items() if value}})
             self.warnings.update({f"the column {name} is named {field_name(name)} in the table": None for name in names if field_name(name) != name})
         own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
         if key and sorted(map(field_name, key)) != sorted(map(field_name, own)):
             raise ValueError(f"the table {self._topic} exists with {'the primary key ' + ', '.join(own) if own else 'no primary key'}")
 
+    def _is_blank(self) -> bool:
+        """Whether the topic has neither a schema nor records."""
+        return (all(column["part"] != "value" for column in self._table["columns"])
+                and all(each["startOffset"] == each["endOffset"] for each in self._table["partitions"]))
+
     def _create(self, definition: Mapping[str, object]) -> None:
         try:
-            self._ask("PUT", f"{self._path}/table", definition)
-            self._subjects = [f"{self._topic}-value"] + [f"{self._topic}-key"] * bool(definition["key"])
+            self._ask("PUT", f"{self._path}/table", {**definition, "adopt": bool(self._table)})
+            if not self._table:
+                self._subjects = [f"{self._topic}-value"] + [f"{self._topic}-key"] * bool(definition["key"])
         except ApiError as error:
             # Another writer may have been faster.
             if "TOPIC_ALREADY_EXISTS" not in str(error):

@@ -1,6 +1,7 @@
 import Administration
 import ClusterBroker
 import ClusterMetadata
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaProtocol
@@ -106,7 +107,10 @@ enum Producing {
             ? call.broker.configuration.transactions.maxTimeoutMs
             : call.query.integer("timeoutMs", in: 1...Int64(Int32.max))).map { Int32(clamping: $0) }
         let text: String = try ImportTransaction(timeoutMs: timeoutMs, by: call.client).text
-        return .json(.object([("transaction", .string(text))] + (timeoutMs.map { [("timeoutMs", JSON($0))] } ?? [])))
+        return .json(
+            .object(
+                [("transaction", .string(text))]
+                    + (timeoutMs.map { [("timeoutMs", JSON($0))] } ?? [])))
     }
 
     static func endImport(_ call: ApiCall) throws -> HttpAnswer {

@@ -83,8 +83,11 @@ async function write(preview, { signal, say }) {
     const end = (commit) => call("POST", "imports/end", { body: { transaction, commit } });
     let sent = 0, hasCreated = false;
     try {
-        if (!exists) await call("PUT", path`topics/${topic}/table`, { body: { columns, key } });
-        hasCreated = !exists;
+        if (!exists) {
+            const hasTopic = await call("GET", path`topics/${topic}/table`).then(() => true, () => false);
+            await call("PUT", path`topics/${topic}/table`, { body: { columns, key, adopt: hasTopic } });
+            hasCreated = !hasTopic;
+        }
         while (sent < rows.length && !signal.aborted) {
             say(`${count(sent)} of ${count(rows.length)}…`);
             let size = 0;
