@@ -8,6 +8,9 @@ import { grid } from "../ui/table.js";
 
 const MAX_LETTERS = 1000;
 
+/** @param {{type: string, precision?: number, scale?: number}} column */
+export const typeName = ({ type, precision, scale }) => type === "decimal" ? `decimal(${precision},${scale})` : type;
+
 /** @param {string} json */
 function cell(json = "null") {
     if (json === "null" || json === '""') return h("i.dim", {}, json === "null" ? "null" : "empty");

@@ -11,7 +11,7 @@ import { ask } from "../ui/dialog.js";
 import { choice, field } from "../ui/form.js";
 import { notice, row, toast } from "../ui/parts.js";
 import { textOf } from "./file.js";
-import { rowsGrid } from "./grid.js";
+import { rowsGrid, typeName } from "./grid.js";
 
 /**
  * @typedef {object} Preview
@@ -53,11 +53,7 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
 
 /** @param {Preview} preview */
 function shown({ topic, exists, columns, key, notes, rows }) {
-    const described = columns.map(({ name, type, precision, scale }) => ({
-        name,
-        type: type === "decimal" ? `decimal(${precision},${scale})` : type,
-        isKey: key.includes(name),
-    }));
+    const described = columns.map((each) => ({ name: each.name, type: typeName(each), isKey: key.includes(each.name) }));
     const first = rows.slice(0, SHOWN_ROWS).map((text) => new Map(Object.entries(members(text))));
     const title = `${plural(rows.length, "row")} for the ${exists ? "existing" : "new"} table ${topic}`;
     const replaces = exists && key.length > 0 ? ["Each replaces the row of its key."] : [];

@@ -8,7 +8,7 @@ import { valuesOf } from "../ui/form.js";
 import { action, button, dim, empty, failure, link, notice, row } from "../ui/parts.js";
 import { PAGE_ROWS } from "../ui/table.js";
 import { downloadRows } from "./download.js";
-import { rowsGrid } from "./grid.js";
+import { rowsGrid, typeName } from "./grid.js";
 import { loadFile } from "./load.js";
 import { pages } from "./pages.js";
 
@@ -22,7 +22,7 @@ function described({ columns, key }, name) {
     const ofKey = /** @type {Api.TableColumn[]} */ (columns.find((column) => column.part === "key")?.fields ?? []);
     const column = columns.find((each) => each.name === name) ??
         ofKey.find((each) => each.name === unprefixed(name).replace(/^__key_/, ""));
-    const type = column?.type.startsWith("decimal") ? column.type : column?.declaredType ?? column?.type ?? "";
+    const type = column ? typeName({ ...column, type: column.declaredType ?? column.type }) : "";
     const isKey = key.includes(name) ||
         key.length > 0 && ofKey.some((field) => field === column || field.twin === name);
     return { name, type, isKey };
@@ -33,7 +33,7 @@ function summary({ key, writeTo, columns }) {
     const masked = columns.filter((column) => column.masked && column.part).map((column) => column.name);
     return dim(
         key.length ? `Primary key: ${key.map(unprefixed).join(", ")}.` : "No primary key: each record is a row.",
-        writeTo && [" Merged from its input ", h("u", {}, link("topics", writeTo)), "."],
+        writeTo && [" Merged from its input ", link("topics", writeTo), "."],
         masked.length > 0 && ` Masked, and so left out: ${masked.join(", ")}.`,
     );
 }
