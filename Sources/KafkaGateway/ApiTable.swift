@@ -123,7 +123,7 @@ extension ApiTable {
         }
         guard let (header, position) = header(of: frame.bytes) else { return .close }
         let context = RequestContext(loop: loop, header: header, connection: connection)
-        if connection.route == nil { connection.route = ClientRoute(of: header.clientID ?? "") }
+        if connection.route == nil { connection.route = loop.image.route(of: header.clientID ?? "") }
         if let outcome = connection.line?.begin(frame.bytes, bodyAt: position, in: context) {
             return outcome
         }

@@ -12,6 +12,8 @@ package final class WorkQueue: Sendable {
         ///
         /// Event loops and syncs have a higher priority (TI10), and a thread ends when it had no work for a while.
         case background(threads: Int)
+        /// The same at the usual priority, for calls that a producer waits for.
+        case urgent(threads: Int)
     }
 
     fileprivate struct State {
@@ -28,7 +30,8 @@ package final class WorkQueue: Sendable {
     }
 
     private let name: String
-    private let isBackground: Bool
+    private let isSerial: Bool
+    private let hasLowPriority: Bool
     private let execution: Execution
     private let state: Monitor<State>
 
@@ -38,19 +41,19 @@ package final class WorkQueue: Sendable {
     package init(name: String, _ kind: Kind, execution: Execution) {
         self.name = name
         self.execution = execution
-        switch kind {
-        case .serial:
-            isBackground = false
-            state = Monitor(State(width: 1))
-        case .background(let threads):
-            isBackground = true
-            state = Monitor(State(width: max(threads, 1)))
-        }
+        let width: Int
+        (isSerial, hasLowPriority, width) =
+            switch kind {
+            case .serial: (true, false, 1)
+            case .background(let threads): (false, true, threads)
+            case .urgent(let threads): (false, false, threads)
+            }
+        state = Monitor(State(width: max(width, 1)))
     }
 
     /// Changes how many threads a queue for background work may have.
     package func resize(to threads: Int) {
-        precondition(isBackground, "a serial queue has one thread")
+        precondition(!isSerial, "a serial queue has one thread")
         state.withLock { $0.width = max(threads, 1) }
     }
 
@@ -69,7 +72,7 @@ package final class WorkQueue: Sendable {
     /// The caller may hold a lock that the work needs.
     package func enqueue(_ work: @escaping @Sendable () -> Void) {
         // Pieces that run side by side end in any order, so the simulation chooses one.
-        if isBackground, case .deferred(let schedule) = execution { return schedule(work) }
+        if !isSerial, case .deferred(let schedule) = execution { return schedule(work) }
         state.withLock { if !$0.isStopping { $0.work.append(work) } }
         if case .deferred(let schedule) = execution { schedule { [self] in runNext() } }
     }
@@ -130,7 +133,7 @@ package final class WorkQueue: Sendable {
             return true
         }
         // A caller of `finish` could take the one waking from the thread of a serial queue.
-        if isBackground { state.wakeOne() } else { state.wakeAll() }
+        if isSerial { state.wakeAll() } else { state.wakeOne() }
         guard needsThread else { return }
         do throws(Errno) {
             try ThreadGroup.startDetached(name: name) { [self] in serve() }
@@ -142,7 +145,7 @@ package final class WorkQueue: Sendable {
     }
 
     private func serve() {
-        if isBackground { Thread.lowerPriority() }
+        if hasLowPriority { Thread.lowerPriority() }
         while waitForWork() { run() }
         state.wakeAll()
     }
@@ -161,7 +164,7 @@ package final class WorkQueue: Sendable {
     }
 
     private func waitUntilWoken() -> Bool {
-        guard isBackground else { return state.wait { $0.endsWait ? true : nil } }
+        guard !isSerial else { return state.wait { $0.endsWait ? true : nil } }
         let isWoken: Bool? = state.wait(milliseconds: Self.maxIdleMs) {
             $0.endsWait ? true : nil
         }

@@ -78,6 +78,10 @@ package struct NodeAlert: Sendable, Equatable {
         case fullCache
         /// This broker has `strom.relay.ports`, and cannot relay for all other brokers.
         case unfitRelay
+        /// This broker relays clients, and gets no answer from another broker that takes part.
+        case brokenLink
+        /// An open transaction keeps the write-ahead log of this broker in the object store.
+        case retainedWal
         /// The records of a client of diskless topics cross zones.
         case crossingZones
         /// A producer writes to a merged table instead of its input, or with another partitioner than the topic has.

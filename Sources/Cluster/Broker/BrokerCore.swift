@@ -216,7 +216,9 @@ package final class BrokerCore: Sendable {
     }
 
     /// Makes connections with a thread of their own, for work that must not delay heartbeats; the caller stops them.
-    package func makePeers(clientID: String) -> any PeerNetwork { member.network(clientID) {} }
+    package func makePeers(clientID: String, timer: @escaping @Sendable () -> Void = {}) -> any PeerNetwork {
+        member.network(clientID, timer)
+    }
 
     /// Runs `body`, which must not wait, on the thread of the peers: after this time, or 20 ms if that is less.
     package func later(withinMs milliseconds: Int64, _ body: @escaping @Sendable () -> Void) {

@@ -14,7 +14,7 @@ extension RequestContext {
     var client: QuotaClient {
         let whole = QuotaClient(user: connection.principal.name, id: header.clientID ?? "")
         guard image.allowsVirtualBrokers, whole.id.contains("diskless_"),
-            case let route = ClientRoute(of: whole.id), image.hasRelays || route.lanes > 1,
+            case let route = image.route(of: whole.id), image.hasRelays || route.lanes > 1,
             !image.quotas.names(idOf: whole)
         else { return whole }
         return QuotaClient(user: whole.user, id: route.name)

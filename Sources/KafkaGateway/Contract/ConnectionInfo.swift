@@ -2,6 +2,7 @@ import Authorization
 import Bytes
 import ClusterCoordination
 import Configuration
+import LogEngine
 import Relaying
 package import Security
 package import Syscalls
@@ -42,6 +43,8 @@ package final class ConnectionInfo {
     /// For such a client: its relay, and how its latest request has come.
     package internal(set) var relay: Int32?
     var relayedWay: ZoneTraffic.Way?
+    /// Longer slices than its latest fetch has got, which go to the store so that its next fetches need not wait.
+    var readAhead: [FileSlice] = []
     /// Limits the records of a reply, for a relay that must keep them in memory.
     var maxRecordBytes: Int = .max
     /// Charges the time spent sending responses to the client's `request_percentage` quota, if it has one.

@@ -57,6 +57,8 @@ struct FrameReading {
         self.isReply = isReply
     }
 
+    /// The size of its extents.
+    var storedByteCount: Int { extents.reduce(0) { $0 + Int($1.length) } }
     var watched: [ObjectIdentifier] { downloads.map(ObjectIdentifier.init) }
     /// A frame that waits for memory has taken none for its extents yet.
     var keptByteCount: Int { downloads.isEmpty ? 0 : byteCount }
@@ -68,10 +70,9 @@ struct FrameReading {
                 deadline = next
                 return nil
             }
-            let size: Int = extents.reduce(0) { $0 + Int($1.length) }
-            deadline = loop.now.advanced(byMilliseconds: RelayStore.timeoutMs(for: size))
+            deadline = loop.now.advanced(byMilliseconds: RelayStore.timeoutMs(for: storedByteCount))
             downloads = extents.map { _ in Answer(to: loop) }
-            for (extent, answer) in zip(extents, downloads) { cache.read(extent, answer.give) }
+            for (extent, answer) in zip(extents, downloads) { cache.read(extent, isReply: isReply, answer.give) }
         }
         var objects: [[UInt8]] = []
         for download in downloads {
@@ -79,7 +80,11 @@ struct FrameReading {
             case .success(let bytes): objects.append(bytes)
             case .failure(let error): return .failure(error)
             case nil:
-                return loop.now < deadline ? nil : .failure(.unavailable(RelayStore.slowness))
+                guard let next = loop.now < deadline ? deadline : cache.nextLook(isReply: isReply, at: loop.now) else {
+                    return .failure(.unavailable(RelayStore.slowness))
+                }
+                deadline = next
+                return nil
             }
         }
         return .success(

@@ -23,11 +23,17 @@ package enum Relay: ClusterApi {
     ) -> Outcome {
         let (connection, loop) = (context.connection, context.loop)
         guard connection.listener == loop.configuration.brokerListenerName,
-            !connection.isForwarded, connection.relay == nil,
-            let parts = loop.relays?.parts(on: loop.broker.core)
+            !connection.isForwarded, connection.relay == nil, let service = loop.relays
         else { return refuse("it takes no relayed client at this listener", in: context) }
+        service.networkBytes.add(4 + frame.byteCount)
+        guard request.prober < 0 else {
+            return .reply(context.reply(toRelay: service.state(granting: service.links.note(probe: request))))
+        }
+        guard let parts = service.parts(on: loop.broker.core) else {
+            return refuse("it has no diskless topic", in: context)
+        }
         if let range = request.frame.heldRange {
-            return .reply(context.reply(connection.relayed?.take(held: range) ?? .hangUp))
+            return .reply(context.reply(toRelay: connection.relayed?.take(held: range) ?? .hangUp))
         }
         if let named = request.client {
             guard loop.securityProtocol(of: named.listener) == named.securityProtocol else {
@@ -38,7 +44,7 @@ package enum Relay: ClusterApi {
         }
         // Otherwise an earlier frame was lost with another connection, or has not begun (ZR1).
         guard let client = connection.relayed, client.nextSequence == request.sequence else {
-            return .reply(context.reply(RelayResponse.hangUp))
+            return .reply(context.reply(toRelay: .hangUp))
         }
         let bytes: RawSpan = frame.bytes
         let reading: FrameReading? = FrameReading(request.frame, isReply: false, parts.extents) {
@@ -53,14 +59,26 @@ package enum Relay: ClusterApi {
         }
         parts.places.noteRelay(at: loop.now)
         client.info.maxRecordBytes = max(Int(request.maxRecordBytes), 1)
-        let served: ServedFrame = ServedFrame(request, reading, of: client, parts, context)
+        client.epoch = request.epoch
+        var served: any Waiting =
+            request.isBundle
+            ? ServedBundle(request, reading, of: client, parts, context) : ServedFrame(request, reading, of: client, parts, context)
         return served.finish(in: loop).map(Outcome.reply) ?? .wait(served)
     }
 
     private static func refuse(_ reason: String, in context: RequestContext) -> Outcome {
         var response: RelayResponse = RelayResponse(.invalidRequest)
         response.errorMessage = reason
-        return .reply(context.reply(response))
+        return .reply(context.reply(toRelay: response))
+    }
+}
+
+extension RequestContext {
+    /// Encodes a response for a relay, and counts its bytes.
+    func reply(toRelay response: RelayResponse, slices: [FileSlice] = []) -> Reply {
+        let reply: Reply = reply(response, slices: slices)
+        loop.relays?.networkBytes.add(reply.byteCount)
+        return reply
     }
 }
 
@@ -71,71 +89,15 @@ extension RelayResponse: CodedResponse {
         response.isLast = true
         return response
     }
-}
 
-/// The client behind a relay's connection, as the target knows it.
-final class RelayedClient {
-    /// What the APIs see in the place of the relay's connection.
-    let info: ConnectionInfo
-    /// The only request that may begin next; nil once the client's connection must end.
-    var nextSequence: Int64?
-    /// A reply with plain records, which the relay takes piece by piece when it has the memory.
-    var held: Reply?
-
-    /// The largest such piece, for which a connection between brokers keeps a buffer.
-    static let maxPieceBytes: Int = 128 << 10
-
-    /// Returns nil if the address is malformed.
-    fileprivate init?(_ named: RelayRequest.Client, on connection: ConnectionInfo) {
-        guard let address = IPAddress(bytes: named.hostAddress) else { return nil }
-        info = ConnectionInfo(
-            listener: named.listener, localAddress: connection.localAddress,
-            peerAddress: SocketAddress(ip: address, port: named.port))
-        info.relay = named.relayId
-    }
-
-    /// Returns a piece of the reply that is held back, and forgets the reply after its last one.
-    fileprivate func take(held range: Range<Int>) -> RelayResponse? {
-        guard let reply = held, range.count <= Self.maxPieceBytes,
-            let bytes = try? reply.read(range), bytes.count == range.count
-        else { return nil }
-        if range.upperBound == reply.byteCount { held = nil }
-        var response: RelayResponse = RelayResponse()
-        response.frame.append(plain: .bytes(bytes))
-        return response
-    }
-
-    /// Takes what may have changed since the last request, as by a login.
-    fileprivate func update(_ named: RelayRequest.Client, from sequence: Int64) {
-        nextSequence = sequence
-        info.principal = Principal(
-            type: named.principalType, name: named.principalName,
-            groups: UserGroups(encoded: named.groups))
-        info.usesToken = named.usesToken
-        guard info.clientSoftwareName != named.softwareName else { return }
-        info.clientSoftwareName = named.softwareName
-        info.clientSoftwareVersion = named.softwareVersion
-    }
-}
-
-extension Reply {
-    /// Reads a range of the frame as it would be sent, with the parts of files.
-    fileprivate func read(_ range: Range<Int>) throws(Errno) -> [UInt8] {
-        var found: [UInt8] = []
-        var sent: Int = 0
-        /// Passes the next so many bytes of the frame, and returns those of them that are wanted.
-        func pass(_ part: Range<Int>) -> Range<Int> {
-            let shift: Int = part.lowerBound - sent
-            sent += part.count
-            return (range.lowerBound + shift..<range.upperBound + shift).clamped(to: part)
+    /// Adds the error codes of a reply, which the relay counts for its metrics.
+    mutating func count(errorsOf reply: Reply) {
+        for (code, count) in reply.errors {
+            if !errors.contains(where: { $0.code == code }) {
+                errors.append(Errors())
+                errors[errors.count - 1].code = code
+            }
+            for index in errors.indices where errors[index].code == code { errors[index].count += Int32(clamping: count) }
         }
-        var position: Int = 0
-        for (splice, slice) in zip(splices, slices) {
-            found += bytes.array(in: pass(position..<splice.position))
-            position = splice.position
-            let wanted: Range<Int> = pass(slice.offset..<slice.offset + slice.count)
-            if !wanted.isEmpty { found += try slice.file.bytes(in: wanted) }
-        }
-        return found + bytes.array(in: pass(position..<bytes.count))
     }
 }

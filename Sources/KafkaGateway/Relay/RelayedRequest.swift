@@ -13,9 +13,13 @@ final class RelayedRequest: Waiting {
 
     private enum Stage {
         /// The store is to have the frame by this time.
-        case packing([UInt8], Answer<RelayObjectWriter.ContentLocation?>, until: Instant)
-        case ready(RelayedFrame)
-        case sent
+        case packing(Answer<RelayObjectWriter.ContentLocation?>, until: Instant)
+        /// Without a location, the frame goes as plain bytes.
+        case ready(RelayObjectWriter.ContentLocation?)
+        /// The first frame of a Relay request knows how many that has; the others have 0.
+        case sent(count: Int)
+        /// The first frame of its bundle has given it its reply.
+        case answered(Reply)
         case reading(RelayResponse, FrameReading)
         /// The target holds back a reply of this size, and there is no memory for it yet.
         case announced(RelayResponse, byteCount: Int, until: Instant)
@@ -24,6 +28,8 @@ final class RelayedRequest: Waiting {
     }
 
     let number: Int64
+    /// The size of the frame.
+    let byteCount: Int
     let connection: ConnectionInfo
     private let service: RelayService
     let parts: RelayService.Parts
@@ -33,13 +39,16 @@ final class RelayedRequest: Waiting {
     private let hasRecords: Bool
     private let begun: Instant
     private let imageWatch: ObjectIdentifier
-    private var stage: Stage = .sent
-    /// The size of the frame, until the store or the target has it.
-    private var frameByteCount: Int
+    private var stage: Stage = .ready(nil)
+    /// The frame, until the target has it.
+    private var frame: [UInt8] = [] {
+        willSet { service.keptBytes.add(newValue.count - frame.count) }
+    }
+    /// Above this sum of all kept frames, one that is sent is dropped.
+    ///
+    /// Otherwise two relays could fill their memory with frames for each other, and neither could read those of the other.
+    private let maxKeptBytes: Int
     private var taken: ByteBuffer = ByteBuffer()
-
-    /// Half of the time for which a relay object is kept.
-    private static let maxRelayObjectAgeMs: Int64 = 30_000
 
     init(
         _ frame: RawSpan, hasRecords: Bool, number: Int64, on line: RelayLine,
@@ -56,58 +65,78 @@ final class RelayedRequest: Waiting {
         begun = context.loop.now
         imageWatch = ObjectIdentifier(context.loop.imageWatch)
         response = Answer(to: context.loop)
-        frameByteCount = frame.byteCount
+        byteCount = frame.byteCount
+        maxKeptBytes = context.loop.memory.ledger.limit / 2
+        self.frame = unsafe frame.withUnsafeBytes { unsafe Array($0) }
+        service.keptBytes.add(byteCount)
         if hasRecords { service.writeCount.add(1) }
-        let bytes: [UInt8] = unsafe frame.withUnsafeBytes { unsafe Array($0) }
-        guard hasRecords, !parts.store.isFailing else {
-            prepare(bytes, at: nil)
-            return
-        }
+        guard hasRecords, !parts.store.isFailing, !service.links.wantsPlainBytes(line.target) else { return }
         let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: context.loop)
         let waitMs: Int64 = parts.relayObjects.add(
-            .frame(bytes), for: line.target,
+            .frame(self.frame), for: line.target,
             isAwaited: connection.producerLimits.isLastRequest(behind: connection.waitCount),
             location.give)
-        stage = .packing(bytes, location, until: context.loop.now.advanced(byMilliseconds: waitMs))
+        stage = .packing(location, until: context.loop.now.advanced(byMilliseconds: waitMs))
     }
 
-    deinit { if hasRecords { service.writeCount.add(-1) } }
+    deinit {
+        service.keptBytes.add(-frame.count)
+        if hasRecords { service.writeCount.add(-1) }
+    }
 
-    private func prepare(_ bytes: [UInt8], at location: RelayObjectWriter.ContentLocation?) {
-        var frame: RelayedFrame = RelayedFrame()
-        if let location {
-            frame.append(location.start..<location.start + bytes.count, of: location.extent)
-            frameByteCount = 0
-        } else {
-            frame.append(plain: .bytes(bytes))
-            if hasRecords { service.plainBytes.add(bytes.count) }
+    // MARK: The line
+
+    /// Where the frame goes, once that is known; the inner nil stands for plain bytes.
+    private var location: RelayObjectWriter.ContentLocation?? {
+        switch stage {
+        case .packing(let answer, _): answer.current
+        case .ready(let location): .some(location)
+        default: nil
         }
-        stage = .ready(frame)
     }
 
-    /// Returns what the line sends, once; nil while the relay object is under way.
-    func takeFrame() -> RelayedFrame? {
-        guard case .ready(let frame) = stage else { return nil }
-        stage = .sent
-        return frame
+    var isReady: Bool { location != nil }
+    /// The extent that has the frame of a request that is ready.
+    var extent: StoreExtent? { location??.extent }
+    var hasFrame: Bool { frame.count == byteCount }
+
+    /// Adds the frame to a Relay request; `count` is the number of that request's frames if this is the first, and otherwise 0.
+    func enter(_ pieces: inout RelayedFrame, count: Int) {
+        if let location = location ?? nil {
+            pieces.append(location.start..<location.start + byteCount, of: location.extent)
+        } else {
+            pieces.append(plain: .bytes(frame))
+            if hasRecords { service.plainBytes.add(byteCount) }
+        }
+        if service.keptBytes.value > maxKeptBytes { frame = [] }
+        stage = .sent(count: count)
     }
+
+    /// Forgets that the frame was sent, and whatever answer that gets.
+    func withdraw(in loop: LoopContext) {
+        response = Answer(to: loop)
+        stage = .ready(nil)
+    }
+
+    /// Has the loop ask it again.
+    func wake(in loop: LoopContext) { loop.mailbox.post(.advanced(ObjectIdentifier(response))) }
 
     // MARK: Waiting
 
     var deadline: Instant {
         switch stage {
-        case .packing(_, _, let end), .announced(_, _, let end): end
-        case .ready, .sent, .taking: .distantFuture
+        case .packing(_, let end), .announced(_, _, let end): end
+        case .ready, .sent, .answered, .taking: .distantFuture
         case .reading(_, let reading): reading.deadline
         }
     }
 
     var watched: [ObjectIdentifier] {
         switch stage {
-        case .packing(_, let location, _):
-            [ObjectIdentifier(location), ObjectIdentifier(line), imageWatch]
+        case .packing(let location, _):
+            [ObjectIdentifier(location), ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
         case .announced: []
-        case .ready, .sent, .taking:
+        case .ready, .sent, .answered, .taking:
             [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
         case .reading(_, let reading): reading.watched
         }
@@ -117,14 +146,14 @@ final class RelayedRequest: Waiting {
         switch stage {
         case .reading(_, let reading): reading.keptByteCount
         case .taking(_, let byteCount): byteCount
-        case .packing, .ready, .sent, .announced: frameByteCount
+        case .packing, .ready, .sent, .answered, .announced: frame.count
         }
     }
 
     /// A producer with acks=0 may close its connection as soon as it has sent its records.
     var isAwaitedAtStop: Bool { api == .produce }
     /// The target holds a request back if its predecessor needs that.
-    var allowsPipelining: Bool { true }
+    var allowsPipelining: Bool { line.hasRoom }
 
     func finish(in loop: LoopContext) -> Reply? {
         guard number < line.brokenAt else { return .hangUp }
@@ -136,16 +165,20 @@ final class RelayedRequest: Waiting {
 
     private func proceed(in loop: LoopContext) -> Reply? {
         switch stage {
-        case .packing(let bytes, let answer, let end):
-            let location: RelayObjectWriter.ContentLocation?? = answer.current
+        case .packing(let answer, let end):
             guard line.isTargetLive(in: loop) else { return fail(in: loop) }
-            if location == nil {
-                guard loop.now >= end else { return nil }
-                parts.store.noteFailure(RelayStore.slowness, at: loop.now)
+            let location: RelayObjectWriter.ContentLocation?? = answer.current
+            if location == nil,
+                let next = loop.now < end ? end : parts.relayObjects.nextLook(isReply: false, moving: byteCount, at: loop.now)
+            {
+                stage = .packing(answer, until: next)
+                return nil
             }
-            prepare(bytes, at: location ?? nil)
+            stage = .ready(location ?? nil)
             line.sendReady(in: loop)
             return nil
+        case .answered(let reply): return reply
+        case .sent where !line.isNext(self): return nil
         case .announced(let response, let byteCount, _):
             if let next = loop.retryTime(forMemoryOf: byteCount) {
                 stage = .announced(response, byteCount: byteCount, until: next)
@@ -170,7 +203,7 @@ final class RelayedRequest: Waiting {
                 for piece in pieces { unsafe taken.append(piece.span.bytes) }
                 return reply(response)
             case .failure(let error):
-                parts.store.noteFailure(error.reason, at: loop.now)
+                parts.store.noteFailure(error.reason, moving: reading.storedByteCount, at: loop.now)
                 return fail(in: loop)
             }
         }
@@ -178,16 +211,19 @@ final class RelayedRequest: Waiting {
 
     private func take(_ reply: PeerReply<RelayResponse>, in loop: LoopContext) -> Reply? {
         let response: RelayResponse = reply.response
+        service.links.note(response, from: line.target)
         switch ErrorCode(rawValue: response.errorCode) {
         case .none: break
-        // The relay object of a request that a quota has held back for long may have been deleted in order.
-        case .kafkaStorageError where loop.now.milliseconds(since: begun) < Self.maxRelayObjectAgeMs:
-            parts.store.noteFailure(
-                "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")",
-                at: loop.now)
-            return fail(in: loop)
+        case .kafkaStorageError:
+            // A target that blames itself says so, and the relay object of a frame that has waited for long may have expired.
+            if !response.wantsPlainBytes, loop.now.milliseconds(since: begun) < service.relayObjectMs / 2 {
+                parts.store.noteFailure(
+                    "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")", moving: byteCount, at: loop.now)
+            }
+            return line.sendAgain(in: loop) ? nil : fail(in: loop)
         case let code: return fail(because: response.errorMessage ?? "\(code)", in: loop)
         }
+        if case .sent(let count) = stage, count > 1 { return take(response, ofBundle: count, in: loop) }
         if case .taking(let first, let byteCount) = stage {
             guard let piece = response.frame.pieces.first, piece.plain.byteCount > 0 else {
                 return fail(in: loop)
@@ -199,7 +235,8 @@ final class RelayedRequest: Waiting {
         }
         if response.isLast { line.breakOff(at: number + 1, in: loop) }
         // No request begins behind a fetch, so the target holds its reply until that is taken.
-        line.noteAnswer(to: number, in: loop)
+        _ = line.takeAnswered(1, in: loop)
+        frame = []
         if let range = response.frame.heldRange {
             stage = .announced(response, byteCount: range.count, until: loop.now)
         } else if let reading = FrameReading(
@@ -210,6 +247,28 @@ final class RelayedRequest: Waiting {
             return fail(because: "its response is malformed", in: loop)
         }
         return proceed(in: loop)
+    }
+
+    /// Gives each request of its bundle its reply, and returns its own.
+    private func take(_ response: RelayResponse, ofBundle count: Int, in loop: LoopContext) -> Reply {
+        guard let replies = response.bundledReplies, response.isLast ? 1...count ~= replies.count : replies.count == count
+        else { return fail(in: loop) }
+        if response.isLast { line.breakOff(at: number + Int64(replies.count), in: loop) }
+        var own: Reply = .hangUp
+        for (request, bytes) in zip(line.takeAnswered(replies.count, in: loop), replies) {
+            // The pause and the errors are those of the whole bundle.
+            var part: RelayResponse = request === self ? response : RelayResponse()
+            part.isLast = request.number + 1 == line.brokenAt && response.isLast
+            request.frame = []
+            unsafe request.taken.append(bytes.span.bytes)
+            guard request !== self else {
+                own = reply(part)
+                continue
+            }
+            request.stage = .answered(request.reply(part))
+            request.wake(in: loop)
+        }
+        return own
     }
 
     private func askForPiece(of byteCount: Int, in loop: LoopContext) -> Reply? {

@@ -115,70 +115,71 @@ final class ServedFrame: Waiting {
                 return nil
             case .success(let pieces): return begin(pieces.reduce(into: []) { $0 += $1 }, in: loop)
             case .failure(let error):
-                var response: RelayResponse = RelayResponse(.kafkaStorageError)
-                response.errorMessage = error.reason
-                return end(with: response)
+                return end(with: client.response(to: error, of: reading, parts.store, in: loop))
             }
         case .postponed(let bytes, _): return begin(bytes, in: loop)
         case .serving: return nil
         case .unpacked(let reply, _): return pack(reply, in: loop)
         case .packing(let references, let answer, let end):
             let location: RelayObjectWriter.ContentLocation?? = answer.current
-            if location == nil {
-                guard loop.now >= end else { return nil }
-                parts.store.noteFailure(RelayStore.slowness, at: loop.now)
+            if location == nil,
+                let next = loop.now < end ? end : parts.relayObjects.nextLook(isReply: true, moving: references.uploadedBytes, at: loop.now)
+            {
+                stage = .packing(references, answer, until: next)
+                return nil
             }
+            if let location = location ?? nil { remember(references, at: location, in: loop) }
             return wrap(references, relayObject: location ?? nil, in: loop)
         }
     }
 
     private func begin(_ bytes: consuming [UInt8], in loop: LoopContext) -> Reply? {
-        guard client.nextSequence == sequence else { return end(with: .hangUp) }
-        let info: ConnectionInfo = client.info
-        info.waitCount = context.connection.waitCount
-        info.relayedWay = isPlain ? .plain : .store
-        var span: MutableSpan<UInt8> = bytes.mutableSpan
-        var frame: MutableRawSpan = unsafe span.mutableBytes
-        let outcome: Outcome = loop.table.begin(&frame, in: loop, on: info)
-        if case .later = outcome {
-            loop.memory.isAwaited = true
-            stage = .postponed(bytes, until: loop.nextRetry)
-            return nil
-        }
-        client.nextSequence = sequence &+ 1
-        // The time for sending the replies counts against the client's quota, as on a connection of its own.
-        context.connection.meter = info.meter
+        if let refusal = client.refusal(ofFrame: sequence, in: loop) { return end(with: refusal) }
+        let outcome: Outcome = client.begin(&bytes, by: isPlain ? .plain : .store, in: context)
         switch outcome {
         case .reply(let reply): return pack(reply, in: loop)
         case .wait(let waiting):
             stage = .serving(waiting)
             return nil
-        case .silence: return context.reply(RelayResponse())
+        case .silence: return context.reply(toRelay: RelayResponse())
         case .silenceAndPause(let milliseconds):
             context.throttle(milliseconds)
-            return context.reply(RelayResponse())
-        case .close, .forward, .later: return end(with: .hangUp)
+            return context.reply(toRelay: RelayResponse())
+        case .later:
+            stage = .postponed(bytes, until: loop.nextRetry)
+            return nil
+        case .close, .forward: return end(with: .hangUp)
         }
     }
 
     /// Finds or stores the records of a reply; it returns nil while it waits for a relay object.
     private func pack(_ reply: Reply, in loop: LoopContext) -> Reply? {
         let usesStore: Bool = !wantsPlainBytes && !parts.store.isFailing
-        let references = ReplyReferences(reply, in: usesStore ? parts.places : nil)
+        let references = ReplyReferences(reply, in: usesStore ? parts.places : nil, readAhead: exchange(&client.info.readAhead, with: []), at: loop.now)
         guard usesStore, !references.missing.isEmpty, let relay = client.info.relay else {
             return wrap(references, relayObject: nil, in: loop)
         }
-        if let next = loop.retryTime(forMemoryOf: references.missingBytes) {
+        if let next = loop.retryTime(forMemoryOf: references.uploadedBytes) {
             stage = .unpacked(reply, until: next)
             return nil
         }
-        charged = references.missingBytes
+        charged = references.uploadedBytes
         loop.memory.ledger.enter(charged, in: .replies)
         let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: loop)
         let waitMs: Int64 = parts.relayObjects.add(
-            .slices(references.missing), for: relay, location.give)
+            .slices(references.uploaded), for: relay, location.give)
         stage = .packing(references, location, until: loop.now.advanced(byMilliseconds: waitMs))
         return nil
+    }
+
+    /// Lets the consumer's next fetches refer to what was uploaded ahead of them, while the relay object is sure to exist.
+    private func remember(_ references: ReplyReferences, at location: RelayObjectWriter.ContentLocation, in loop: LoopContext) {
+        guard references.uploadedBytes > references.missingBytes else { return }
+        let extent: StoreExtent = location.extent
+        parts.places.add(
+            references.uploaded,
+            in: .init(key: extent.key, range: Int(extent.start)..<Int(extent.start + extent.length), checksum: extent.checksum),
+            from: location.start, keptMs: (loop.relays?.relayObjectMs ?? 0) / 4, at: loop.now)
     }
 
     private func wrap(
@@ -198,21 +199,16 @@ final class ServedFrame: Waiting {
             isHeld
             ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: relayObject)
         client.held = isHeld ? reply : nil
-        response.errors = reply.errors.map { code, count in
-            var entry: RelayResponse.Errors = RelayResponse.Errors()
-            entry.code = code
-            entry.count = Int32(clamping: count)
-            return entry
-        }
+        response.count(errorsOf: reply)
         response.isLast = reply.isLast
         if reply.isLast { client.nextSequence = nil }
         context.throttle(reply.throttleMs)
-        return context.reply(response, slices: isPlain && !isHeld ? references.missing : [])
+        return context.reply(toRelay: response, slices: isPlain && !isHeld ? references.missing : [])
     }
 
     /// Begins no later frame, because the client must learn that this one has failed.
     private func end(with response: RelayResponse) -> Reply {
         client.nextSequence = nil
-        return context.reply(response)
+        return context.reply(toRelay: response)
     }
 }

@@ -39,6 +39,8 @@ final class DisklessLeader: @unchecked Sendable {
 
     /// The subject of the alerts about the whole broker.
     static let subject: String = "write-ahead log"
+    /// The tier has all records after a quarter of this time, unless something holds them back.
+    private static let maxRetainedMs: Int64 = 3_600_000
     /// A report is repeated after this time, and a broken cache is given up no more often.
     private static let retryMs: Int64 = 1000
 
@@ -169,6 +171,15 @@ final class DisklessLeader: @unchecked Sendable {
             advice:
                 "End the transaction, which `strom txn list` shows, or give the broker a larger disk.",
             stopsWrites: true)
+        let retaining: [String] = (writer?.partitions.values.map(\.self) ?? []).filter {
+            now.milliseconds(since: $0.runs.first?.began ?? now) >= Self.maxRetainedMs && $0.hasOpenTransaction
+        }.map { "\($0.replica.partition)" }
+        context.alerts.set(
+            .retainedWal, subject: "transactions",
+            problem: Self.names(retaining).map {
+                "an open transaction in \($0) keeps the write-ahead log in the object store, with the deleted records of all topics"
+            },
+            advice: "End the transaction, which `strom txn list` shows. Until then the store grows by all that this broker writes.")
         context.report(
             failure ?? replayFailure, as: Self.subject,
             "diskless topics cannot use the object store")
@@ -192,6 +203,8 @@ final class DisklessLeader: @unchecked Sendable {
             writer.partitions.updateValue(partition, forKey: partition.key)?.resign(confirmedEnd: 0)
             writer.enqueue(partition)
         }
+        // The tier takes a partition with about three requests, and each successor reads each object with one.
+        lazy var maxObjects: Int64 = min(context.limits.maxHandoverObjects, 8 + 2 * Int64(writer.partitions.values.count { $0.openRun != nil }))
         for (key, partition) in writer.partitions {
             guard let state = image.topics[key.topic]?.anyPartition(key.partition),
                 state.leaderEpoch == partition.epoch
@@ -209,7 +222,7 @@ final class DisklessLeader: @unchecked Sendable {
             }
             if isBroken || partition.lostObject != nil
                 || state.diskless?.successor != nil
-                    && partition.prepareHandover(context.limits, at: now)
+                    && partition.prepareHandover(leaving: maxObjects, at: now)
                     && partition.replica.drain()
             {
                 partition.resign(confirmedEnd: writer.confirmedEnd)

@@ -125,15 +125,17 @@ final class LedPartition: @unchecked Sendable {
     /// Returns whether the leader should take no more writes, now that it has a successor.
     ///
     /// Clients wait during the successor's replay. So a long span is first given to the tier, while they are still served.
-    func prepareHandover(_ limits: WalLimits, at now: Instant) -> Bool {
-        let isLong: Bool =
-            endObject - (runs.first?.firstObject ?? endObject) > limits.maxHandoverObjects
+    func prepareHandover(leaving maxObjects: Int64, at now: Instant) -> Bool {
         if handoverDue == nil {
+            let isLong: Bool = objectCount > maxObjects
             if isLong { roll() }
             handoverDue = now.advanced(byMilliseconds: isLong ? Self.maxTieringMs : 0)
         }
-        return !isLong || handoverDue ?? now <= now
+        return objectCount <= maxObjects || handoverDue ?? now <= now
     }
+
+    /// How many objects a successor would read.
+    private var objectCount: Int64 { endObject - (runs.first?.firstObject ?? endObject) }
 
     /// Ends the epoch for good; all that was acknowledged lies before the object `confirmedEnd`.
     ///

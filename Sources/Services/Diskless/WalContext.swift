@@ -54,7 +54,7 @@ final class WalContext: Sendable {
         runner = ServiceRunner(
             on: broker, queue: WorkQueue(name: "strom-wal", .serial, execution: context.execution))
         calls = WorkQueue(
-            name: "strom-wal-put", .background(threads: 4 * WalLimits.maxUnconfirmed),
+            name: "strom-wal-put", .urgent(threads: 4 * WalLimits.maxUnconfirmed),
             execution: context.execution)
         replays = WorkQueue(
             name: "strom-wal-get", .background(threads: 64), execution: context.execution)

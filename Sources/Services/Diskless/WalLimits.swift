@@ -5,7 +5,7 @@ package struct WalLimits: Sendable {
     package var maxSegmentObjects: Int64 = 4000
     /// The largest segments are closed while the open ones of a broker have more, which a failover would replay.
     package var maxOpenBytes: Int = 1 << 30
-    /// A partition whose successor would read more objects goes to the tier before it is handed over.
+    /// A partition whose successor would read more objects goes to the tier before it is handed over, however many there are.
     package var maxHandoverObjects: Int64 = 500
     /// A replay gives its records to the tier after so many bytes, even if the disk has room for more.
     package var maxReplayBytes: Int = .max

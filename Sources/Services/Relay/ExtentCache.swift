@@ -2,8 +2,7 @@ import Bytes
 package import KafkaMessages
 import LogTier
 package import ObjectStorage
-import Scheduling
-import Syscalls
+package import Syscalls
 import Telemetry
 
 /// Downloads the extents that other brokers refer to, once for all connections, and checks them.
@@ -47,7 +46,7 @@ package final class ExtentCache: Sendable {
     /// Gives `done` the bytes of a valid extent: at once if they are here, and otherwise on another thread.
     ///
     /// A download counts as memory in flight, so callers wait while the ledger is full.
-    package func read(_ extent: StoreExtent, _ done: @escaping @Sendable (Outcome) -> Void) {
+    package func read(_ extent: StoreExtent, isReply: Bool, _ done: @escaping @Sendable (Outcome) -> Void) {
         let name: Name = Name(
             key: extent.key, range: Int(extent.start)..<Int(extent.start) + Int(extent.length),
             checksum: extent.checksum)
@@ -59,12 +58,17 @@ package final class ExtentCache: Sendable {
         if let bytes { done(.success(bytes)) }
         guard isFirst else { return }
         ledger.enter(name.range.count, in: .waits)
-        store.downloads.add { [self] in
+        lane(isReply: isReply).add(moving: name.range.count) { [self] in
             let outcome: Outcome = download(name)
             ledger.enter(-name.range.count, in: .waits)
             for waiter in keep(try? outcome.get(), as: name) { waiter(outcome) }
         }
     }
+
+    /// Returns when a reader that has waited for its usual time should look again; nil if the store is too slow.
+    package func nextLook(isReply: Bool, at now: Instant) -> Instant? { lane(isReply: isReply).nextLook(at: now) }
+
+    private func lane(isReply: Bool) -> StoreLane { isReply ? store.downloads.replies : store.downloads.frames }
 
     private func download(_ name: Name) -> Outcome {
         downloadCount.add(1)

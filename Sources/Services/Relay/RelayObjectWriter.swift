@@ -5,14 +5,14 @@ import Configuration
 package import KafkaMessages
 package import LogEngine
 import ObjectStorage
-import Scheduling
-import Syscalls
+package import Syscalls
 import Telemetry
 
 /// Collects bytes for brokers in other zones, and uploads them together as one object: a relay object.
 ///
 /// A relay object leaves by the interval and the size of the write-ahead log. It has one extent for each receiver, which so
-/// downloads all that is meant for it with one request. Any thread may add to it.
+/// downloads all that is meant for it with one request. Frames and replies never share an object, so that no producer waits
+/// for the records of a backfill. Any thread may add to it.
 package final class RelayObjectWriter: Sendable {
     /// What a relay object can carry.
     package enum Content: Sendable {
@@ -42,19 +42,28 @@ package final class RelayObjectWriter: Sendable {
         let done: @Sendable (ContentLocation?) -> Void
     }
 
-    private struct State {
+    /// The next relay object of one kind.
+    private struct Pending {
         var items: [Item] = []
         var byteCount: Int = 0
-        /// The size at which the relay object leaves at once.
-        var fullBytes: Int = .max
         /// Whether a producer can send nothing more before it leaves.
         var isAwaited: Bool = false
         var lastDeparture: Instant?
         var hasTimer: Bool = false
+    }
+
+    private struct State {
+        private var frames: Pending = Pending()
+        private var replies: Pending = Pending()
         var nextNumber: Int = 0
         /// The relay objects that are not deleted yet, oldest first.
         var stored: [(key: String, time: Instant)] = []
         var isDeleting: Bool = false
+
+        subscript(isReply isReply: Bool) -> Pending {
+            get { isReply ? replies : frames }
+            _modify { if isReply { yield &replies } else { yield &frames } }
+        }
     }
 
     let count: Tally = Tally()
@@ -81,48 +90,56 @@ package final class RelayObjectWriter: Sendable {
         _ done: @escaping @Sendable (ContentLocation?) -> Void
     ) -> Int64 {
         let size: Int = content.byteCount
-        let fullBytes: Int = if case .slices = content { Self.fullReplyBytes } else { .max }
+        let isReply: Bool = if case .slices = content { true } else { false }
         state.withLock { state in
-            state.items.append(Item(content: content, receiver: receiver, done: done))
-            state.byteCount += size
-            state.fullBytes = min(state.fullBytes, fullBytes, settings.maxBufferBytes)
-            state.isAwaited = state.isAwaited || isAwaited
+            state[isReply: isReply].items.append(Item(content: content, receiver: receiver, done: done))
+            state[isReply: isReply].byteCount += size
+            if isAwaited { state[isReply: isReply].isAwaited = true }
         }
-        proceed()
+        proceed(isReply: isReply)
         return settings.commitIntervalMs + RelayStore.timeoutMs(for: size + settings.maxBufferBytes)
     }
 
+    /// Returns when a caller that has waited for that time should look again.
+    ///
+    /// It returns nil, and notes a failure, if the store is too slow.
+    package func nextLook(isReply: Bool, moving byteCount: Int, at now: Instant) -> Instant? {
+        let next: Instant? = lane(isReply: isReply).nextLook(at: now)
+        if next == nil { store.noteFailure(RelayStore.slowness, moving: byteCount, at: now) }
+        return next
+    }
+
+    private func lane(isReply: Bool) -> StoreLane { isReply ? store.uploads.replies : store.uploads.frames }
+
     /// Uploads the relay object if it is due; the first one after a pause leaves at once.
-    private func proceed(byTimer: Bool = false) {
+    private func proceed(isReply: Bool, byTimer: Bool = false) {
         let now: Instant = store.clock()
+        let fullBytes: Int = min(settings.maxBufferBytes, isReply ? Self.fullReplyBytes : .max)
         var waitMs: Int64?
-        let relayObject: (key: String, items: [Item])? = state.withLock { state in
-            if byTimer { state.hasTimer = false }
-            guard !state.items.isEmpty else { return nil }
-            let intervalMs: Int64 = settings.commitIntervalMs / (state.isAwaited ? 2 : 1)
-            let leftMs: Int64 =
-                state.lastDeparture.map { intervalMs - now.milliseconds(since: $0) } ?? 0
-            guard leftMs <= 0 || state.byteCount >= state.fullBytes else {
-                if !exchange(&state.hasTimer, with: true) { waitMs = leftMs }
+        let relayObject: (key: String, content: Pending)? = state.withLock { state in
+            if byTimer { state[isReply: isReply].hasTimer = false }
+            let pending: Pending = state[isReply: isReply]
+            guard !pending.items.isEmpty else { return nil }
+            let intervalMs: Int64 = settings.commitIntervalMs / (pending.isAwaited ? 2 : 1)
+            let leftMs: Int64 = pending.lastDeparture.map { intervalMs - now.milliseconds(since: $0) } ?? 0
+            guard leftMs <= 0 || pending.byteCount >= fullBytes else {
+                if !exchange(&state[isReply: isReply].hasTimer, with: true) { waitMs = leftMs }
                 return nil
             }
-            assert(state.byteCount == state.items.reduce(0) { $0 + $1.content.byteCount })
             let key: String = "\(store.relayObjects)\(state.nextNumber)"
             state.nextNumber += 1
             state.stored.append((key, now))
-            state.lastDeparture = now
-            state.byteCount = 0
-            state.fullBytes = .max
-            state.isAwaited = false
-            return (key, exchange(&state.items, with: []))
+            state[isReply: isReply] = Pending(lastDeparture: now, hasTimer: pending.hasTimer)
+            return (key, pending)
         }
         if let waitMs {
-            broker?.later(withinMs: waitMs) { [weak self] in self?.proceed(byTimer: true) }
+            broker?.later(withinMs: waitMs) { [weak self] in self?.proceed(isReply: isReply, byTimer: true) }
         }
-        guard let (key, items) = relayObject else { return }
-        store.uploads.add { [self] in
-            let places: [ContentLocation?] = store.isFailing ? [] : upload(items, as: key)
-            for (index, item) in items.enumerated() {
+        guard let (key, content) = relayObject else { return }
+        lane(isReply: isReply).add(moving: content.byteCount) { [self] in
+            let places: [ContentLocation?] = store.isFailing ? [] : upload(content.items, as: key)
+            // The first frame of a connection learns its place last, so that all of them can leave in one bundle.
+            for (index, item) in content.items.enumerated().reversed() {
                 item.done(places.isEmpty ? nil : places[index])
             }
         }
@@ -153,7 +170,7 @@ package final class RelayObjectWriter: Sendable {
         }
         let hasHome: Bool = broker?.image.hasWalHome ?? true
         if case .failure(let error) = store.put(key, bytes, hasHome: hasHome) {
-            store.noteFailure(error.reason, at: store.clock())
+            store.noteFailure(error.reason, moving: bytes.count, at: store.clock())
             return []
         }
         count.add(1)
@@ -182,7 +199,7 @@ package final class RelayObjectWriter: Sendable {
             return old.isEmpty || exchange(&state.isDeleting, with: true) ? [] : old.map(\.key)
         }
         guard !keys.isEmpty else { return }
-        store.uploads.add { [self] in
+        store.uploads.replies.add(moving: 8192 * keys.count) { [self] in
             let outcome: Result<Void, ObjectStoreError> = store.call {
                 try $0.deleteInAnyOrder(keys)
             }

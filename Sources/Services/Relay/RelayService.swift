@@ -3,6 +3,7 @@ import ClusterMetadata
 package import ClusterPeers
 import Configuration
 package import Diskless
+package import KafkaMessages
 package import LogTier
 package import ObjectStorage
 import Syscalls
@@ -24,16 +25,21 @@ package final class RelayService: Service {
         package let peers: any PeerNetwork
     }
 
+    package let links: RelayLinks
     package let traffic: ZoneTraffic = ZoneTraffic()
     /// Counts the records that this broker has sent to another one as plain bytes.
     package let plainBytes: Tally = Tally()
     /// How many Produce requests of this broker's clients wait for a leader in another zone.
     package let writeCount: Tally = Tally()
+    /// The size of the frames that this broker keeps until their leaders have them.
+    package let keptBytes: Tally = Tally()
+    /// Counts all bytes of the Relay requests that this broker has got, and of its responses.
+    package let networkBytes: Tally = Tally()
+    /// A relay object is deleted after this time.
+    package let relayObjectMs: Int64
     private let store: (any ObjectStore)?
-    private let relayObjectMs: Int64
     private let context: ServiceContext
     private let parts: Lock<Parts?> = Lock(nil)
-    private let lineCount: Lock<Int> = Lock(0)
 
     private static let maxDrainMs: Int64 = 2000
     private static let counters: [Metric] = [
@@ -48,6 +54,10 @@ package final class RelayService: Service {
             "strom_relay_plain_bytes_total", .counter,
             help: "Relayed records that this broker has sent to another zone, because the object "
                 + "store failed."),
+        Metric(
+            "strom_relay_network_bytes_total", .counter,
+            help: "All bytes that relays have exchanged with this broker over the network: requests, responses, "
+                + "probes and plain records, without the headers of TCP and TLS."),
     ]
 
     /// The service of a node with this store.
@@ -61,6 +71,7 @@ package final class RelayService: Service {
         self.store = store
         self.relayObjectMs = relayObjectMs
         self.context = context
+        links = RelayLinks(context)
     }
 
     /// Returns nil while the cluster has no name in the store, and so no diskless topic.
@@ -80,18 +91,21 @@ package final class RelayService: Service {
         }
     }
 
-    /// Returns a number that no other connection of this process has.
-    package func nextLineNumber() -> Int {
-        lineCount.withLock { count in
-            count += 1
-            return count
-        }
+    /// Returns what a target says of itself to a relay that has this epoch here.
+    package func state(granting epoch: Int32) -> RelayResponse {
+        var response: RelayResponse = RelayResponse()
+        response.epoch = epoch
+        response.wantsPlainBytes = parts.withLock { $0 }?.store.isFailing ?? false
+        return response
     }
+
+    package func imageChanged(on broker: BrokerCore) { links.follow(broker.image, on: broker) }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         guard context.configuration.rack != nil || store != nil else { return [] }
         return [
             PeriodicTask(everyMs: 1000) { [self] round in
+                links.follow(broker.image, on: broker)
                 review(broker.image, at: round.now)
                 guard let parts = parts.withLock({ $0 }) else { return }
                 parts.store.probeIfDue(at: round.now)
@@ -109,7 +123,7 @@ package final class RelayService: Service {
         let parts: Parts? = parts.withLock { $0 }
         let tallies: [Tally?] = [
             parts?.relayObjects.count, parts?.relayObjects.byteCount, parts?.extents.downloadCount,
-            plainBytes,
+            plainBytes, networkBytes,
         ]
         for (metric, tally) in zip(Self.counters, tallies) {
             page.begin(metric)
@@ -131,6 +145,7 @@ package final class RelayService: Service {
     }
 
     package func stop() {
+        links.stop()
         guard let parts = parts.withLock({ $0 }) else { return }
         parts.peers.stop()
         parts.store.stop()

@@ -13,6 +13,8 @@ import Telemetry
 package final class RelayStore: Sendable {
     private struct Failure {
         var nextProbe: Instant
+        /// A path that has failed may still carry small requests, so the probe is as large as the call that failed.
+        var byteCount: Int = 0
         var isProbing: Bool = false
     }
 
@@ -21,9 +23,10 @@ package final class RelayStore: Sendable {
     let relayObjects: String
     let memory: ServiceAccount
     let clock: @Sendable () -> Instant
-    /// Downloads have threads of their own, so that uploads which hang delay no consumer.
-    let uploads: WorkQueue
-    let downloads: WorkQueue
+    /// Each kind of call has threads of its own, so that a backfill delays no producer, and uploads that hang no consumer.
+    let uploads: (frames: StoreLane, replies: StoreLane)
+    let downloads: (frames: StoreLane, replies: StoreLane)
+    private let probeBytes: ClosedRange<Int>
     private let store: (any ObjectStore)?
     private let log: Log
     private let alerts: NodeAlerts
@@ -46,10 +49,13 @@ package final class RelayStore: Sendable {
         clock = context.clock
         log = context.log
         alerts = context.alerts
-        uploads = WorkQueue(
-            name: "strom-relay-put", .background(threads: 8), execution: context.execution)
-        downloads = WorkQueue(
-            name: "strom-relay-get", .background(threads: 16), execution: context.execution)
+        func lane(_ name: String, _ threads: Int, isUrgent: Bool) -> StoreLane {
+            StoreLane(name, threads: threads, isUrgent: isUrgent, context.execution, clock: context.clock)
+        }
+        uploads = (lane("strom-relay-put", 8, isUrgent: true), lane("strom-reply-put", 8, isUrgent: false))
+        downloads = (lane("strom-relay-get", 16, isUrgent: true), lane("strom-reply-get", 16, isUrgent: false))
+        let most: Int = context.configuration.diskless.maxBufferBytes
+        probeBytes = min(64 << 10, most)...most
     }
 
     /// Whether records must go as plain bytes.
@@ -61,9 +67,11 @@ package final class RelayStore: Sendable {
     }
 
     /// Has records go as plain bytes from now on, and tells the operator.
-    package func noteFailure(_ reason: String, at now: Instant) {
-        failure.withLock {
-            $0 = $0 ?? Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs))
+    package func noteFailure(_ reason: String, moving byteCount: Int, at now: Instant) {
+        failure.withLock { failure in
+            var known: Failure = failure ?? Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs))
+            known.byteCount = max(known.byteCount, min(byteCount, probeBytes.upperBound), probeBytes.lowerBound)
+            failure = known
         }
         alerts.set(
             .failingStore, subject: Self.subject,
@@ -93,23 +101,23 @@ package final class RelayStore: Sendable {
 
     /// Finds out whether a store that has failed works again, and is the cluster's.
     func probeIfDue(at now: Instant) {
-        let isDue: Bool = failure.withLock { failure in
-            guard let known = failure, !known.isProbing, known.nextProbe <= now else {
-                return false
-            }
+        let byteCount: Int? = failure.withLock { failure in
+            guard let known = failure, !known.isProbing, known.nextProbe <= now else { return nil }
             failure?.isProbing = true
-            return true
+            return known.byteCount
         }
-        guard isDue else { return }
+        guard let byteCount else { return }
         probeCount.add(1)
-        uploads.add { [self, key = "\(relayObjects)probe-\(probeCount.value)"] in
-            endProbe(call { try probe($0, with: key) }, begunAt: now)
+        uploads.frames.add(moving: 2 * byteCount) { [self, key = "\(relayObjects)probe-\(probeCount.value)"] in
+            // A probe makes four calls, and its time in the queue does not count.
+            let end: Instant = clock().advanced(byMilliseconds: 2 * Self.timeoutMs(for: byteCount))
+            endProbe(call { try probe($0, with: key, byteCount) }, dueAt: end)
         }
     }
 
-    private func probe(_ store: any ObjectStore, with key: String) throws(ObjectStoreError) {
+    private func probe(_ store: any ObjectStore, with key: String, _ byteCount: Int) throws(ObjectStoreError) {
         try folder.checkHome(in: store)
-        let bytes: [UInt8] = Array("strom\n".utf8)
+        let bytes: [UInt8] = Array(repeating: 0x53, count: byteCount)
         try store.put(key, bytes)
         // The sweep deletes what stays.
         defer { try? store.delete([key]) }
@@ -118,19 +126,21 @@ package final class RelayStore: Sendable {
         }
     }
 
-    private func endProbe(_ outcome: Result<Void, ObjectStoreError>, begunAt start: Instant) {
+    private func endProbe(_ outcome: Result<Void, ObjectStoreError>, dueAt end: Instant) {
         let now: Instant = clock()
-        // A probe makes four calls.
-        if case .success = outcome, now.milliseconds(since: start) < 2 * Self.patienceMs {
+        if case .success = outcome, now < end {
             alerts.clear(.failingStore, subject: Self.subject)
             failure.withLock { $0 = nil }
             return log.info("the object store works again", ["for": Self.subject])
         }
-        failure.withLock { $0 = Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs)) }
-        if case .failure(let error) = outcome { noteFailure(error.reason, at: now) }
+        failure.withLock { failure in
+            failure?.nextProbe = now.advanced(byMilliseconds: Self.patienceMs)
+            failure?.isProbing = false
+        }
+        if case .failure(let error) = outcome { noteFailure(error.reason, moving: 0, at: now) }
     }
 
     func stop() {
-        for queue in [uploads, downloads] { queue.stop(waitingMs: 200) }
+        for lane in [uploads.frames, uploads.replies, downloads.frames, downloads.replies] { lane.stop() }
     }
 }

@@ -1,5 +1,5 @@
 package import ClusterMetadata
-import Configuration
+package import Configuration
 
 /// A broker that exists only in the answers to a client: it has the partitions of the target, and the relay's host.
 ///
@@ -42,6 +42,11 @@ extension TopicImage {
 extension MetadataImage {
     /// Whether every broker understands virtual brokers, and there may be partitions for them.
     package var allowsVirtualBrokers: Bool { usesWals && clusterVersion >= 3 }
+
+    /// Returns what a client asks for in its id.
+    package func route(of clientID: String) -> ClientRoute {
+        ClientRoute(of: clientID) { brokers.values.compactMap(\.rack) }
+    }
 
     /// Whether the operator has given relay ports to a broker.
     package var hasRelays: Bool { brokers.values.contains { !$0.relayPorts.ranges.isEmpty } }

@@ -1,6 +1,7 @@
 /// What a client asks for in its id, as in `app,diskless_az=eu-west-1a,diskless_lanes=4`.
 ///
 /// A comma, a space or `|` separates the parts. `client.rack` cannot serve, because only Fetch carries it.
+/// Frameworks append to the id that they are given, as in `app,diskless_az=eu-west-1a-StreamThread-1`. Such a suffix belongs to the name.
 package struct ClientRoute: Sendable, Equatable {
     /// The id without these parts.
     package private(set) var name: String
@@ -12,7 +13,8 @@ package struct ClientRoute: Sendable, Equatable {
     /// A connection keeps its route, and clients choose their ids.
     private static let maxBytes: Int = 1024
 
-    package init(of id: String) {
+    /// `zones` returns the racks of the brokers, by which a zone is told from a suffix.
+    package init(of id: String, zones: () -> [String] = { [] }) {
         name = id.utf8.count <= Self.maxBytes ? id : String(id.unicodeScalars.prefix(Self.maxBytes))
         guard id.utf8.count <= Self.maxBytes, id.utf8.contains(UInt8(ascii: "=")) else { return }
         var kept: [UInt8] = []
@@ -21,7 +23,9 @@ package struct ClientRoute: Sendable, Equatable {
         var isFirst: Bool = true
         repeat {
             let part: ArraySlice<UInt8> = rest.prefix { !", |".utf8.contains($0) }
-            if !read(part) {
+            if let suffix = read(part, zones) {
+                kept += suffix.utf8
+            } else {
                 if let separator, !isFirst { kept.append(separator) }
                 kept += part
                 isFirst = false
@@ -36,19 +40,20 @@ package struct ClientRoute: Sendable, Equatable {
         name = String(decoding: kept, as: UTF8.self)
     }
 
-    /// Takes a part of the id, and returns false if it says nothing about the route.
-    private mutating func read(_ part: ArraySlice<UInt8>) -> Bool {
+    /// Takes a part of the id, and returns what was appended to its value; nil if it says nothing about the route.
+    private mutating func read(_ part: ArraySlice<UInt8>, _ zones: () -> [String]) -> Substring? {
         func value(after prefix: String) -> String? {
             guard part.starts(with: prefix.utf8) else { return nil }
             return String(decoding: part.dropFirst(prefix.utf8.count), as: UTF8.self)
         }
         if let text = value(after: "diskless_az=") {
-            zone = text.isEmpty ? nil : text
-        } else if let text = value(after: "diskless_lanes=") {
-            lanes = min(max(Int(text) ?? 1, 1), Self.maxLanes)
-        } else {
-            return false
+            let known: String = zones().filter { (text + "-").hasPrefix($0 + "-") }.max { $0.count < $1.count } ?? text
+            zone = known.isEmpty ? nil : known
+            return text.dropFirst(known.count)
         }
-        return true
+        guard let text = value(after: "diskless_lanes=") else { return nil }
+        let number: Substring = text.prefix { $0 != "-" }
+        lanes = min(max(Int(number) ?? 1, 1), Self.maxLanes)
+        return text.dropFirst(number.count)
     }
 }

@@ -37,7 +37,8 @@ extension Draft {
                             ? host : placement.place(in: topic.id, from: host, among: candidates))
                     continue
                 }
-                let mayMove: Bool = movesLeft > 0 && !(isPinned && candidates.contains(host))
+                // The next leader of a partition with spans would begin their replay again.
+                let mayMove: Bool = movesLeft > 0 && state.spans.isEmpty && !(isPinned && candidates.contains(host))
                 guard state.successor == nil, mayMove || !placement.canLead(host) else { continue }
                 let next: Int32 = placement.place(in: topic.id, from: host, among: candidates) ?? -1
                 guard next != host else { continue }

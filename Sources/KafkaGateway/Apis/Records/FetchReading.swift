@@ -172,6 +172,25 @@ struct FetchReading {
 }
 
 extension FetchReading {
+    /// Reads on in the diskless partitions of which a relayed consumer that lags has got only a little.
+    ///
+    /// Each fetch would otherwise wait for an upload and a download of its own.
+    func readAhead(of targets: [FetchTarget], _ limits: Limits, in loop: LoopContext) -> [FileSlice] {
+        let places: WalLocations? = loop.relays?.parts(on: loop.broker.core)?.places
+        var room: Int = min(4 << 20, loop.memory.ledger.limit / 16)
+        return zip(targets, parts).compactMap { target, part in
+            var request: ReadRequest = request(for: target, limits)
+            (request.maxBytes, request.wholeFirstBatch) = (min(room, 1 << 20), false)
+            guard part.result.hasMore, part.result.keyFilter == nil, let slice = part.result.slice, 1...max(request.maxBytes / 2, 1) ~= slice.count,
+                let replica = part.replica, loop.image.topics[replica.topicID]?.isRelayable == true,
+                places?.find(slice, at: loop.now) == nil
+            else { return nil }
+            let longer: FileSlice? = replica.read(at: target.offset, request).slice
+            room -= longer?.count ?? 0
+            return longer
+        }
+    }
+
     /// Gives a partition fewer of its batches than were read, or an error in their place.
     mutating func shorten(_ index: Int, to slice: FileSlice?, error: ErrorCode = .none) {
         byteCount += (slice?.count ?? 0) - parts[index].byteCount

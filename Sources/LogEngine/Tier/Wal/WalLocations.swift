@@ -2,18 +2,25 @@ import Bytes
 package import LogEngine
 package import Syscalls
 
-/// Remembers where the newest batches of a broker's logs lie in its write-ahead log.
+/// Remembers where the newest batches of a broker's logs lie in its write-ahead log, and those that it has uploaded
+/// ahead of a lagging consumer.
 ///
 /// An entry of the WAL is a copy of a range of a segment. So a leader can tell a relay in another zone where the store
 /// has the bytes of a reply, and need not upload them again. A diskless log is never truncated, so an open file and a
 /// position in it name the same bytes for ever. A file that was closed and opened again is simply not found.
 package final class WalLocations: Sendable {
-    /// An object of the WAL.
+    /// An object of the WAL, or an extent of a relay object.
     package struct Object: Sendable, Equatable {
         package let key: String
-        package let byteCount: Int
-        /// The CRC-32C of all its bytes.
+        package let range: Range<Int>
+        /// The CRC-32C of all these bytes.
         package let checksum: UInt32
+
+        package init(key: String, range: Range<Int>, checksum: UInt32) {
+            self.key = key
+            self.range = range
+            self.checksum = checksum
+        }
     }
 
     private struct Entry {
@@ -21,7 +28,7 @@ package final class WalLocations: Sendable {
         let positions: Range<Int>
         let start: Int
         let object: Object
-        let time: Instant
+        let end: Instant
     }
 
     private struct File {
@@ -54,9 +61,14 @@ package final class WalLocations: Sendable {
         _ bytes: [UInt8], as key: String, endingWith slices: [FileSlice], at now: Instant
     ) {
         guard let end = state.withLock({ $0.wantedUntil }), now < end else { return }
-        let object: Object = Object(
-            key: key, byteCount: bytes.count, checksum: CRC32C.checksum(unsafe bytes.span.bytes))
-        var start: Int = slices.reduce(bytes.count) { $0 - $1.count }
+        let object: Object = Object(key: key, range: bytes.indices, checksum: CRC32C.checksum(unsafe bytes.span.bytes))
+        add(slices, in: object, from: slices.reduce(bytes.count) { $0 - $1.count }, keptMs: Self.keptMs, at: now)
+    }
+
+    /// Remembers for at most so long that these slices follow each other in an object.
+    package func add(_ slices: [FileSlice], in object: Object, from first: Int, keptMs: Int64, at now: Instant) {
+        let end: Instant = now.advanced(byMilliseconds: min(keptMs, Self.keptMs))
+        var start: Int = first
         state.withLock { state in
             for slice in slices {
                 let id: ObjectIdentifier = ObjectIdentifier(slice.file)
@@ -64,21 +76,21 @@ package final class WalLocations: Sendable {
                 state.files[id]?.entries.append(
                     Entry(
                         positions: slice.offset..<slice.offset + slice.count, start: start,
-                        object: object, time: now))
+                        object: object, end: end))
                 start += slice.count
             }
         }
     }
 
     /// Returns the ranges of objects that make up a slice; nil unless all of it is found.
-    package func find(_ slice: FileSlice) -> [(object: Object, range: Range<Int>)]? {
+    package func find(_ slice: FileSlice, at now: Instant) -> [(object: Object, range: Range<Int>)]? {
         let entries: [Entry] = state.withLock { state in
             state.files[ObjectIdentifier(slice.file)].flatMap { $0.file == nil ? nil : $0.entries }
                 ?? []
         }
         var rest: Range<Int> = slice.offset..<slice.offset + slice.count
         var places: [(object: Object, range: Range<Int>)] = []
-        for entry in entries where !rest.isEmpty && entry.positions.contains(rest.lowerBound) {
+        for entry in entries where !rest.isEmpty && now <= entry.end && entry.positions.contains(rest.lowerBound) {
             let part: Range<Int> = rest.clamped(to: entry.positions)
             let start: Int = entry.start + part.lowerBound - entry.positions.lowerBound
             places.append((entry.object, start..<start + part.count))
@@ -92,7 +104,7 @@ package final class WalLocations: Sendable {
         state.withLock { state in
             state.files = state.files.compactMapValues { file in
                 var file: File = file
-                file.entries.removeAll { now.milliseconds(since: $0.time) > Self.keptMs }
+                file.entries.removeAll { now > $0.end }
                 return file.entries.isEmpty ? nil : file
             }
         }

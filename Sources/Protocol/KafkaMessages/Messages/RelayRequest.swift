@@ -14,6 +14,10 @@ package struct RelayRequest: RequestMessage {
     package var maxRecordBytes: Int32 = 0
     package var wantsPlainBytes: Bool = false
     package var frame: RelayedFrame = RelayedFrame()
+    package var epoch: Int32 = -1
+    package var isBundle: Bool = false
+    package var prober: Int32 = -1
+    package var unreachable: [Int32] = []
 
     package init() {}
 
@@ -23,7 +27,16 @@ package struct RelayRequest: RequestMessage {
         maxRecordBytes = reader.int32()
         wantsPlainBytes = reader.bool()
         frame = RelayedFrame(fieldsFrom: &reader, version: version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: epoch = reader.int32()
+            case 1: isBundle = reader.bool()
+            case 2: prober = reader.int32()
+            case 3: unreachable = reader.int32s(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -32,7 +45,27 @@ package struct RelayRequest: RequestMessage {
         writer.int32(maxRecordBytes)
         writer.bool(wantsPlainBytes)
         frame.encode(to: &writer, version: version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if epoch != -1 {
+            writer.begin(0, &tags)
+            writer.int32(epoch)
+            writer.end(&tags)
+        }
+        if isBundle {
+            writer.begin(1, &tags)
+            writer.bool(isBundle)
+            writer.end(&tags)
+        }
+        if prober != -1 {
+            writer.begin(2, &tags)
+            writer.int32(prober)
+            writer.end(&tags)
+        }
+        if !unreachable.isEmpty {
+            writer.begin(3, &tags)
+            writer.int32s(unreachable, true)
+            writer.end(&tags)
+        }
     }
 
     /// What `client` holds.

@@ -14,6 +14,9 @@ package struct RelayResponse: ResponseMessage {
     package var isLast: Bool = false
     package var errors: [Errors] = []
     package var frame: RelayedFrame = RelayedFrame()
+    package var epoch: Int32 = -1
+    package var wantsPlainBytes: Bool = false
+    package var replies: [UInt8] = []
 
     package init() {}
 
@@ -24,7 +27,15 @@ package struct RelayResponse: ResponseMessage {
         isLast = reader.bool()
         errors = reader.structs(true, version)
         frame = RelayedFrame(fieldsFrom: &reader, version: version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: epoch = reader.int32()
+            case 1: wantsPlainBytes = reader.bool()
+            case 2: replies = reader.bytes(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -34,7 +45,22 @@ package struct RelayResponse: ResponseMessage {
         writer.bool(isLast)
         writer.structs(errors, true, version)
         frame.encode(to: &writer, version: version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if epoch != -1 {
+            writer.begin(0, &tags)
+            writer.int32(epoch)
+            writer.end(&tags)
+        }
+        if wantsPlainBytes {
+            writer.begin(1, &tags)
+            writer.bool(wantsPlainBytes)
+            writer.end(&tags)
+        }
+        if !replies.isEmpty {
+            writer.begin(2, &tags)
+            writer.bytes(replies, true)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `errors` holds.

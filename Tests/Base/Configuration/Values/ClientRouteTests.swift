@@ -19,7 +19,14 @@ import Testing
         #expect(ClientRoute(of: id).name == id)
     }
 
-    @Test(arguments: [("4", 4), ("0", 1), ("many", 1), ("1000", 8)])
+    @Test(arguments: [("eu-1-b-0", "eu-1-b", "app-0"), ("eu-1-offsets", "eu-1", "app-offsets"), ("eu-1-b", "eu-1-b", "app"), ("eu-12", "eu-12", "app")])
+    func `what a framework has appended belongs to the name`(text: String, zone: String, name: String) {
+        let route = ClientRoute(of: "app,diskless_az=\(text)") { ["eu-1", "eu-1-b"] }
+        #expect(route.zone == zone)
+        #expect(route.name == name)
+    }
+
+    @Test(arguments: [("4", 4), ("4-producer", 4), ("0", 1), ("many", 1), ("1000", 8)])
     func `lanes have bounds`(text: String, lanes: Int) {
         #expect(ClientRoute(of: "app,diskless_lanes=\(text)").lanes == lanes)
     }

@@ -22,12 +22,12 @@ import Testing
         places.add(
             bytes, as: "a", endingWith: [slice(one, 10..<40), slice(other, 0..<50)], at: start)
         places.add(bytes, as: "b", endingWith: [slice(one, 40..<60)], at: start)
-        let found = try #require(places.find(slice(one, 15..<50)))
+        let found = try #require(places.find(slice(one, 15..<50), at: start))
         #expect(found.map(\.object.key) == ["a", "b"])
         #expect(found.map(\.range) == [25..<50, 80..<90])
-        #expect(places.find(slice(one, 5..<20)) == nil)
-        #expect(places.find(slice(one, 50..<61)) == nil)
+        #expect(places.find(slice(one, 5..<20), at: start) == nil)
+        #expect(places.find(slice(one, 50..<61), at: start) == nil)
         places.expire(at: start.advanced(byMilliseconds: 11_000))
-        #expect(places.find(slice(one, 15..<50)) == nil)
+        #expect(places.find(slice(one, 15..<50), at: start) == nil)
     }
 }

@@ -90,6 +90,7 @@ struct ClusterSettings {
         values["advertised.listeners"] = values["listeners"]
         if hasZones {
             let first = RelayChecker.firstPort
+            values["quota.window.num"] = "2"
             values["broker.rack"] = RelayChecker.zone(of: node.id)
             values["strom.relay.ports"] = "\(first)-\(first + RelayChecker.portCount - 1)"
         }

@@ -93,6 +93,12 @@ final class SimulatedConnection: @unchecked Sendable {
         }
     }
 
+    /// Sends a Produce with acks=0, which gets no reply.
+    func post<Answer>(_ request: EncodedRequest<Answer>, witness: Witness<Answer>) {
+        guard isOpen else { return }
+        target?.requests.send { [self] process in serve(request, at: process, witness, isSilent: true) { _ in } }
+    }
+
     /// Closes the sender's end; requests without a reply fail.
     func close(_ failure: PeerFailure = .disconnected) {
         guard isOpen else { return }
@@ -159,7 +165,7 @@ final class SimulatedConnection: @unchecked Sendable {
 
     private func serve<Answer>(
         _ request: EncodedRequest<Answer>, at process: SimulatedProcess?,
-        _ witness: Witness<Answer>, _ take: @escaping @Sendable (Answer) -> Void
+        _ witness: Witness<Answer>, isSilent: Bool = false, _ take: @escaping @Sendable (Answer) -> Void
     ) {
         if served == nil, let process, let check {
             var response = ApiVersionsResponse()
@@ -175,7 +181,7 @@ final class SimulatedConnection: @unchecked Sendable {
         connection.receive(request) { [unowned process, isRelayed = line != nil] in
             if !process.isDown, !isRelayed { witness.begun(process) }
         } send: { [self, unowned process] reply in
-            guard isOpen else { return }
+            guard isOpen, !isSilent || reply.isLast else { return }
             send(reply, from: process) { [self] frame in
                 guard let answer = request.read(frame) else { return false }
                 witness.answered(answer, process)
