@@ -22,6 +22,7 @@ from lib.commands import run, said, strom
 from lib.strom import binary
 from zones.brokers import on_loopback
 from zones.clients import options
+from tables import follow
 
 from . import rows, write_as_java
 from .test_rescaling import HASHED, fill, producer_of, rescale
@@ -142,6 +143,27 @@ def test_the_command_warns_of_a_group_that_is_behind_and_waits_for_it_on_request
             consumer.commit(offsets=[TopicPartition("awaited", 0, 40)], asynchronous=False)
             assert "warning" not in process.stderr.read()
     assert process.returncode == 0 and len(api.get("/topics/awaited")["partitions"]) == 2
+
+
+def test_a_group_that_has_read_all_its_records_is_not_behind(api):
+    create(api, "drained", 1, *HASHED)
+    fill(api, "drained", 100)
+    rescale(api, "drained", 8)
+    with consumer_of(api, "drainer", **{"enable.auto.commit": False}) as consumer:
+        consumer.subscribe(["drained"])
+        assert len(consumer.consume(100, 60)) == 100
+        consumer.commit(asynchronous=False)
+    rescale(api, "drained", 16, "--wait-for-group", "drainer")
+    assert "only 1 of its 16 partitions" in said(api.broker, "group", "reset", "drainer", "--topic", "drained:0", "--to-earliest")
+
+
+def test_the_command_warns_of_a_running_group_without_an_offset(api):
+    create(api, "uncommitted", 1, *HASHED)
+    with consumer_of(api, "newcomer") as consumer:
+        consumer.subscribe(["uncommitted"])
+        until(lambda: consumer.poll(0.1) or consumer.assignment(), "the assignment")
+        warning = said(api.broker, "topic", "rescale", "uncommitted", "--partitions", "2", "--force", "--registry", api.url)
+    assert "offsets reset" in follow(api, warning[warning.index("group newcomer has committed no offset"):], "uncommitted")
 
 
 def transact(producer, topic, records):

@@ -77,8 +77,9 @@ package final class BacklogMeter: Sendable {
             epoch: end.leaderEpoch, cleanedTo: replica.cleanedTo)
         let known = cache.withLock { $0.recent[question] ?? $0.older[question] }
         let range = Offset(rawValue: offsets.lowerBound)..<end.offset
-        guard let counts = known ?? replica.counts(of: range, stopsAtRecord: !isNear)
+        guard var counts = known ?? replica.counts(of: range, stopsAtRecord: !isNear)
         else { return backlog }
+        if known == nil, isNear { counts.vacant += replica.movedKeyCount(in: range) }
         let now = core.clock()
         // A far end is no part of the question, so an answer that has reached it does not last.
         if isNear || !counts.isComplete {

@@ -162,6 +162,12 @@ struct GroupReset: ParsableCommand {
                     ($0, target ?? .current)
                 }
             }
+        for (topic, named) in Dictionary(grouping: partitions.map(\.0), by: \.topic) where !export {
+            guard let found = try? client.topic(topic), found.isRescaled, named.count < found.partitions.count else { continue }
+            Notice.print(
+                "warning: topic \(topic) was rescaled, and only \(named.count) of its \(found.partitions.count) partitions are reset; "
+                    + "the older records of keys that have moved come only from their new partitions, which have them at the same offsets")
+        }
         let steps = try partitions.compactMap { try reset.step(of: $0, to: $1) }
         guard !steps.isEmpty else {
             if let fromFile { throw Failure("\(fromFile.text) has no offsets for group \(name)") }

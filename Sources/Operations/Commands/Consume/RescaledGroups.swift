@@ -21,6 +21,14 @@ struct RescaledGroups {
         }
     }
 
+    /// Returns a warning for each group that had no offset to pass on at the switch, which was after this time.
+    func warnings(ofSwitchAfter time: Timestamp) throws -> [String] {
+        try GroupSummary.all(reading: nil, by: try BrokerPoll(client, topics: [topic])).filter { $0.readsWithoutOffset(topic) }.map {
+            "warning: group \($0.listing.id) has committed no offset, so with auto.offset.reset=latest it skips the records that arrive until it has rebalanced; "
+                + "to get them, stop it and run `\(commandLine("group reset", $0.listing.id)) --topic \(topic.shellWord) --to-time \(time.iso8601) --execute`"
+        }
+    }
+
     /// Returns when a group has caught up.
     func wait(for group: String) throws {
         var unread: [PartitionLag] = try unreadPartitions(of: group)

@@ -96,7 +96,10 @@ struct TopicRescale: ParsableCommand {
                 .rescale, topic: topic, partitionCount: count, keepingMovedKeys: keepMovedRecords)
         }
         guard !noWait else { return try report("rescaling", state) }
+        let begun: Timestamp = .now()
         state = try watch(from: state, by: client)
+        // A group may have begun while the brokers copied.
+        for warning in (try? RescaledGroups(topic: topic, client: client).warnings(ofSwitchAfter: begun)) ?? [] { Notice.print(warning) }
         guard state.partitionCount >= count else {
             throw Failure("the rescaling of \(topic) was cancelled")
         }
