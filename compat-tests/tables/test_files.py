@@ -9,8 +9,9 @@ import pytest
 from api.record_cases import create, register, served, write
 from api.row_cases import EVERY_TYPE, Topic, of_every_type, read, tuples
 from lib.commands import run, said, strom
+from strom import write as write_rows
 
-from . import consumed
+from . import consumed, open_transaction
 
 CLEAN = "id,town,price,zip,day\n9007199254740993,Köln,1234.50,01067,2026-04-03\n2,\"a, b\",0.10,80331,2026-12-31\n"
 ROWS = [(2, "a, b", Decimal("0.10"), "80331", date(2026, 12, 31)), (9007199254740993, "Köln", Decimal("1234.50"), "01067", date(2026, 4, 3))]
@@ -50,7 +51,8 @@ def test_a_file_as_people_save_it_gives_the_rows_of_the_clean_one(api, name, tmp
     (b'a,b\n1,"1,234"\n', "--decimal"), (b"1,tea\n2,cake\n", "--header"), (b"a,b\n1,2\n3\n4,5\n", "line 3, column 2"),
     (b'a,b\n1,"x' + b"y\n" * (3 << 20), "line 2: the row has more than 4 MiB"), (b'[{"a": 1},\n{"a": }]', "line 2"),
     (gzip.compress(CLEAN.encode())[:-12], "cannot read"), (b"", "no header"),
-], ids=range(10))
+    (b"Growth %,Growth\n1,2\n", "would both be named Growth"), (b"tags\na;b\nc;d\n", "--skip-lines 0"),
+], ids=range(12))
 def test_a_file_that_leaves_a_doubt_is_refused_with_its_cause(api, data, words, tmp_path):
     (tmp_path / "file").write_bytes(data)
     assert words in strom(api.broker, "table", "load", "refused", str(tmp_path / "file"), code=1)
@@ -63,6 +65,37 @@ def test_a_dry_run_shows_the_types_and_guesses_no_date(api):
     assert [line.split()[:2] for line in printed.splitlines()[1:4]] == [["Groesse_cm", "decimal(18,2)"], ["day", "string"], ["n", "double"]]
     assert "--dates dmy" in printed
     api.get("/topics/dry", status=404)
+
+
+def test_blanks_empty_texts_and_infinities_are_not_lost_in_silence(api):
+    assert "--keep-blanks" in said(api.broker, "table", "load", "trimmed", "-", text="a,b\n x ,inf\n")
+    load(api, "trimmed", 'a,b\n y ,1\n"",\n', "--keep-blanks")
+    assert tuples(read(api, "trimmed", "a", "b")) == [("x", float("inf")), (" y ", 1), ("", None)]
+    assert "does not fit the type double" in load(api, "trimmed", "b\n9007199254740993\n", code=1)
+    load(api, "single", "name\nSmith, John\nDoe, Jane\n", "--skip-lines", "0")
+    assert rows(api, "single", "name") == [("Doe, Jane",), ("Smith, John",)]
+
+
+def test_python_names_columns_as_the_command_does(api):
+    names = ["Größe (cm)", "1st", "prix été", "__x", "a_b", "цена"]
+    load(api, "by-command", json.dumps(dict.fromkeys(names, 1)))
+    with pytest.warns(UserWarning, match="Groesse_cm"):
+        write_rows(api.url, "by-python", [dict.fromkeys(names, 1)])
+    assert strom(api.broker, "table", "read", "by-python") == strom(api.broker, "table", "read", "by-command")
+
+
+def test_a_load_behind_an_open_transaction_says_so(api):
+    load(api, "hidden", "n\n1\n")
+    with open_transaction(api, "hidden", [{"value": b"x"}]):
+        assert "strom txn abort" in said(api.broker, "table", "load", "hidden", "-", text="n\n2\n")
+    assert "warning" not in said(api.broker, "table", "load", "hidden", "-", text="n\n3\n")
+
+
+def test_a_read_names_the_masked_columns_that_it_leaves_out():
+    with served("strom.api.masked.fields=cards:value.number", "transaction.state.log.num.partitions=1") as api:
+        load(api, "cards", "id,number\n1,hush\n")
+        done = run(api.broker, "table", "read", "cards", code=0)
+        assert done.stdout == "id\n1\n" and "number" in done.stderr
 
 
 def test_a_load_that_fails_late_changes_nothing(api):
@@ -81,7 +114,7 @@ def test_a_load_that_fails_late_changes_nothing(api):
 def test_a_load_that_no_transaction_could_hold_says_so():
     with served("transaction.max.timeout.ms=1000", "transaction.state.log.num.partitions=1") as api:
         load(api, "first", "n\n1\n", "--no-transaction")
-        complaint = load(api, "slow", "n\n" + "1\n" * 3_000_000, code=1)
+        complaint = load(api, "slow", "n\n" + "1\n" * 1_000_000, code=1)
         assert "transaction" in complaint
         api.get("/topics/slow", status=404)
 

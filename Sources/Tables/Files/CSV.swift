@@ -7,6 +7,9 @@ import Syscalls
 package struct CSV {
     var text: FileText
     let delimiter: UInt8
+    var keepsBlanks: Bool = false
+    /// The first line in which a cell has lost blanks.
+    private(set) var firstTrimmedLine: Int?
 
     private static let quote: UInt8 = UInt8(ascii: "\"")
 
@@ -29,6 +32,7 @@ package struct CSV {
         func skipBlanks() { while index < bytes.count, bytes[index] == 0x20 { index += 1 } }
         func isEnd(_ byte: UInt8) -> Bool { byte == delimiter || byte == 0x0a || byte == 0x0d }
         while true {
+            let front: Int = index
             skipBlanks()
             let isQuoted: Bool = index < bytes.count && bytes[index] == Self.quote
             var content: ArraySlice<UInt8>
@@ -44,8 +48,9 @@ package struct CSV {
             } else {
                 let start: Int = index
                 while index < bytes.count, !isEnd(bytes[index]) { index += 1 }
-                content = bytes[start..<index]
-                while content.last == 0x20 { content.removeLast() }
+                content = bytes[(keepsBlanks ? front : start)..<index]
+                while !keepsBlanks, content.last == 0x20 { content.removeLast() }
+                if firstTrimmedLine == nil, content.count < index - front { firstTrimmedLine = line }
             }
             // A CR may be half of a CRLF.
             guard index + 1 < bytes.count || text.isAtEnd else { return nil }

@@ -30,13 +30,16 @@ struct CSVRows {
         let best = samples.reversed().reduce(samples[0]) {
             Self.score($1.rows) >= Self.score($0.rows) ? $1 : $0
         }
-        csv = CSV(text: lines.text, delimiter: best.delimiter)
+        // A header without the delimiter is that of a single column, unless it may be a title.
+        let isSingle: Bool = delimiter == nil && best.rows.first?.count == 1 && (options.skipLines != nil || options.decimal == .comma && best.delimiter == UInt8(ascii: ","))
+        csv = CSV(text: lines.text, delimiter: isSingle ? 0 : best.delimiter)
+        csv.keepsBlanks = options.keepsBlanks
         guard options.header.isEmpty else {
             (names, header) = (options.header, [])
             return
         }
         let width: Int =
-            best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
+            isSingle ? 1 : best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
         var row = try Self.nextWithText(in: &csv)
         while let title = row, options.skipLines == nil, Self.hasText(title.cells[0]),
             title.cells.count(where: Self.hasText) <= width / 2
@@ -49,6 +52,12 @@ struct CSVRows {
                 "the file has no header",
                 advice: titleLine.map { _ in "If its first line is one, use --skip-lines 0." })
         }
+        // A header is told from its rows by their numbers and dates.
+        guard titleLine == nil || best.rows.joined().contains(where: { $0.string.map(Self.isLikeValue) == true }) else {
+            throw Failure(
+                "line \(line) may be the header, or a row below a header with fewer names",
+                advice: "Say with --skip-lines \(line - 1) that it is the header, or with --skip-lines 0 that the first line is.")
+        }
         header = cells
         names = try Self.names(
             in: cells.prefix(max(width, cells.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0)),
@@ -56,6 +65,13 @@ struct CSVRows {
     }
 
     var delimiter: UInt8 { csv.delimiter }
+
+    /// The first line in which a cell has lost the blanks around it.
+    var firstTrimmedLine: Int? { csv.firstTrimmedLine }
+
+    private static func isLikeValue(_ text: String) -> Bool {
+        FileOptions.DecimalMark.allCases.contains { NumberText(text, $0) != nil } || DateText(text, order: nil) != nil
+    }
 
     private static func hasText(_ cell: JSON) -> Bool { cell.string?.isEmpty == false }
 
@@ -86,11 +102,8 @@ struct CSVRows {
         try cells.enumerated().map { index, cell throws(Failure) in
             guard let name = cell.string, !name.isEmpty else { return "column_\(index + 1)" }
             // A year can name a column.
-            let isNumber: Bool = FileOptions.DecimalMark.allCases.contains {
-                NumberText(name, $0) != nil
-            }
             let isYear: Bool = Int(name).map((1900...2100).contains) ?? false
-            guard !isNumber || isYear, DateText(name, order: nil) == nil else {
+            guard isYear || !isLikeValue(name) else {
                 throw Failure(
                     "line \(line), column \(index + 1): \(JSON.string(name).text) looks like a value, and not like the name of a column",
                     advice:
@@ -102,7 +115,9 @@ struct CSVRows {
     }
 
     mutating func next() throws -> FileRow? {
-        guard let (given, line) = try Self.nextWithText(in: &csv) else { return nil }
+        var row = try csv.next()
+        while row?.cells.allSatisfy({ $0.string == nil }) == true { row = try csv.next() }
+        guard let (given, line) = row else { return nil }
         var cells: [JSON] = given
         while cells.count > names.count, !Self.hasText(cells[cells.count - 1]) {
             cells.removeLast()

@@ -58,7 +58,7 @@ struct ColumnGuess {
         guard let text = cell.string, !FileColumn.isNull(text) else { return }
         valueCount += 1
         guard !kinds.contains(.text) else { return }
-        if FileColumn.isNotFinite(text) {
+        if FileColumn.notFinite(text) != nil {
             point?.isFloating = true
             comma?.isFloating = true
             kinds.insert(.number)
@@ -170,7 +170,7 @@ struct ColumnGuess {
         case .date:
             guard times.hasTime else { return column(.date) }
             guard !options.storesJSON else {
-                return column(times.hasNanoseconds ? .string : .timestamptz)
+                return column(times.hasNanoseconds || !times.hasZone ? .string : .timestamptz)
             }
             return column(
                 times.hasNanoseconds
@@ -186,9 +186,8 @@ struct ColumnGuess {
             let fields: [FileColumn] = parts.map {
                 $0.guess.column(named: $0.name, .point, options)
             }
-            return FileColumn(
-                name: name, kind: .record,
-                fields: options.storesJSON ? fields : FileColumn.withPlainNames(fields))
+            let named: [FileColumn]? = options.storesJSON ? fields : try? FileColumn.withPlainNames(fields)
+            return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? column(.string)
         default: return column(.string)
         }
     }

@@ -10,8 +10,14 @@ extension FileColumn {
             && ["NULL", "null", "NA", "N/A", "n/a", "#N/A", "None", "\\N"].contains(cell)
     }
 
-    static func isNotFinite(_ cell: String) -> Bool {
-        cell == "NaN" || cell == "Infinity" || cell == "-Infinity"
+    /// Returns the spelling of POST /rows for an infinity or NaN; nil for any other cell.
+    static func notFinite(_ cell: String) -> String? {
+        switch cell {
+        case "NaN", "nan": "NaN"
+        case "Infinity", "inf", "Inf": "Infinity"
+        case "-Infinity", "-inf", "-Inf": "-Infinity"
+        default: nil
+        }
     }
 
     static func boolean(_ cell: String) -> Bool? {
@@ -78,8 +84,7 @@ extension FileColumn {
 
     private func value(ofNumber text: String, _ mark: FileOptions.DecimalMark) -> JSON? {
         guard let number = NumberText(text, mark) else {
-            return (kind == .float || kind == .double) && Self.isNotFinite(text)
-                ? .string(text) : nil
+            return kind == .float || kind == .double ? Self.notFinite(text).map(JSON.string) : nil
         }
         switch kind {
         case .long:
@@ -92,7 +97,11 @@ extension FileColumn {
                 number.plain.utf8.first { $0 != UInt8(ascii: "-") } == 0x30 ? 0 : number.wholeDigits
             return wholeDigits <= precision - scale
                 ? number.plain(withScale: scale).map(JSON.decimal) : nil
-        default: return Double(number.plain)?.isFinite == true ? .decimal(number.plain) : nil
+        default:
+            guard let near = Double(number.plain), near.isFinite else { return nil }
+            // A fraction may be rounded, but an id or an amount must keep its whole part.
+            let isRounded: Bool = !number.fitsDouble && !number.hasExponent && Int128(exactly: near.rounded(.towardZero)) != Int128(number.plain.prefix { $0 != "." })
+            return isRounded && number.wholeDigits > 15 ? nil : .decimal(number.plain)
         }
     }
 }

@@ -12,7 +12,7 @@ package struct FileColumn {
     var precision: Int = 0
     var scale: Int = 0
     var fields: [FileColumn] = []
-    /// Its other names: those in the table's schemas, or the one in the file.
+    /// Its other names in the table's schemas.
     var aliases: [String] = []
     var isRequired: Bool = false
     /// Whether a whole number has only 32 bits.
@@ -100,18 +100,18 @@ extension FileColumn {
             }.first
     }
 
-    /// Gives columns different names that Avro and SQL allow, and keeps those of the file as aliases.
-    static func withPlainNames(_ columns: [FileColumn]) -> [FileColumn] {
-        var taken: Set<String> = []
-        return columns.map { column in
+    /// Gives columns the names that Avro and SQL allow.
+    ///
+    /// It throws if two would get the same, because a later file could not say which of them it means.
+    static func withPlainNames(_ columns: [FileColumn]) throws(Failure) -> [FileColumn] {
+        var taken: [String: String] = [:]
+        return try columns.map { column throws(Failure) in
             var named: FileColumn = column
-            let plain: String = plainName(column.name)
-            named.aliases = [column.name]
-            named.name =
-                (1...).lazy.map { $0 == 1 ? plain : "\(plain)_\($0)" }.first {
-                    taken.insert($0.lowercased()).inserted
-                } ?? plain
-            return named
+            named.name = plainName(column.name)
+            guard let other = taken.updateValue(column.name, forKey: named.name.lowercased()) else { return named }
+            throw Failure(
+                "the columns \(other) and \(column.name) would both be named \(named.name)",
+                advice: "Rename one. For CSV, --skip-lines 1 with --header replaces the names.")
         }
     }
 

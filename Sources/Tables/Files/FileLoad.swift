@@ -50,6 +50,9 @@ package struct FileLoad {
         isNew =
             table.map { [names] in !$0.hasSchema && $0.isEmpty && !names.contains("__value") }
             ?? true
+        if let line = rows.csv?.firstTrimmedLine {
+            notes.append("blanks around cells are removed, as in line \(line); --keep-blanks keeps them")
+        }
         if let line = rows.csv?.titleLine {
             notes.append(
                 "the text up to line \(line) was taken for a title; --skip-lines overrides that")
@@ -116,13 +119,13 @@ package struct FileLoad {
             columns[index] = try FileColumn(names[index], ofType: type)
         }
         let positions: [Int] = try options.key.map(position)
-        if !options.storesJSON { columns = FileColumn.withPlainNames(columns) }
+        if !options.storesJSON { columns = try FileColumn.withPlainNames(columns) }
         key = positions.map { columns[$0].name }
         for index in positions { columns[index].isRequired = true }
     }
 
     private func position(of name: String) throws(Failure) -> Int {
-        guard let index = FileColumn.find(name, among: FileColumn.withPlainNames(columns)) else {
+        guard let index = FileColumn.find(name, among: columns) ?? FileColumn.find(name, among: (try? FileColumn.withPlainNames(columns)) ?? []) else {
             throw Failure("the file has no column \(name)", advice: "It has \(Self.listed(names)).")
         }
         return index
@@ -164,7 +167,7 @@ package struct FileLoad {
         }
         if !missing.isEmpty, table.hasSchema {
             notes.append(
-                "the file lacks \(Self.listed(missing.map(\.name))), which its rows will have as null"
+                "the file lacks \(Self.listed(missing.map(\.name))), so its rows have no value there"
             )
         }
     }

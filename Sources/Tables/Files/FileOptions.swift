@@ -16,6 +16,8 @@ package struct FileOptions {
     package var skipLines: Int?
     /// The names of the columns of a CSV file that has no header.
     package var header: [String] = []
+    /// Whether a cell without quotation marks keeps the blanks around it.
+    package var keepsBlanks: Bool = false
     package var decimal: DecimalMark?
     package var dates: DateOrder?
     /// The columns of a new table's primary key.

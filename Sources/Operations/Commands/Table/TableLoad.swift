@@ -85,6 +85,9 @@ struct TableLoad: ParsableCommand {
             valueName: "columns"))
     var header: String?
 
+    @Flag(help: "Keep the blanks around cells that have no quotation marks.")
+    var keepBlanks: Bool = false
+
     @Flag(help: "Write without a transaction, so that a load that fails leaves its first rows.")
     var noTransaction: Bool = false
 
@@ -102,6 +105,7 @@ struct TableLoad: ParsableCommand {
         own.delimiter = delimiter.flatMap { Escapes.bytes(of: $0).first }
         own.skipLines = skipLines.map(Int.init)
         own.header = header.map { CSV.fields(of: $0, separator: ",") } ?? []
+        own.keepsBlanks = keepBlanks
         own.decimal = decimal
         own.dates = dates
         own.key = primaryKey.map { CSV.fields(of: $0, separator: ",") } ?? []

@@ -11,6 +11,7 @@ from __future__ import annotations
 import base64
 import json
 import re
+import unicodedata
 from typing import Any, Iterable, Iterator, List, Mapping, Sequence, Tuple
 
 import pyarrow
@@ -26,6 +27,7 @@ MAX_ROWS = 10_000
 #: A quarter of what a call may have, to spare the broker's memory.
 MAX_PAGE_BYTES = 4 << 20
 
+_SPELLINGS = {"ä": "ae", "æ": "ae", "ö": "oe", "œ": "oe", "ø": "oe", "ü": "ue", "ß": "ss", "ł": "l", "ı": "i"}
 _TEXT = pyarrow.string()
 _CONTROLS = r"\x00-\x1f"
 
@@ -38,9 +40,20 @@ def field_name(name: str) -> str:
     return "_" * bool(re.match("[0-9]", name)) + re.sub("[^0-9A-Za-z]", spelled, name)
 
 
+def plain_name(name: str) -> str:
+    """The name that `strom table load` gives a column: `Größe (cm)` becomes `Groesse_cm`."""
+    def spelled(letter: str) -> str:
+        plain = _SPELLINGS.get(letter.lower()) or unicodedata.normalize("NFD", letter.lower())[0]
+        return letter if not plain.isascii() else plain.capitalize() if letter.isupper() else plain
+
+    if re.fullmatch(r"(?!__)\w+", name, re.ASCII):
+        return field_name(name)
+    return field_name("_".join("".join(map(spelled, word)) for word in re.findall(r"[^\W_]+", name)) or "column")
+
+
 def column_of(name: str, columns: Sequence[Column]) -> Tuple[str, Column]:
     """The name by which the broker knows a column of a frame, and its description."""
-    for spelling in name, field_name(name):
+    for spelling in name, plain_name(name), field_name(name):
         for column in columns:
             if spelling == column["name"] or spelling in column["sourceNames"]:
                 return spelling, column

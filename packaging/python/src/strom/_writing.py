@@ -96,7 +96,7 @@ class _Import:
         return answer
 
     def open_table(self, frame: Optional[Frame], key: List[str], options: Mapping[str, object]) -> None:
-        from strom._json import field_name
+        from strom._json import column_of, plain_name
 
         try:
             self._table = self._ask("GET", f"{self._path}/table")
@@ -107,10 +107,11 @@ class _Import:
         if frame and (not self._table or (names and self._is_blank())):
             if not names:
                 raise ValueError(f"the table {self._topic} does not exist, and the rows have no columns with which to create it")
-            self._create({"columns": [frame.declared(name) for name in names], "key": key, **{name: value for name, value in options.items() if value}})
-            self.warnings.update({f"the column {name} is named {field_name(name)} in the table": None for name in names if field_name(name) != name})
+            self._create({"columns": [{**frame.declared(name), "name": plain_name(name)} for name in names], "key": list(map(plain_name, key)),
+                          **{name: value for name, value in options.items() if value}})
+            self.warnings.update({f"the column {name} is named {plain_name(name)} in the table": None for name in names if plain_name(name) != name})
         own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
-        if key and sorted(map(field_name, key)) != sorted(map(field_name, own)):
+        if key and sorted(column_of(name, self._table["columns"])[0] for name in key) != sorted(own):
             raise ValueError(f"the table {self._topic} exists with {'the primary key ' + ', '.join(own) if own else 'no primary key'}")
 
     def _is_blank(self) -> bool:

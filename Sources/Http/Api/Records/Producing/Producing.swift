@@ -118,16 +118,9 @@ enum Producing {
         let commits = try body["commit"].flag()
         let transaction: ImportTransaction = try ImportTransaction(
             body["transaction"].text(), for: call)
-        try transaction.end(commits: commits, by: call.client)
-        var members: [(String, JSON)] = [("committed", .bool(commits))]
-        if commits, !transaction.awaitMarkers(by: call.client) {
-            members.append(
-                (
-                    "warning",
-                    .string("The records are committed, but readers do not see all of them yet.")
-                ))
-        }
-        return .json(.object(members))
+        if !commits { try transaction.end(commits: false, by: call.client) }
+        let warning: String? = commits ? try transaction.commitVisibly(by: call.client) : nil
+        return .json(.object([("committed", .bool(commits))] + (warning.map { [("warning", .string($0))] } ?? [])))
     }
 
     private static func refusal(_ error: any Error, of index: Int) -> ApiError {
