@@ -5,6 +5,7 @@ internal import ClusterMetadata
 internal import Configuration
 internal import KafkaMessages
 package import KafkaProtocol
+import Relaying
 package import Security
 
 /// The APIs that a broker answers, by key.
@@ -123,7 +124,9 @@ extension ApiTable {
         }
         guard let (header, position) = header(of: frame.bytes) else { return .close }
         let context = RequestContext(loop: loop, header: header, connection: connection)
-        if connection.route == nil { connection.route = loop.image.route(of: header.clientID ?? "") }
+        if connection.route == nil {
+            connection.route = loop.image.route(of: header.clientID ?? "")
+        }
         if let outcome = connection.line?.begin(frame.bytes, bodyAt: position, in: context) {
             return outcome
         }

@@ -216,7 +216,9 @@ package final class BrokerCore: Sendable {
     }
 
     /// Makes connections with a thread of their own, for work that must not delay heartbeats; the caller stops them.
-    package func makePeers(clientID: String, timer: @escaping @Sendable () -> Void = {}) -> any PeerNetwork {
+    package func makePeers(clientID: String, timer: @escaping @Sendable () -> Void = {})
+        -> any PeerNetwork
+    {
         member.network(clientID, timer)
     }
 

@@ -110,18 +110,24 @@ extension Replica {
     package func movedKeyCount(in range: Range<Offset>) -> Int64 {
         var request: ReadRequest = ReadRequest()
         (request.maxBytes, request.placedAmong) = (1 << 20, .max)
-        guard state.withLock({ $0.hasScaling }), case let result = read(at: range.lowerBound, request),
+        guard state.withLock({ $0.hasScaling }),
+            case let result = read(at: range.lowerBound, request),
             let keyFilter = result.keyFilter, let slice = result.slice,
             let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
         else { return 0 }
         var (position, count): (Int, Int64) = (0, 0)
-        while let batch = try? unsafe RecordBatch(atFrontOf: bytes.span.bytes.extracting(droppingFirst: position)),
+        while let batch = try? unsafe RecordBatch(
+            atFrontOf: bytes.span.bytes.extracting(droppingFirst: position)),
             case let header = batch.header, header.baseOffset < range.upperBound
         {
             position += header.byteCount
             guard !header.isControl else { continue }
             try? batch.forEachRecord(expandingTo: 4 << 20) { record in
-                if range ~= header.baseOffset.advanced(by: record.offsetDelta), !keyFilter.has(record) { count += 1 }
+                if range ~= header.baseOffset.advanced(by: record.offsetDelta),
+                    !keyFilter.has(record)
+                {
+                    count += 1
+                }
                 return true
             }
         }

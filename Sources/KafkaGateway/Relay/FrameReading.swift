@@ -72,7 +72,9 @@ struct FrameReading {
             }
             deadline = loop.now.advanced(byMilliseconds: RelayStore.timeoutMs(for: storedByteCount))
             downloads = extents.map { _ in Answer(to: loop) }
-            for (extent, answer) in zip(extents, downloads) { cache.read(extent, isReply: isReply, answer.give) }
+            for (extent, answer) in zip(extents, downloads) {
+                cache.read(extent, isReply: isReply, answer.give)
+            }
         }
         var objects: [[UInt8]] = []
         for download in downloads {
@@ -80,7 +82,10 @@ struct FrameReading {
             case .success(let bytes): objects.append(bytes)
             case .failure(let error): return .failure(error)
             case nil:
-                guard let next = loop.now < deadline ? deadline : cache.nextLook(isReply: isReply, at: loop.now) else {
+                guard
+                    let next = loop.now < deadline
+                        ? deadline : cache.nextLook(isReply: isReply, at: loop.now)
+                else {
                     return .failure(.unavailable(RelayStore.slowness))
                 }
                 deadline = next

@@ -27,7 +27,8 @@ package enum Relay: ClusterApi {
         else { return refuse("it takes no relayed client at this listener", in: context) }
         service.networkBytes.add(4 + frame.byteCount)
         guard request.prober < 0 else {
-            return .reply(context.reply(toRelay: service.state(granting: service.links.note(probe: request))))
+            return .reply(
+                context.reply(toRelay: service.state(granting: service.links.note(probe: request))))
         }
         guard let parts = service.parts(on: loop.broker.core) else {
             return refuse("it has no diskless topic", in: context)
@@ -62,7 +63,8 @@ package enum Relay: ClusterApi {
         client.epoch = request.epoch
         var served: any Waiting =
             request.isBundle
-            ? ServedBundle(request, reading, of: client, parts, context) : ServedFrame(request, reading, of: client, parts, context)
+            ? ServedBundle(request, reading, of: client, parts, context)
+            : ServedFrame(request, reading, of: client, parts, context)
         return served.finish(in: loop).map(Outcome.reply) ?? .wait(served)
     }
 
@@ -97,7 +99,9 @@ extension RelayResponse: CodedResponse {
                 errors.append(Errors())
                 errors[errors.count - 1].code = code
             }
-            for index in errors.indices where errors[index].code == code { errors[index].count += Int32(clamping: count) }
+            for index in errors.indices where errors[index].code == code {
+                errors[index].count += Int32(clamping: count)
+            }
         }
     }
 }

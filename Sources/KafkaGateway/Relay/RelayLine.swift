@@ -80,7 +80,10 @@ final class RelayLine {
         openBytes += frame.byteCount
         maxOpenBytes =
             service.keptBytes.value > loop.memory.ledger.limit / 4
-            ? 1 : context.quota(.producerByteRate).map { Int(min(max($0.bound * Self.quotaSeconds, 1), 1e12)) } ?? .max
+            ? 1
+            : context.quota(.producerByteRate).map {
+                Int(min(max($0.bound * Self.quotaSeconds, 1), 1e12))
+            } ?? .max
         sendReady(in: loop)
         return .wait(request)
     }
@@ -98,8 +101,12 @@ final class RelayLine {
 
     /// Sends the requests up to the first that waits for its relay object.
     func sendReady(in loop: LoopContext) {
-        while let link, let first = open.dropFirst(sentCount).first, first.isReady, sentCount == 0 || !mustDrain(in: loop) {
-            guard link.links.works(from: loop.broker.nodeID, to: target) else { return breakOff(at: first.number, in: loop) }
+        while let link, let first = open.dropFirst(sentCount).first, first.isReady,
+            sentCount == 0 || !mustDrain(in: loop)
+        {
+            guard link.links.works(from: loop.broker.nodeID, to: target) else {
+                return breakOff(at: first.number, in: loop)
+            }
             var request: RelayRequest = RelayRequest()
             (request.sequence, request.epoch) = (first.number, link.epoch)
             if sentCount == 0 {
@@ -107,7 +114,9 @@ final class RelayLine {
                 lastDrained = loop.now
             }
             let bundle: ArraySlice<RelayedRequest> = link.epoch < 0 ? [first] : bundle(from: first)
-            for each in bundle { each.enter(&request.frame, count: each === first ? bundle.count : 0) }
+            for each in bundle {
+                each.enter(&request.frame, count: each === first ? bundle.count : 0)
+            }
             sentCount += bundle.count
             request.isBundle = bundle.count > 1
             request.wantsPlainBytes = first.parts.store.isFailing
@@ -121,7 +130,8 @@ final class RelayLine {
         var room: Int = Self.maxBundleBytes
         return open.dropFirst(sentCount).prefix { each in
             room -= each.byteCount
-            return each === first || room >= 0 && first.extent != nil && each.isReady && each.extent == first.extent
+            return each === first
+                || room >= 0 && first.extent != nil && each.isReady && each.extent == first.extent
         }
     }
 

@@ -42,7 +42,10 @@ final class RelayedClient {
     }
 
     /// Begins the next frame, which has come in this way over the connection of `context`.
-    func begin(_ bytes: inout [UInt8], by way: ZoneTraffic.Way, behind waitCount: Int = 0, in context: RequestContext) -> Outcome {
+    func begin(
+        _ bytes: inout [UInt8], by way: ZoneTraffic.Way, behind waitCount: Int = 0,
+        in context: RequestContext
+    ) -> Outcome {
         info.waitCount = context.connection.waitCount + waitCount
         info.relayedWay = way
         var span: MutableSpan<UInt8> = bytes.mutableSpan
@@ -61,7 +64,10 @@ final class RelayedClient {
     /// Returns the response that has the relay send again, as plain bytes, what this broker could not read from the store.
     ///
     /// Only the relay knows whether an object that is gone has merely expired.
-    func response(to error: ObjectStoreError, of reading: FrameReading, _ store: RelayStore, in loop: LoopContext) -> RelayResponse {
+    func response(
+        to error: ObjectStoreError, of reading: FrameReading, _ store: RelayStore,
+        in loop: LoopContext
+    ) -> RelayResponse {
         nextSequence = nil
         var response: RelayResponse = RelayResponse()
         if epoch >= 0, error != .notFound, let relay = info.relay, let service = loop.relays {

@@ -1,5 +1,7 @@
 import Bytes
+import ClusterMetadata
 import ClusterPeers
+import EventLoop
 import KafkaMessages
 import KafkaProtocol
 import ObjectStorage
@@ -70,7 +72,9 @@ final class RelayedRequest: Waiting {
         self.frame = unsafe frame.withUnsafeBytes { unsafe Array($0) }
         service.keptBytes.add(byteCount)
         if hasRecords { service.writeCount.add(1) }
-        guard hasRecords, !parts.store.isFailing, !service.links.wantsPlainBytes(line.target) else { return }
+        guard hasRecords, !parts.store.isFailing, !service.links.wantsPlainBytes(line.target) else {
+            return
+        }
         let location: Answer<RelayObjectWriter.ContentLocation?> = Answer(to: context.loop)
         let waitMs: Int64 = parts.relayObjects.add(
             .frame(self.frame), for: line.target,
@@ -134,7 +138,10 @@ final class RelayedRequest: Waiting {
     var watched: [ObjectIdentifier] {
         switch stage {
         case .packing(let location, _):
-            [ObjectIdentifier(location), ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
+            [
+                ObjectIdentifier(location), ObjectIdentifier(response), ObjectIdentifier(line),
+                imageWatch,
+            ]
         case .announced: []
         case .ready, .sent, .answered, .taking:
             [ObjectIdentifier(response), ObjectIdentifier(line), imageWatch]
@@ -169,7 +176,9 @@ final class RelayedRequest: Waiting {
             guard line.isTargetLive(in: loop) else { return fail(in: loop) }
             let location: RelayObjectWriter.ContentLocation?? = answer.current
             if location == nil,
-                let next = loop.now < end ? end : parts.relayObjects.nextLook(isReply: false, moving: byteCount, at: loop.now)
+                let next = loop.now < end
+                    ? end
+                    : parts.relayObjects.nextLook(isReply: false, moving: byteCount, at: loop.now)
             {
                 stage = .packing(answer, until: next)
                 return nil
@@ -216,14 +225,19 @@ final class RelayedRequest: Waiting {
         case .none: break
         case .kafkaStorageError:
             // A target that blames itself says so, and the relay object of a frame that has waited for long may have expired.
-            if !response.wantsPlainBytes, loop.now.milliseconds(since: begun) < service.relayObjectMs / 2 {
+            if !response.wantsPlainBytes,
+                loop.now.milliseconds(since: begun) < service.relayObjectMs / 2
+            {
                 parts.store.noteFailure(
-                    "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")", moving: byteCount, at: loop.now)
+                    "broker \(line.target) cannot read a parcel: \(response.errorMessage ?? "")",
+                    moving: byteCount, at: loop.now)
             }
             return line.sendAgain(in: loop) ? nil : fail(in: loop)
         case let code: return fail(because: response.errorMessage ?? "\(code)", in: loop)
         }
-        if case .sent(let count) = stage, count > 1 { return take(response, ofBundle: count, in: loop) }
+        if case .sent(let count) = stage, count > 1 {
+            return take(response, ofBundle: count, in: loop)
+        }
         if case .taking(let first, let byteCount) = stage {
             guard let piece = response.frame.pieces.first, piece.plain.byteCount > 0 else {
                 return fail(in: loop)
@@ -250,8 +264,10 @@ final class RelayedRequest: Waiting {
     }
 
     /// Gives each request of its bundle its reply, and returns its own.
-    private func take(_ response: RelayResponse, ofBundle count: Int, in loop: LoopContext) -> Reply {
-        guard let replies = response.bundledReplies, response.isLast ? 1...count ~= replies.count : replies.count == count
+    private func take(_ response: RelayResponse, ofBundle count: Int, in loop: LoopContext) -> Reply
+    {
+        guard let replies = response.bundledReplies,
+            response.isLast ? 1...count ~= replies.count : replies.count == count
         else { return fail(in: loop) }
         if response.isLast { line.breakOff(at: number + Int64(replies.count), in: loop) }
         var own: Reply = .hangUp

@@ -36,7 +36,9 @@ struct ReplyReferences {
             if fits, ranges != nil { sizes = more } else { missing.append(slice) }
         }
         uploaded = missing.map { slice in
-            readAhead.first { $0.file === slice.file && $0.offset == slice.offset && $0.count > slice.count } ?? slice
+            readAhead.first {
+                $0.file === slice.file && $0.offset == slice.offset && $0.count > slice.count
+            } ?? slice
         }
     }
 

@@ -25,7 +25,10 @@ final class ServedBundle: Waiting {
     private let store: RelayStore
     private var context: RequestContext
 
-    init(_ request: RelayRequest, _ reading: FrameReading, of client: RelayedClient, _ parts: RelayService.Parts, _ context: RequestContext) {
+    init(
+        _ request: RelayRequest, _ reading: FrameReading, of client: RelayedClient,
+        _ parts: RelayService.Parts, _ context: RequestContext
+    ) {
         self.reading = reading
         sequence = request.sequence
         self.client = client
@@ -33,7 +36,9 @@ final class ServedBundle: Waiting {
         self.context = context
     }
 
-    private var waits: [any Waiting] { begun.compactMap { if case .waiting(let waiting) = $0 { waiting } else { nil } } }
+    private var waits: [any Waiting] {
+        begun.compactMap { if case .waiting(let waiting) = $0 { waiting } else { nil } }
+    }
 
     var deadline: Instant { reading?.deadline ?? waits.reduce(retry) { min($0, $1.deadline) } }
 
@@ -43,7 +48,8 @@ final class ServedBundle: Waiting {
     }
 
     var keptByteCount: Int {
-        reading?.keptByteCount ?? unbegun.reduce(waits.reduce(0) { $0 + $1.keptByteCount }) { $0 + $1.count }
+        reading?.keptByteCount
+            ?? unbegun.reduce(waits.reduce(0) { $0 + $1.keptByteCount }) { $0 + $1.count }
     }
 
     var isAwaitedAtStop: Bool { true }
@@ -63,7 +69,8 @@ final class ServedBundle: Waiting {
                 return nil
             case nil: endConnection()
             case .success(let frames): unbegun = frames[...]
-            case .failure(let error): return context.reply(toRelay: client.response(to: error, of: read, store, in: loop))
+            case .failure(let error):
+                return context.reply(toRelay: client.response(to: error, of: read, store, in: loop))
             }
             reading = nil
         }
@@ -79,7 +86,9 @@ final class ServedBundle: Waiting {
     private func beginFrames(in loop: LoopContext) {
         retry = .distantFuture
         while mayBeginNext, var frame = unbegun.first.map(Array.init) {
-            guard client.refusal(ofFrame: sequence + Int64(begun.count), in: loop) == nil else { return endConnection() }
+            guard client.refusal(ofFrame: sequence + Int64(begun.count), in: loop) == nil else {
+                return endConnection()
+            }
             guard !loop.mustWriteAppends else { return retry = loop.now }
             switch client.begin(&frame, by: .store, behind: begun.count, in: context) {
             case .reply(let reply): begun.append(.answered(reply))
@@ -122,8 +131,9 @@ extension RelayResponse {
     fileprivate mutating func bundle(_ all: [Reply]) {
         var writer: ByteWriter = ByteWriter(capacity: all.reduce(0) { $0 + 4 + $1.bytes.count })
         for reply in all {
-            writer.write(Int32(reply.bytes.count))
-            writer.write(reply.bytes.bytes)
+            let bytes: [UInt8] = reply.bytes.array(in: 0..<reply.bytes.count)
+            writer.write(Int32(bytes.count))
+            unsafe writer.write(bytes.span.bytes)
         }
         let plain: ByteBuffer = writer.intoBuffer()
         var compressed: ByteBuffer = ByteBuffer()
@@ -133,8 +143,12 @@ extension RelayResponse {
 
     /// The bytes of each reply of a bundle; nil if they are malformed.
     var bundledReplies: [ArraySlice<UInt8>]? {
+        let compressed: [UInt8] = replies
         var plain: ByteBuffer = ByteBuffer()
-        guard (try? unsafe Decompression.expand(replies.span.bytes, codec: .zstd, limit: Decompression.maxExpandedBytes, into: &plain)) != nil
+        guard
+            (try? unsafe Decompression.expand(
+                compressed.span.bytes, codec: .zstd, limit: Decompression.maxExpandedBytes,
+                into: &plain)) != nil
         else { return nil }
         var rest: ArraySlice<UInt8> = plain.array(in: 0..<plain.count)[...]
         var all: [ArraySlice<UInt8>] = []

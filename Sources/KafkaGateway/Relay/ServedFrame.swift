@@ -1,6 +1,7 @@
 import Bytes
 import KafkaMessages
 import KafkaProtocol
+import LogTier
 import ObjectStorage
 import Relaying
 import Syscalls
@@ -123,7 +124,10 @@ final class ServedFrame: Waiting {
         case .packing(let references, let answer, let end):
             let location: RelayObjectWriter.ContentLocation?? = answer.current
             if location == nil,
-                let next = loop.now < end ? end : parts.relayObjects.nextLook(isReply: true, moving: references.uploadedBytes, at: loop.now)
+                let next = loop.now < end
+                    ? end
+                    : parts.relayObjects.nextLook(
+                        isReply: true, moving: references.uploadedBytes, at: loop.now)
             {
                 stage = .packing(references, answer, until: next)
                 return nil
@@ -155,7 +159,9 @@ final class ServedFrame: Waiting {
     /// Finds or stores the records of a reply; it returns nil while it waits for a relay object.
     private func pack(_ reply: Reply, in loop: LoopContext) -> Reply? {
         let usesStore: Bool = !wantsPlainBytes && !parts.store.isFailing
-        let references = ReplyReferences(reply, in: usesStore ? parts.places : nil, readAhead: exchange(&client.info.readAhead, with: []), at: loop.now)
+        let references = ReplyReferences(
+            reply, in: usesStore ? parts.places : nil,
+            readAhead: exchange(&client.info.readAhead, with: []), at: loop.now)
         guard usesStore, !references.missing.isEmpty, let relay = client.info.relay else {
             return wrap(references, relayObject: nil, in: loop)
         }
@@ -173,12 +179,17 @@ final class ServedFrame: Waiting {
     }
 
     /// Lets the consumer's next fetches refer to what was uploaded ahead of them, while the relay object is sure to exist.
-    private func remember(_ references: ReplyReferences, at location: RelayObjectWriter.ContentLocation, in loop: LoopContext) {
+    private func remember(
+        _ references: ReplyReferences, at location: RelayObjectWriter.ContentLocation,
+        in loop: LoopContext
+    ) {
         guard references.uploadedBytes > references.missingBytes else { return }
         let extent: StoreExtent = location.extent
         parts.places.add(
             references.uploaded,
-            in: .init(key: extent.key, range: Int(extent.start)..<Int(extent.start + extent.length), checksum: extent.checksum),
+            in: .init(
+                key: extent.key, range: Int(extent.start)..<Int(extent.start + extent.length),
+                checksum: extent.checksum),
             from: location.start, keptMs: (loop.relays?.relayObjectMs ?? 0) / 4, at: loop.now)
     }
 
@@ -203,7 +214,8 @@ final class ServedFrame: Waiting {
         response.isLast = reply.isLast
         if reply.isLast { client.nextSequence = nil }
         context.throttle(reply.throttleMs)
-        return context.reply(toRelay: response, slices: isPlain && !isHeld ? references.missing : [])
+        return context.reply(
+            toRelay: response, slices: isPlain && !isHeld ? references.missing : [])
     }
 
     /// Begins no later frame, because the client must learn that this one has failed.

@@ -33,7 +33,9 @@ struct VirtualBrokers {
             let relays: [BrokerImage] =
                 route.zone.map { image.relays(to: target, from: $0, on: connection.listener) } ?? []
             let direct: Way = Way(relay: target.id, address: address)
-            let chosen: Way? = relays.first { $0.isUsable && context.loop.relays?.links.works(from: $0.id, to: target.id) != false }.flatMap {
+            let chosen: Way? = relays.first {
+                $0.isUsable && context.loop.relays?.links.works(from: $0.id, to: target.id) != false
+            }.flatMap {
                 Self.way(to: target, through: $0, context)
             }
             leaders[target.id] = chosen ?? direct

@@ -172,14 +172,17 @@ final class DisklessLeader: @unchecked Sendable {
                 "End the transaction, which `strom txn list` shows, or give the broker a larger disk.",
             stopsWrites: true)
         let retaining: [String] = (writer?.partitions.values.map(\.self) ?? []).filter {
-            now.milliseconds(since: $0.runs.first?.began ?? now) >= Self.maxRetainedMs && $0.hasOpenTransaction
+            now.milliseconds(since: $0.runs.first?.began ?? now) >= Self.maxRetainedMs
+                && $0.hasOpenTransaction
         }.map { "\($0.replica.partition)" }
         context.alerts.set(
             .retainedWal, subject: "transactions",
             problem: Self.names(retaining).map {
                 "an open transaction in \($0) keeps the write-ahead log in the object store, with the deleted records of all topics"
             },
-            advice: "End the transaction, which `strom txn list` shows. Until then the store grows by all that this broker writes.")
+            advice:
+                "End the transaction, which `strom txn list` shows. Until then the store grows by all that this broker writes."
+        )
         context.report(
             failure ?? replayFailure, as: Self.subject,
             "diskless topics cannot use the object store")
@@ -204,7 +207,9 @@ final class DisklessLeader: @unchecked Sendable {
             writer.enqueue(partition)
         }
         // The tier takes a partition with about three requests, and each successor reads each object with one.
-        lazy var maxObjects: Int64 = min(context.limits.maxHandoverObjects, 8 + 2 * Int64(writer.partitions.values.count { $0.openRun != nil }))
+        lazy var maxObjects: Int64 = min(
+            context.limits.maxHandoverObjects,
+            8 + 2 * Int64(writer.partitions.values.count { $0.openRun != nil }))
         for (key, partition) in writer.partitions {
             guard let state = image.topics[key.topic]?.anyPartition(key.partition),
                 state.leaderEpoch == partition.epoch

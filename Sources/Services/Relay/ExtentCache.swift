@@ -46,7 +46,9 @@ package final class ExtentCache: Sendable {
     /// Gives `done` the bytes of a valid extent: at once if they are here, and otherwise on another thread.
     ///
     /// A download counts as memory in flight, so callers wait while the ledger is full.
-    package func read(_ extent: StoreExtent, isReply: Bool, _ done: @escaping @Sendable (Outcome) -> Void) {
+    package func read(
+        _ extent: StoreExtent, isReply: Bool, _ done: @escaping @Sendable (Outcome) -> Void
+    ) {
         let name: Name = Name(
             key: extent.key, range: Int(extent.start)..<Int(extent.start) + Int(extent.length),
             checksum: extent.checksum)
@@ -66,9 +68,13 @@ package final class ExtentCache: Sendable {
     }
 
     /// Returns when a reader that has waited for its usual time should look again; nil if the store is too slow.
-    package func nextLook(isReply: Bool, at now: Instant) -> Instant? { lane(isReply: isReply).nextLook(at: now) }
+    package func nextLook(isReply: Bool, at now: Instant) -> Instant? {
+        lane(isReply: isReply).nextLook(at: now)
+    }
 
-    private func lane(isReply: Bool) -> StoreLane { isReply ? store.downloads.replies : store.downloads.frames }
+    private func lane(isReply: Bool) -> StoreLane {
+        isReply ? store.downloads.replies : store.downloads.frames
+    }
 
     private func download(_ name: Name) -> Outcome {
         downloadCount.add(1)

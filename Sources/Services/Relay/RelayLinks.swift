@@ -60,7 +60,9 @@ package final class RelayLinks: Sendable {
     package func works(from relay: Int32, to target: Int32) -> Bool {
         state.withLock { state in
             guard relay != nodeID else { return state.links[target]?.isBroken != true }
-            return state.links[relay].map { $0.silentRounds < Self.brokenRounds && !$0.unreachable.contains(target) } ?? true
+            return state.links[relay].map {
+                $0.silentRounds < Self.brokenRounds && !$0.unreachable.contains(target)
+            } ?? true
         }
     }
 
@@ -70,14 +72,18 @@ package final class RelayLinks: Sendable {
             image.brokers[nodeID]?.incarnation == broker.incarnation
         else { return }
         state.withLock { state in
-            state.links = state.links.filter { image.brokers[$0.key]?.incarnation == $0.value.incarnation }
+            state.links = state.links.filter {
+                image.brokers[$0.key]?.incarnation == $0.value.incarnation
+            }
             for other in image.brokers.values where other.id != nodeID {
-                state.links[other.id] = state.links[other.id] ?? Link(incarnation: other.incarnation)
+                state.links[other.id] =
+                    state.links[other.id] ?? Link(incarnation: other.incarnation)
                 // A broker that is fenced leads nothing, and gets a new chance when it returns.
                 if other.isFenced { state.links[other.id]?.failedRounds = 0 }
             }
             guard state.peers == nil, !state.isStopped else { return }
-            state.peers = broker.makePeers(clientID: "strom-links-\(nodeID)") { [weak self, weak broker] in
+            state.peers = broker.makePeers(clientID: "strom-links-\(nodeID)") {
+                [weak self, weak broker] in
                 if let broker { self?.runRound(on: broker) }
             }
             state.peers?.wake(at: context.clock())
@@ -103,12 +109,16 @@ package final class RelayLinks: Sendable {
     }
 
     /// The only epoch in which this broker serves the clients of a relay.
-    package func epoch(grantedTo relay: Int32) -> Int32 { state.withLock { $0.links[relay]?.grantedEpoch ?? 0 } }
+    package func epoch(grantedTo relay: Int32) -> Int32 {
+        state.withLock { $0.links[relay]?.grantedEpoch ?? 0 }
+    }
 
     // MARK: A relay
 
     /// Notes a client's connection, and returns its number and its epoch; the epoch is -1 while the cluster has none.
-    package func openLine(to target: Int32, over peers: any PeerNetwork) -> (number: Int, epoch: Int32) {
+    package func openLine(to target: Int32, over peers: any PeerNetwork) -> (
+        number: Int, epoch: Int32
+    ) {
         state.withLock { state in
             state.lineCount += 1
             state.lines[state.lineCount] = (target, peers)
@@ -118,12 +128,16 @@ package final class RelayLinks: Sendable {
 
     /// Closes the connection to the target that belongs to a client's; its requests fail.
     package func closeLine(_ number: Int) {
-        guard let (target, peers) = state.withLock({ $0.lines.removeValue(forKey: number) }) else { return }
+        guard let (target, peers) = state.withLock({ $0.lines.removeValue(forKey: number) }) else {
+            return
+        }
         peers.close(ConnectionKey(to: .node(target), for: .relay(number)))
     }
 
     /// Whether a target cannot use the object store.
-    package func wantsPlainBytes(_ target: Int32) -> Bool { state.withLock { $0.links[target]?.wantsPlainBytes ?? false } }
+    package func wantsPlainBytes(_ target: Int32) -> Bool {
+        state.withLock { $0.links[target]?.wantsPlainBytes ?? false }
+    }
 
     /// Takes what a target has said of itself, in the answer to a probe or in a refusal.
     package func note(_ response: RelayResponse, from target: Int32) {
@@ -150,7 +164,11 @@ package final class RelayLinks: Sendable {
                 state.links[id] = link
             }
             let broken: [Int32] = state.links.filter(\.value.isBroken).keys.sorted()
-            return (state.peers, broken, broken.isEmpty ? [] : state.lines.filter { broken.contains($0.value.target) }.keys.sorted())
+            return (
+                state.peers, broken,
+                broken.isEmpty
+                    ? [] : state.lines.filter { broken.contains($0.value.target) }.keys.sorted()
+            )
         }
         guard let peers else { return }
         peers.wake(at: context.clock().advanced(byMilliseconds: roundMs))
@@ -160,7 +178,8 @@ package final class RelayLinks: Sendable {
         (probe.prober, probe.unreachable) = (nodeID, broken)
         for id in due {
             peers.send(
-                probe, over: ConnectionKey(to: .node(id), for: .relay(0)), to: broker.address(ofBroker: id).map { [$0] } ?? [],
+                probe, over: ConnectionKey(to: .node(id), for: .relay(0)),
+                to: broker.address(ofBroker: id).map { [$0] } ?? [],
                 timeoutMs: 3 * roundMs, minimumVersion: 0
             ) { [weak self] result in
                 self?.state.withLock { $0.links[id]?.isProbing = false }
@@ -172,7 +191,10 @@ package final class RelayLinks: Sendable {
     private func alert(about target: Int32) -> NodeAlert {
         NodeAlert(
             .brokenLink, subject: "\(target)",
-            problem: "broker \(nodeID) gets no answer from broker \(target), so it relays no client to that broker",
-            advice: "Clients use another relay, or cross zones. Check the network between the two brokers.")
+            problem:
+                "broker \(nodeID) gets no answer from broker \(target), so it relays no client to that broker",
+            advice:
+                "Clients use another relay, or cross zones. Check the network between the two brokers."
+        )
     }
 }

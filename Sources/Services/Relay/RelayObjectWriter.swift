@@ -92,7 +92,8 @@ package final class RelayObjectWriter: Sendable {
         let size: Int = content.byteCount
         let isReply: Bool = if case .slices = content { true } else { false }
         state.withLock { state in
-            state[isReply: isReply].items.append(Item(content: content, receiver: receiver, done: done))
+            state[isReply: isReply].items.append(
+                Item(content: content, receiver: receiver, done: done))
             state[isReply: isReply].byteCount += size
             if isAwaited { state[isReply: isReply].isAwaited = true }
         }
@@ -109,7 +110,9 @@ package final class RelayObjectWriter: Sendable {
         return next
     }
 
-    private func lane(isReply: Bool) -> StoreLane { isReply ? store.uploads.replies : store.uploads.frames }
+    private func lane(isReply: Bool) -> StoreLane {
+        isReply ? store.uploads.replies : store.uploads.frames
+    }
 
     /// Uploads the relay object if it is due; the first one after a pause leaves at once.
     private func proceed(isReply: Bool, byTimer: Bool = false) {
@@ -121,7 +124,8 @@ package final class RelayObjectWriter: Sendable {
             let pending: Pending = state[isReply: isReply]
             guard !pending.items.isEmpty else { return nil }
             let intervalMs: Int64 = settings.commitIntervalMs / (pending.isAwaited ? 2 : 1)
-            let leftMs: Int64 = pending.lastDeparture.map { intervalMs - now.milliseconds(since: $0) } ?? 0
+            let leftMs: Int64 =
+                pending.lastDeparture.map { intervalMs - now.milliseconds(since: $0) } ?? 0
             guard leftMs <= 0 || pending.byteCount >= fullBytes else {
                 if !exchange(&state[isReply: isReply].hasTimer, with: true) { waitMs = leftMs }
                 return nil
@@ -133,7 +137,9 @@ package final class RelayObjectWriter: Sendable {
             return (key, pending)
         }
         if let waitMs {
-            broker?.later(withinMs: waitMs) { [weak self] in self?.proceed(isReply: isReply, byTimer: true) }
+            broker?.later(withinMs: waitMs) { [weak self] in
+                self?.proceed(isReply: isReply, byTimer: true)
+            }
         }
         guard let (key, content) = relayObject else { return }
         lane(isReply: isReply).add(moving: content.byteCount) { [self] in

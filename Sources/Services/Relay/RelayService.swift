@@ -56,7 +56,8 @@ package final class RelayService: Service {
                 + "store failed."),
         Metric(
             "strom_relay_network_bytes_total", .counter,
-            help: "All bytes that relays have exchanged with this broker over the network: requests, responses, "
+            help:
+                "All bytes that relays have exchanged with this broker over the network: requests, responses, "
                 + "probes and plain records, without the headers of TCP and TLS."),
     ]
 

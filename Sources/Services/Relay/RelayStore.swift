@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import Configuration
 import LogTier
 import ObjectStorage
 import Scheduling
@@ -50,10 +51,16 @@ package final class RelayStore: Sendable {
         log = context.log
         alerts = context.alerts
         func lane(_ name: String, _ threads: Int, isUrgent: Bool) -> StoreLane {
-            StoreLane(name, threads: threads, isUrgent: isUrgent, context.execution, clock: context.clock)
+            StoreLane(
+                name, threads: threads, isUrgent: isUrgent, context.execution, clock: context.clock)
         }
-        uploads = (lane("strom-relay-put", 8, isUrgent: true), lane("strom-reply-put", 8, isUrgent: false))
-        downloads = (lane("strom-relay-get", 16, isUrgent: true), lane("strom-reply-get", 16, isUrgent: false))
+        uploads = (
+            lane("strom-relay-put", 8, isUrgent: true), lane("strom-reply-put", 8, isUrgent: false)
+        )
+        downloads = (
+            lane("strom-relay-get", 16, isUrgent: true),
+            lane("strom-reply-get", 16, isUrgent: false)
+        )
         let most: Int = context.configuration.diskless.maxBufferBytes
         probeBytes = min(64 << 10, most)...most
     }
@@ -69,8 +76,10 @@ package final class RelayStore: Sendable {
     /// Has records go as plain bytes from now on, and tells the operator.
     package func noteFailure(_ reason: String, moving byteCount: Int, at now: Instant) {
         failure.withLock { failure in
-            var known: Failure = failure ?? Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs))
-            known.byteCount = max(known.byteCount, min(byteCount, probeBytes.upperBound), probeBytes.lowerBound)
+            var known: Failure =
+                failure ?? Failure(nextProbe: now.advanced(byMilliseconds: Self.patienceMs))
+            known.byteCount = max(
+                known.byteCount, min(byteCount, probeBytes.upperBound), probeBytes.lowerBound)
             failure = known
         }
         alerts.set(
@@ -108,14 +117,17 @@ package final class RelayStore: Sendable {
         }
         guard let byteCount else { return }
         probeCount.add(1)
-        uploads.frames.add(moving: 2 * byteCount) { [self, key = "\(relayObjects)probe-\(probeCount.value)"] in
+        uploads.frames.add(moving: 2 * byteCount) {
+            [self, key = "\(relayObjects)probe-\(probeCount.value)"] in
             // A probe makes four calls, and its time in the queue does not count.
             let end: Instant = clock().advanced(byMilliseconds: 2 * Self.timeoutMs(for: byteCount))
             endProbe(call { try probe($0, with: key, byteCount) }, dueAt: end)
         }
     }
 
-    private func probe(_ store: any ObjectStore, with key: String, _ byteCount: Int) throws(ObjectStoreError) {
+    private func probe(_ store: any ObjectStore, with key: String, _ byteCount: Int)
+        throws(ObjectStoreError)
+    {
         try folder.checkHome(in: store)
         let bytes: [UInt8] = Array(repeating: 0x53, count: byteCount)
         try store.put(key, bytes)
@@ -141,6 +153,8 @@ package final class RelayStore: Sendable {
     }
 
     func stop() {
-        for lane in [uploads.frames, uploads.replies, downloads.frames, downloads.replies] { lane.stop() }
+        for lane in [uploads.frames, uploads.replies, downloads.frames, downloads.replies] {
+            lane.stop()
+        }
     }
 }

@@ -18,8 +18,13 @@ final class StoreLane: Sendable {
     private let state: Lock<State> = Lock(State())
 
     /// An urgent lane has the calls that producers wait for.
-    init(_ name: String, threads: Int, isUrgent: Bool, _ execution: Execution, clock: @escaping @Sendable () -> Instant) {
-        queue = WorkQueue(name: name, isUrgent ? .urgent(threads: threads) : .background(threads: threads), execution: execution)
+    init(
+        _ name: String, threads: Int, isUrgent: Bool, _ execution: Execution,
+        clock: @escaping @Sendable () -> Instant
+    ) {
+        queue = WorkQueue(
+            name: name, isUrgent ? .urgent(threads: threads) : .background(threads: threads),
+            execution: execution)
         width = threads
         self.clock = clock
     }
@@ -30,7 +35,9 @@ final class StoreLane: Sendable {
         let number: Int = state.withLock { state in
             state.nextNumber += 1
             state.openCount += 1
-            if state.openCount <= width { state.deadlines[state.nextNumber] = clock().advanced(byMilliseconds: timeoutMs) }
+            if state.openCount <= width {
+                state.deadlines[state.nextNumber] = clock().advanced(byMilliseconds: timeoutMs)
+            }
             return state.nextNumber
         }
         queue.add { [self] in
@@ -45,7 +52,8 @@ final class StoreLane: Sendable {
 
     /// Returns when a caller that has waited for its usual time should look again; nil if the store is too slow.
     func nextLook(at now: Instant) -> Instant? {
-        let first: Instant = state.withLock { $0.deadlines.values.min() } ?? now.advanced(byMilliseconds: 100)
+        let first: Instant =
+            state.withLock { $0.deadlines.values.min() } ?? now.advanced(byMilliseconds: 100)
         return first > now ? first : nil
     }
 

@@ -73,10 +73,12 @@ final class FinalOrphans {
             cluster: image.tierName ?? "", topicID: topic.id, partition: name.partition
         )
         .key(ofManifest: pointer.manifest)
-        guard !broker.configuration(of: topic).isCompacted, case let stored = time(of: manifest), object.modified <= stored
+        guard !broker.configuration(of: topic).isCompacted, case let stored = time(of: manifest),
+            object.modified <= stored
         else { return false }
         // Stores tell times in whole seconds, so only its records show whether an object of the same second is older.
-        return object.modified < stored || (try? ends(object, before: min(pointer.startOffset, cataloged.startOffset))) == true
+        return object.modified < stored
+            || (try? ends(object, before: min(pointer.startOffset, cataloged.startOffset))) == true
     }
 
     /// Whether all batches of a segment lie before an offset; its details follow them, and are no batch.
@@ -85,10 +87,15 @@ final class FinalOrphans {
         var (chunk, start): ([UInt8], Int) = ([], 0)
         while position + RecordBatchHeader.byteCount <= object.size {
             if position + RecordBatchHeader.byteCount > start + chunk.count {
-                (chunk, start) = (try store.read(object.key, in: position..<min(position + 4 << 20, object.size)), position)
+                (chunk, start) = (
+                    try store.read(object.key, in: position..<min(position + 4 << 20, object.size)),
+                    position
+                )
             }
-            guard let header = unsafe RecordBatchHeader(chunk.span.bytes, at: position - start), header.hasPossibleOffsets,
-                header.baseOffset >= next, RecordBatchHeader.byteCount...object.size - position ~= header.byteCount
+            guard let header = unsafe RecordBatchHeader(chunk.span.bytes, at: position - start),
+                header.hasPossibleOffsets,
+                header.baseOffset >= next,
+                RecordBatchHeader.byteCount...object.size - position ~= header.byteCount
             else { break }
             guard header.nextOffset <= end else { return false }
             (position, next) = (position + header.byteCount, header.nextOffset)

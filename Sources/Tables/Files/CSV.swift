@@ -50,7 +50,9 @@ package struct CSV {
                 while index < bytes.count, !isEnd(bytes[index]) { index += 1 }
                 content = bytes[(keepsBlanks ? front : start)..<index]
                 while !keepsBlanks, content.last == 0x20 { content.removeLast() }
-                if firstTrimmedLine == nil, content.count < index - front { firstTrimmedLine = line }
+                if firstTrimmedLine == nil, content.count < index - front {
+                    firstTrimmedLine = line
+                }
             }
             // A CR may be half of a CRLF.
             guard index + 1 < bytes.count || text.isAtEnd else { return nil }

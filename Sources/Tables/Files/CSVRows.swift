@@ -31,7 +31,10 @@ struct CSVRows {
             Self.score($1.rows) >= Self.score($0.rows) ? $1 : $0
         }
         // A header without the delimiter is that of a single column, unless it may be a title.
-        let isSingle: Bool = delimiter == nil && best.rows.first?.count == 1 && (options.skipLines != nil || options.decimal == .comma && best.delimiter == UInt8(ascii: ","))
+        let isSingle: Bool =
+            delimiter == nil && best.rows.first?.count == 1
+            && (options.skipLines != nil
+                || options.decimal == .comma && best.delimiter == UInt8(ascii: ","))
         csv = CSV(text: lines.text, delimiter: isSingle ? 0 : best.delimiter)
         csv.keepsBlanks = options.keepsBlanks
         guard options.header.isEmpty else {
@@ -39,7 +42,8 @@ struct CSVRows {
             return
         }
         let width: Int =
-            isSingle ? 1 : best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
+            isSingle
+            ? 1 : best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
         var row = try Self.nextWithText(in: &csv)
         while let title = row, options.skipLines == nil, Self.hasText(title.cells[0]),
             title.cells.count(where: Self.hasText) <= width / 2
@@ -53,10 +57,15 @@ struct CSVRows {
                 advice: titleLine.map { _ in "If its first line is one, use --skip-lines 0." })
         }
         // A header is told from its rows by their numbers and dates.
-        guard titleLine == nil || best.rows.joined().contains(where: { $0.string.map(Self.isLikeValue) == true }) else {
+        guard
+            titleLine == nil
+                || best.rows.joined().contains(where: { $0.string.map(Self.isLikeValue) == true })
+        else {
             throw Failure(
                 "line \(line) may be the header, or a row below a header with fewer names",
-                advice: "Say with --skip-lines \(line - 1) that it is the header, or with --skip-lines 0 that the first line is.")
+                advice:
+                    "Say with --skip-lines \(line - 1) that it is the header, or with --skip-lines 0 that the first line is."
+            )
         }
         header = cells
         names = try Self.names(
@@ -70,7 +79,8 @@ struct CSVRows {
     var firstTrimmedLine: Int? { csv.firstTrimmedLine }
 
     private static func isLikeValue(_ text: String) -> Bool {
-        FileOptions.DecimalMark.allCases.contains { NumberText(text, $0) != nil } || DateText(text, order: nil) != nil
+        FileOptions.DecimalMark.allCases.contains { NumberText(text, $0) != nil }
+            || DateText(text, order: nil) != nil
     }
 
     private static func hasText(_ cell: JSON) -> Bool { cell.string?.isEmpty == false }

@@ -186,8 +186,10 @@ struct ColumnGuess {
             let fields: [FileColumn] = parts.map {
                 $0.guess.column(named: $0.name, .point, options)
             }
-            let named: [FileColumn]? = options.storesJSON ? fields : try? FileColumn.withPlainNames(fields)
-            return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? column(.string)
+            let named: [FileColumn]? =
+                options.storesJSON ? fields : try? FileColumn.withPlainNames(fields)
+            return named.map { FileColumn(name: name, kind: .record, fields: $0) }
+                ?? column(.string)
         default: return column(.string)
         }
     }

@@ -100,7 +100,10 @@ extension FileColumn {
         default:
             guard let near = Double(number.plain), near.isFinite else { return nil }
             // A fraction may be rounded, but an id or an amount must keep its whole part.
-            let isRounded: Bool = !number.fitsDouble && !number.hasExponent && Int128(exactly: near.rounded(.towardZero)) != Int128(number.plain.prefix { $0 != "." })
+            let isRounded: Bool =
+                !number.fitsDouble && !number.hasExponent
+                && Int128(exactly: near.rounded(.towardZero))
+                    != Int128(number.plain.prefix { $0 != "." })
             return isRounded && number.wholeDigits > 15 ? nil : .decimal(number.plain)
         }
     }

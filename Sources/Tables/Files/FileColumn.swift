@@ -108,7 +108,9 @@ extension FileColumn {
         return try columns.map { column throws(Failure) in
             var named: FileColumn = column
             named.name = plainName(column.name)
-            guard let other = taken.updateValue(column.name, forKey: named.name.lowercased()) else { return named }
+            guard let other = taken.updateValue(column.name, forKey: named.name.lowercased()) else {
+                return named
+            }
             throw Failure(
                 "the columns \(other) and \(column.name) would both be named \(named.name)",
                 advice: "Rename one. For CSV, --skip-lines 1 with --header replaces the names.")

@@ -51,7 +51,8 @@ package struct FileLoad {
             table.map { [names] in !$0.hasSchema && $0.isEmpty && !names.contains("__value") }
             ?? true
         if let line = rows.csv?.firstTrimmedLine {
-            notes.append("blanks around cells are removed, as in line \(line); --keep-blanks keeps them")
+            notes.append(
+                "blanks around cells are removed, as in line \(line); --keep-blanks keeps them")
         }
         if let line = rows.csv?.titleLine {
             notes.append(
@@ -125,7 +126,10 @@ package struct FileLoad {
     }
 
     private func position(of name: String) throws(Failure) -> Int {
-        guard let index = FileColumn.find(name, among: columns) ?? FileColumn.find(name, among: (try? FileColumn.withPlainNames(columns)) ?? []) else {
+        guard
+            let index = FileColumn.find(name, among: columns)
+                ?? FileColumn.find(name, among: (try? FileColumn.withPlainNames(columns)) ?? [])
+        else {
             throw Failure("the file has no column \(name)", advice: "It has \(Self.listed(names)).")
         }
         return index

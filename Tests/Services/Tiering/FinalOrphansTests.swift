@@ -44,13 +44,19 @@ import Testing
     }
 
     @Test(arguments: [(true, true), (true, false), (false, true)])
-    func `expired segments go after the delay, and live ones stay`(hasDelay: Bool, isManifestLater: Bool) throws {
+    func `expired segments go after the delay, and live ones stay`(
+        hasDelay: Bool, isManifestLater: Bool
+    ) throws {
         let tiered = try TieredBroker(
             settings: hasDelay ? ["strom.tier.delete.delay.ms": "120000"] : [:])
         func segments() -> Int { tiered.store.objects.keys.count { $0.hasSuffix(".segment") } }
         try tiered.append(20)
         pass(1, in: tiered)
-        if isManifestLater { pass(3, in: tiered) } else { for _ in 0..<3 { tiered.tick(everyMs: 60_000) } }
+        if isManifestLater {
+            pass(3, in: tiered)
+        } else {
+            for _ in 0..<3 { tiered.tick(everyMs: 60_000) }
+        }
         let before = segments()
         try tiered.alter("retention.bytes", "2500000")
         if !isManifestLater { for _ in 0..<10 { tiered.tick(everyMs: 60_000) } }

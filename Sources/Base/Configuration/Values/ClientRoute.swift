@@ -47,7 +47,9 @@ package struct ClientRoute: Sendable, Equatable {
             return String(decoding: part.dropFirst(prefix.utf8.count), as: UTF8.self)
         }
         if let text = value(after: "diskless_az=") {
-            let known: String = zones().filter { (text + "-").hasPrefix($0 + "-") }.max { $0.count < $1.count } ?? text
+            let known: String =
+                zones().filter { (text + "-").hasPrefix($0 + "-") }.max { $0.count < $1.count }
+                ?? text
             zone = known.isEmpty ? nil : known
             return text.dropFirst(known.count)
         }

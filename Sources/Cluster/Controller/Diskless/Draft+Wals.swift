@@ -38,7 +38,8 @@ extension Draft {
                     continue
                 }
                 // The next leader of a partition with spans would begin their replay again.
-                let mayMove: Bool = movesLeft > 0 && state.spans.isEmpty && !(isPinned && candidates.contains(host))
+                let mayMove: Bool =
+                    movesLeft > 0 && state.spans.isEmpty && !(isPinned && candidates.contains(host))
                 guard state.successor == nil, mayMove || !placement.canLead(host) else { continue }
                 let next: Int32 = placement.place(in: topic.id, from: host, among: candidates) ?? -1
                 guard next != host else { continue }

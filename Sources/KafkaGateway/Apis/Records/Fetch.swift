@@ -256,7 +256,9 @@ extension Fetch {
                 return Fetch.putOff(step, in: context)
             }
             let conclusion = loop.sessions.conclude(step, reading.outcomes, now: loop.now)
-            if context.connection.relay != nil { context.connection.readAhead = reading.readAhead(of: step.targets, limits, in: loop) }
+            if context.connection.relay != nil {
+                context.connection.readAhead = reading.readAhead(of: step.targets, limits, in: loop)
+            }
             var answer = FetchAnswer(context)
             switch conclusion {
             case .refused(let error): return Fetch.refusal(error, in: context)

@@ -4,8 +4,11 @@ import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
+import Relaying
 import Scheduling
 import Syscalls
+import Telemetry
 
 /// One attempt to read all partitions of a fetch, in the order in which they are served.
 ///
@@ -175,13 +178,15 @@ extension FetchReading {
     /// Reads on in the diskless partitions of which a relayed consumer that lags has got only a little.
     ///
     /// Each fetch would otherwise wait for an upload and a download of its own.
-    func readAhead(of targets: [FetchTarget], _ limits: Limits, in loop: LoopContext) -> [FileSlice] {
+    func readAhead(of targets: [FetchTarget], _ limits: Limits, in loop: LoopContext) -> [FileSlice]
+    {
         let places: WalLocations? = loop.relays?.parts(on: loop.broker.core)?.places
         var room: Int = min(4 << 20, loop.memory.ledger.limit / 16)
         return zip(targets, parts).compactMap { target, part in
             var request: ReadRequest = request(for: target, limits)
             (request.maxBytes, request.wholeFirstBatch) = (min(room, 1 << 20), false)
-            guard part.result.hasMore, part.result.keyFilter == nil, let slice = part.result.slice, 1...max(request.maxBytes / 2, 1) ~= slice.count,
+            guard part.result.hasMore, part.result.keyFilter == nil, let slice = part.result.slice,
+                1...max(request.maxBytes / 2, 1) ~= slice.count,
                 let replica = part.replica, loop.image.topics[replica.topicID]?.isRelayable == true,
                 places?.find(slice, at: loop.now) == nil
             else { return nil }

@@ -61,12 +61,17 @@ package final class WalLocations: Sendable {
         _ bytes: [UInt8], as key: String, endingWith slices: [FileSlice], at now: Instant
     ) {
         guard let end = state.withLock({ $0.wantedUntil }), now < end else { return }
-        let object: Object = Object(key: key, range: bytes.indices, checksum: CRC32C.checksum(unsafe bytes.span.bytes))
-        add(slices, in: object, from: slices.reduce(bytes.count) { $0 - $1.count }, keptMs: Self.keptMs, at: now)
+        let object: Object = Object(
+            key: key, range: bytes.indices, checksum: CRC32C.checksum(unsafe bytes.span.bytes))
+        add(
+            slices, in: object, from: slices.reduce(bytes.count) { $0 - $1.count },
+            keptMs: Self.keptMs, at: now)
     }
 
     /// Remembers for at most so long that these slices follow each other in an object.
-    package func add(_ slices: [FileSlice], in object: Object, from first: Int, keptMs: Int64, at now: Instant) {
+    package func add(
+        _ slices: [FileSlice], in object: Object, from first: Int, keptMs: Int64, at now: Instant
+    ) {
         let end: Instant = now.advanced(byMilliseconds: min(keptMs, Self.keptMs))
         var start: Int = first
         state.withLock { state in
@@ -83,14 +88,16 @@ package final class WalLocations: Sendable {
     }
 
     /// Returns the ranges of objects that make up a slice; nil unless all of it is found.
-    package func find(_ slice: FileSlice, at now: Instant) -> [(object: Object, range: Range<Int>)]? {
+    package func find(_ slice: FileSlice, at now: Instant) -> [(object: Object, range: Range<Int>)]?
+    {
         let entries: [Entry] = state.withLock { state in
             state.files[ObjectIdentifier(slice.file)].flatMap { $0.file == nil ? nil : $0.entries }
                 ?? []
         }
         var rest: Range<Int> = slice.offset..<slice.offset + slice.count
         var places: [(object: Object, range: Range<Int>)] = []
-        for entry in entries where !rest.isEmpty && now <= entry.end && entry.positions.contains(rest.lowerBound) {
+        for entry in entries
+        where !rest.isEmpty && now <= entry.end && entry.positions.contains(rest.lowerBound) {
             let part: Range<Int> = rest.clamped(to: entry.positions)
             let start: Int = entry.start + part.lowerBound - entry.positions.lowerBound
             places.append((entry.object, start..<start + part.count))

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 import Syscalls
 import UserInput
 
@@ -163,10 +164,13 @@ struct GroupReset: ParsableCommand {
                 }
             }
         for (topic, named) in Dictionary(grouping: partitions.map(\.0), by: \.topic) where !export {
-            guard let found = try? client.topic(topic), found.isRescaled, named.count < found.partitions.count else { continue }
+            guard let found = try? client.topic(topic), found.isRescaled,
+                named.count < found.partitions.count
+            else { continue }
             Notice.print(
                 "warning: topic \(topic) was rescaled, and only \(named.count) of its \(found.partitions.count) partitions are reset; "
-                    + "the older records of keys that have moved come only from their new partitions, which have them at the same offsets")
+                    + "the older records of keys that have moved come only from their new partitions, which have them at the same offsets"
+            )
         }
         let steps = try partitions.compactMap { try reset.step(of: $0, to: $1) }
         guard !steps.isEmpty else {

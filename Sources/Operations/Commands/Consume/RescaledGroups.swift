@@ -1,6 +1,8 @@
 import Administration
+import Encoding
 import KafkaClient
 import Syscalls
+import Telemetry
 
 /// The groups that read a topic which is to be rescaled.
 struct RescaledGroups {
@@ -23,10 +25,12 @@ struct RescaledGroups {
 
     /// Returns a warning for each group that had no offset to pass on at the switch, which was after this time.
     func warnings(ofSwitchAfter time: Timestamp) throws -> [String] {
-        try GroupSummary.all(reading: nil, by: try BrokerPoll(client, topics: [topic])).filter { $0.readsWithoutOffset(topic) }.map {
-            "warning: group \($0.listing.id) has committed no offset, so with auto.offset.reset=latest it skips the records that arrive until it has rebalanced; "
-                + "to get them, stop it and run `\(commandLine("group reset", $0.listing.id)) --topic \(topic.shellWord) --to-time \(time.iso8601) --execute`"
-        }
+        let options: String = " --topic \(topic.shellWord) --to-time \(time.iso8601) --execute"
+        return GroupSummary.all(reading: nil, by: try BrokerPoll(client, topics: [topic]))
+            .filter { $0.readsWithoutOffset(topic) }.map {
+                "warning: group \($0.listing.id) has committed no offset, so with auto.offset.reset=latest it skips the records that arrive until it has rebalanced; "
+                    + "to get them, stop it and run `\(commandLine("group reset", $0.listing.id, options: options))`"
+            }
     }
 
     /// Returns when a group has caught up.

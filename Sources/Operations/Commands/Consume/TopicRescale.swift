@@ -99,7 +99,10 @@ struct TopicRescale: ParsableCommand {
         let begun: Timestamp = .now()
         state = try watch(from: state, by: client)
         // A group may have begun while the brokers copied.
-        for warning in (try? RescaledGroups(topic: topic, client: client).warnings(ofSwitchAfter: begun)) ?? [] { Notice.print(warning) }
+        for warning
+            in (try? RescaledGroups(topic: topic, client: client).warnings(ofSwitchAfter: begun))
+            ?? []
+        { Notice.print(warning) }
         guard state.partitionCount >= count else {
             throw Failure("the rescaling of \(topic) was cancelled")
         }

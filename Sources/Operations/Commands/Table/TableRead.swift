@@ -65,9 +65,13 @@ struct TableRead: ParsableCommand {
                 options.json ? .json : aligned || Output.isTerminal && !csv ? .aligned : .csv,
                 list.columns)
             var warnings: [String] = table["warnings"]?.items?.compactMap(\.string) ?? []
-            let masked: [String] = (table["columns"]?.items ?? []).filter { $0["masked"]?.boolean == true && $0["part"]?.string != nil }.compactMap { $0["name"]?.string }
+            let masked: [String] = (table["columns"]?.items ?? []).filter {
+                $0["masked"]?.boolean == true && $0["part"]?.string != nil
+            }.compactMap { $0["name"]?.string }
             if columns == nil, !masked.isEmpty {
-                warnings.append("masked columns are left out, so loading these rows would clear them: \(masked.joined(separator: ", "))")
+                warnings.append(
+                    "masked columns are left out, so loading these rows would clear them: \(masked.joined(separator: ", "))"
+                )
             }
             var skipped: Int64 = 0
             for partition in table["partitions"]?.items ?? [] {

@@ -19,8 +19,13 @@ import Testing
         #expect(ClientRoute(of: id).name == id)
     }
 
-    @Test(arguments: [("eu-1-b-0", "eu-1-b", "app-0"), ("eu-1-offsets", "eu-1", "app-offsets"), ("eu-1-b", "eu-1-b", "app"), ("eu-12", "eu-12", "app")])
-    func `what a framework has appended belongs to the name`(text: String, zone: String, name: String) {
+    @Test(arguments: [
+        ("eu-1-b-0", "eu-1-b", "app-0"), ("eu-1-offsets", "eu-1", "app-offsets"),
+        ("eu-1-b", "eu-1-b", "app"), ("eu-12", "eu-12", "app"),
+    ])
+    func `what a framework has appended belongs to the name`(
+        text: String, zone: String, name: String
+    ) {
         let route = ClientRoute(of: "app,diskless_az=\(text)") { ["eu-1", "eu-1-b"] }
         #expect(route.zone == zone)
         #expect(route.name == name)

@@ -59,7 +59,8 @@ extension ClusterWorld {
         func partition() -> PartitionImage? { images[0].topics["plain"]?.partition(0) }
         let home = RelayChecker.zone(of: max(partition()?.leader ?? 1, 1))
         let producer = PlainProducer(
-            of: SharedTopic("plain", in: images[0], minInsyncReplicas: 1), in: random.pick(RelayChecker.zones.filter { $0 != home }), on: stage)
+            of: SharedTopic("plain", in: images[0], minInsyncReplicas: 1),
+            in: random.pick(RelayChecker.zones.filter { $0 != home }), on: stage)
         func write() throws {
             producer.write()
             try wait("a client with a zone has no way", breaking: "ZR8") { !producer.isWaiting }
@@ -75,12 +76,14 @@ extension ClusterWorld {
         }
         // A client without a zone loses such records too when its leader changes.
         try wait("records with acks=0 are lost: \(producer.begun)", breaking: "ZR9") {
-            producer.begun.drop { $0 < first }.elementsEqual(first..<producer.nextNumber) || partition()?.leaderEpoch != epoch
+            producer.begun.drop { $0 < first }.elementsEqual(first..<producer.nextNumber)
+                || partition()?.leaderEpoch != epoch
         }
         store.spoilUploads(under: "", chance: 0)
         try setQuota(nil)
         try write()
-        guard let way = producer.route.flatMap({ stage.listener(at: $0.address) }), let target = way.relayTarget,
+        guard let way = producer.route.flatMap({ stage.listener(at: $0.address) }),
+            let target = way.relayTarget,
             let leader = nodes.first(where: { $0.id == target })
         else { return }
         fail(machines[way.machine], toward: leader)
@@ -89,7 +92,9 @@ extension ClusterWorld {
         endFaults()
         try pass(1800)
         let order = producer.begun[start...]
-        try hold("ZR7", order.elementsEqual(order.sorted()), "a relay has delivered an old write: \(order)")
+        try hold(
+            "ZR7", order.elementsEqual(order.sorted()),
+            "a relay has delivered an old write: \(order)")
     }
 
     /// Freezes a relay, isolates it, or cuts its link to one leader.
@@ -105,8 +110,11 @@ extension ClusterWorld {
     }
 
     private func setQuota(_ bound: Double?) throws {
-        guard let node = nodes.first(where: { $0.broker?.controller.isActive == true }), let life = node.life else { return }
-        let change = QuotaAlteration([.init("client-id", PlainProducer.name)], [("producer_byte_rate", bound)])
+        guard let node = nodes.first(where: { $0.broker?.controller.isActive == true }),
+            let life = node.life
+        else { return }
+        let change = QuotaAlteration(
+            [.init("client-id", PlainProducer.name)], [("producer_byte_rate", bound)])
         _ = try? life.broker.controller.alterClientQuotas([change], now: life.wallTime)
         try follow(node, life)
         try pass(100)

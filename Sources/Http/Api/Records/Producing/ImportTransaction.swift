@@ -79,16 +79,23 @@ extension ImportTransaction {
 
     /// Commits, and returns a warning unless readers see all records now.
     func commitVisibly(by client: KafkaClient) throws -> String? {
-        let leaders: TopicLeaders? = try? client.describeTransaction(id).partitions.first.map { try TopicLeaders(of: $0.topic, by: client) }
+        let leaders: TopicLeaders? = try? client.describeTransaction(id).partitions.first.map {
+            try TopicLeaders(of: $0.topic, by: client)
+        }
         let written: [Int32] = sequences.map(\.0)
         let ends = leaders?.ranges(of: written, .readUncommitted) ?? [:]
         try end(commits: true, by: client)
-        guard awaitMarkers(by: client) else { return "The records are committed, but readers do not see all of them yet." }
-        let isHeldBack: Bool = (leaders?.ranges(of: written, .readCommitted) ?? [:]).contains { partition, stable in
-            (try? stable.get().upperBound) ?? .max < (try? ends[partition]?.get().upperBound) ?? 0
+        guard awaitMarkers(by: client) else {
+            return "The records are committed, but readers do not see all of them yet."
+        }
+        let isHeldBack: Bool = (leaders?.ranges(of: written, .readCommitted) ?? [:]).contains {
+            partition, stable in
+            (try? stable.get().upperBound) ?? Offset(rawValue: .max)
+                < (try? ends[partition]?.get().upperBound) ?? .zero
         }
         return isHeldBack
-            ? "The records are committed, but another open transaction keeps readers from seeing them. `strom txn list` shows it, and `strom txn abort` ends it." : nil
+            ? "The records are committed, but another open transaction keeps readers from seeing them. `strom txn list` shows it, and `strom txn abort` ends it."
+            : nil
     }
 
     /// Waits a few seconds for the markers of a commit, which the caller's next query needs; false if some still lack.

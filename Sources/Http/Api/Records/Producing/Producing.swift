@@ -120,7 +120,10 @@ enum Producing {
             body["transaction"].text(), for: call)
         if !commits { try transaction.end(commits: false, by: call.client) }
         let warning: String? = commits ? try transaction.commitVisibly(by: call.client) : nil
-        return .json(.object([("committed", .bool(commits))] + (warning.map { [("warning", .string($0))] } ?? [])))
+        return .json(
+            .object(
+                [("committed", .bool(commits))] + (warning.map { [("warning", .string($0))] } ?? [])
+            ))
     }
 
     private static func refusal(_ error: any Error, of index: Int) -> ApiError {

@@ -96,7 +96,9 @@ final class SimulatedConnection: @unchecked Sendable {
     /// Sends a Produce with acks=0, which gets no reply.
     func post<Answer>(_ request: EncodedRequest<Answer>, witness: Witness<Answer>) {
         guard isOpen else { return }
-        target?.requests.send { [self] process in serve(request, at: process, witness, isSilent: true) { _ in } }
+        target?.requests.send { [self] process in
+            serve(request, at: process, witness, isSilent: true) { _ in }
+        }
     }
 
     /// Closes the sender's end; requests without a reply fail.
@@ -165,7 +167,8 @@ final class SimulatedConnection: @unchecked Sendable {
 
     private func serve<Answer>(
         _ request: EncodedRequest<Answer>, at process: SimulatedProcess?,
-        _ witness: Witness<Answer>, isSilent: Bool = false, _ take: @escaping @Sendable (Answer) -> Void
+        _ witness: Witness<Answer>, isSilent: Bool = false,
+        _ take: @escaping @Sendable (Answer) -> Void
     ) {
         if served == nil, let process, let check {
             var response = ApiVersionsResponse()

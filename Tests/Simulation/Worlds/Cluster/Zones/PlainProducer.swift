@@ -33,7 +33,8 @@ final class PlainProducer: @unchecked Sendable {
         isWaiting = true
         guard let route else { return findLeader() }
         let connection = slot.connection(to: route.address)
-        connection.send(request(acks: -1, on: connection), timeoutMs: 900, witness: witness) { [self] result in
+        connection.send(request(acks: -1, on: connection), timeoutMs: 900, witness: witness) {
+            [self] result in
             guard (try? result.get())?.error == ErrorCode.none else { return findLeader() }
             nextNumber += 1
             isWaiting = false
@@ -53,10 +54,14 @@ final class PlainProducer: @unchecked Sendable {
         .init(begun: { [self, nextNumber] _ in begun.append(nextNumber) })
     }
 
-    private func request(acks: Int16, on connection: SimulatedConnection) -> EncodedRequest<ProduceAnswer> {
+    private func request(acks: Int16, on connection: SimulatedConnection) -> EncodedRequest<
+        ProduceAnswer
+    > {
         var builder = RecordBatchBuilder()
-        builder.append(timestamp: connection.brokerTime.rawValue, key: nil, value: Array("\(nextNumber)".utf8))
-        var request = ProduceRequest(builder.finish(), to: TopicPartition(topic.name, 0), topicID: topic.id)
+        builder.append(
+            timestamp: connection.brokerTime.rawValue, key: nil, value: Array("\(nextNumber)".utf8))
+        var request = ProduceRequest(
+            builder.finish(), to: TopicPartition(topic.name, 0), topicID: topic.id)
         request.acks = acks
         return EncodedRequest(request, from: Self.name) { ProduceAnswer($0.response) }
     }
@@ -64,7 +69,8 @@ final class PlainProducer: @unchecked Sendable {
     private func findLeader() {
         route = nil
         stage.later(50_000) { [self] in
-            stage.send(PartitionRoute.request(for: topic.id, from: zone), timeoutMs: 300) { [self] routes in
+            stage.send(PartitionRoute.request(for: topic.id, from: zone), timeoutMs: 300) {
+                [self] routes in
                 route = routes?[0]
                 write()
             }
