@@ -22,7 +22,7 @@ import Telemetry
 /// answered, and the client's connection ends. It belongs to that connection's loop.
 final class RelayLine {
     let target: Int32
-    /// Nil before the first request.
+    /// Nil before the first request; the epoch is -1 while a broker may not know epochs and bundles.
     private var link: (peers: any PeerNetwork, links: RelayLinks, number: Int, epoch: Int32)?
     /// The requests that the target has not answered, oldest first, and how many of them were sent.
     private var open: ArraySlice<RelayedRequest> = []
@@ -71,7 +71,7 @@ final class RelayLine {
         }
         if link == nil {
             let (number, epoch) = service.links.openLine(to: target, over: parts.peers)
-            link = (parts.peers, service.links, number, epoch)
+            link = (parts.peers, service.links, number, loop.image.clusterVersion >= 4 ? epoch : -1)
         }
         let request: RelayedRequest = RelayedRequest(
             frame, hasRecords: hasRecords, number: nextSequence, on: self, service, parts, context)

@@ -115,14 +115,14 @@ package final class RelayLinks: Sendable {
 
     // MARK: A relay
 
-    /// Notes a client's connection, and returns its number and its epoch; the epoch is -1 while the cluster has none.
+    /// Notes a client's connection, and returns its number and its epoch.
     package func openLine(to target: Int32, over peers: any PeerNetwork) -> (
         number: Int, epoch: Int32
     ) {
         state.withLock { state in
             state.lineCount += 1
             state.lines[state.lineCount] = (target, peers)
-            return (state.lineCount, state.links[target]?.epoch ?? -1)
+            return (state.lineCount, state.links[target]?.epoch ?? 0)
         }
     }
 

@@ -84,8 +84,11 @@ package final class TieringService: Service {
         ) { [self] round in
             configure(from: broker)
             let image: MetadataImage = broker.image
-            for replica in broker.replicas.inUse {
+            // A child that has lost its copies may never have been written to.
+            for replica in image.switchTimesMs.isEmpty ? [] : broker.replicas.all {
                 TieredPartition(replica).closeCopies(in: image, now: round.wallTime)
+            }
+            for replica in broker.replicas.inUse {
                 uploader.proceed(with: TieredPartition(replica), on: broker, round)
             }
             compactor.compact(on: broker, now: round.trustedTime)

@@ -2,8 +2,10 @@ internal import ClusterBroker
 internal import ClusterController
 internal import ClusterMetadata
 internal import LogTier
+import QuorumSimulation
 internal import SimulationCore
 internal import StorageSimulation
+import Syscalls
 internal import Telemetry
 
 /// Brokers in three zones, and clients that are relayed to the leaders in the others.
@@ -63,7 +65,10 @@ extension ClusterWorld {
             in: random.pick(RelayChecker.zones.filter { $0 != home }), on: stage)
         func write() throws {
             producer.write()
-            try wait("a client with a zone has no way", breaking: "ZR8") { !producer.isWaiting }
+            try wait(
+                "a client with a zone has no way after \(producer.nextNumber) records: \(producer.outcome)",
+                breaking: "ZR8"
+            ) { !producer.isWaiting }
         }
         try write()
         let epoch = partition()?.leaderEpoch

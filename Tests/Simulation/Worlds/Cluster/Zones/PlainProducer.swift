@@ -16,6 +16,8 @@ final class PlainProducer: @unchecked Sendable {
     /// Nil while it looks for the leader.
     private(set) var route: PartitionRoute?
     private(set) var isWaiting = false
+    /// What the last attempt has got.
+    private(set) var outcome = ""
     private let topic: SharedTopic
     private let zone: String
     private let stage: ClusterStage
@@ -33,8 +35,9 @@ final class PlainProducer: @unchecked Sendable {
         isWaiting = true
         guard let route else { return findLeader() }
         let connection = slot.connection(to: route.address)
-        connection.send(request(acks: -1, on: connection), timeoutMs: 900, witness: witness) {
+        connection.send(request(acks: -1), timeoutMs: 900, witness: witness) {
             [self] result in
+            outcome = "\(result.map(\.error)) from \(route.address)"
             guard (try? result.get())?.error == ErrorCode.none else { return findLeader() }
             nextNumber += 1
             isWaiting = false
@@ -45,7 +48,7 @@ final class PlainProducer: @unchecked Sendable {
     func burst(_ count: Int) {
         guard let connection = slot.current else { return }
         for _ in 0..<count {
-            connection.post(request(acks: 0, on: connection), witness: witness)
+            connection.post(request(acks: 0), witness: witness)
             nextNumber += 1
         }
     }
@@ -54,12 +57,13 @@ final class PlainProducer: @unchecked Sendable {
         .init(begun: { [self, nextNumber] _ in begun.append(nextNumber) })
     }
 
-    private func request(acks: Int16, on connection: SimulatedConnection) -> EncodedRequest<
+    private func request(acks: Int16) -> EncodedRequest<
         ProduceAnswer
     > {
         var builder = RecordBatchBuilder()
+        // The clocks of the relay and the leader may be far apart.
         builder.append(
-            timestamp: connection.brokerTime.rawValue, key: nil, value: Array("\(nextNumber)".utf8))
+            timestamp: 1, key: nil, value: Array("\(nextNumber)".utf8))
         var request = ProduceRequest(
             builder.finish(), to: TopicPartition(topic.name, 0), topicID: topic.id)
         request.acks = acks
