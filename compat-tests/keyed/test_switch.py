@@ -117,7 +117,7 @@ def test_classic_groups_get_the_new_partitions_within_seconds(api):
             "subscribed", bootstrap_servers=api.broker.bootstrap, group_id="classic_python", auto_offset_reset="earliest", heartbeat_interval_ms=500)) as second:
         def have(value):
             seen["librdkafka"].update((each.key(), each.value()) for each in first.consume(100, 0.05))
-            seen["kafka-python"].update((each.key, each.value) for part in second.poll(50).values() for each in part)
+            seen["kafka-python"].update((each.key, each.value) for part in second.poll(1000).values() for each in part)
             return all(sum(found == value for _, found in pairs) == 40 for pairs in seen.values())
 
         first.subscribe(["subscribed"])

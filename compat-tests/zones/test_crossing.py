@@ -4,6 +4,7 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from confluent_kafka import Producer
 from lib.cluster import until
 
 from . import clients
@@ -39,6 +40,23 @@ def test_records_cross_only_without_a_zone_in_the_id(has_zones):
         jobs = [("a", clients.write, "a", count, 10_000), ("b", clients.read, "g", count)]
         share = share_that_crosses(cluster, jobs, 2 * count * KIB, has_zones)
         assert share < 0.02 if has_zones else share > 0.6
+
+
+def test_little_crosses_for_the_small_batches_of_default_settings_and_the_metric_says_how_much():
+    def write(settings):
+        producer = Producer(settings | {"log_level": 0})
+        for number in range(4000):
+            producer.produce("t", MARKER.ljust(200), str(number))
+            if number % 5 == 0:
+                producer.poll(0.005)
+        assert producer.flush(60) == 0
+
+    with in_namespaces() as cluster:
+        cluster.strom("topic create t -p 24 -c diskless.enable=true -c strom.diskless.rack=a")
+        crossed = share_that_crosses(cluster, [("b", write)], 1 << 20, True) * (1 << 20)
+        counted, batches = (cluster.nodes[0].metric(name) for name in ("strom_relay_network_bytes_total", 'strom_zone_bytes_total{way="store"}'))
+        print(f"{crossed:.0f} bytes have crossed for {batches:.0f} bytes of batches, and the metric has {counted:.0f}")
+        assert 0 < counted < batches / 5 and counted < crossed
 
 
 @pytest.mark.long

@@ -106,30 +106,38 @@ extension Replica {
         return counts
     }
 
-    /// Counts the records in the first mebibyte of a range that no consumer gets, because a rescaling has moved their keys.
-    package func movedKeyCount(in range: Range<Offset>) -> Int64 {
+    /// Counts the records that a consumer gets of a range, by reading them; nil unless the topic was rescaled and they are few.
+    ///
+    /// The headers of its batches say neither which keys have moved nor which offsets a copy has.
+    package func rescaledRecordCount(in range: Range<Offset>) -> Int64? {
+        guard state.withLock({ $0.hasScaling }) else { return nil }
         var request: ReadRequest = ReadRequest()
-        (request.maxBytes, request.placedAmong) = (1 << 20, .max)
-        guard state.withLock({ $0.hasScaling }),
-            case let result = read(at: range.lowerBound, request),
-            let keyFilter = result.keyFilter, let slice = result.slice,
-            let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
-        else { return 0 }
-        var (position, count): (Int, Int64) = (0, 0)
-        while let batch = try? unsafe RecordBatch(
-            atFrontOf: bytes.span.bytes.extracting(droppingFirst: position)),
-            case let header = batch.header, header.baseOffset < range.upperBound
-        {
-            position += header.byteCount
-            guard !header.isControl else { continue }
-            try? batch.forEachRecord(expandingTo: 4 << 20) { record in
-                if range ~= header.baseOffset.advanced(by: record.offsetDelta),
-                    !keyFilter.has(record)
-                {
-                    count += 1
+        (request.maxBytes, request.placedAmong, request.wholeFirstBatch) = (1 << 20, .max, false)
+        var (next, count): (Offset, Int64) = (range.lowerBound, 0)
+        while next < range.upperBound {
+            let result: ReadResult = read(at: next, request)
+            guard let slice = result.slice,
+                let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
+            else { return nil }
+            request.maxBytes -= max(bytes.count, 64 << 10)
+            var position: Int = 0
+            while let batch = try? unsafe RecordBatch(
+                atFrontOf: bytes.span.bytes.extracting(droppingFirst: position))
+            {
+                let header: RecordBatchHeader = batch.header
+                (position, next) = (position + header.byteCount, header.nextOffset)
+                let isRead: Void? = try? batch.forEachRecord(expandingTo: 4 << 20) { record in
+                    if !header.isControl,
+                        range ~= header.baseOffset.advanced(by: record.offsetDelta),
+                        result.keyFilter?.has(record) != false
+                    {
+                        count += 1
+                    }
+                    return true
                 }
-                return true
+                guard isRead != nil else { return nil }
             }
+            guard position > 0, request.maxBytes > 0 || next >= range.upperBound else { return nil }
         }
         return count
     }

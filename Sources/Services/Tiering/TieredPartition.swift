@@ -133,7 +133,7 @@ struct TieredPartition: Sendable {
     /// Closes the segment with the last copies of a rescaling's child, so that they are uploaded without delay.
     func closeCopies(in image: MetadataImage, now: Timestamp) {
         let index: Int32 = replica.partition.partition.rawValue
-        guard !image.switchTimesMs.isEmpty, let topic = image.topics[replica.topicID],
+        guard let topic = image.topics[replica.topicID],
             topic.awaitsUpload(of: index), compacts
         else { return }
         replica.closeCopies(before: topic.copiedEnd(of: index), now: now)

@@ -45,10 +45,12 @@ struct CSVRows {
             isSingle
             ? 1 : best.rows.map { $0.lastIndex(where: Self.hasText).map { $0 + 1 } ?? 0 }.max() ?? 0
         var row = try Self.nextWithText(in: &csv)
+        var below: ArraySlice<[JSON]> = best.rows.dropFirst()
         while let title = row, options.skipLines == nil, Self.hasText(title.cells[0]),
             title.cells.count(where: Self.hasText) <= width / 2
         {
             titleLine = title.line
+            below = below.dropFirst()
             row = try Self.nextWithText(in: &csv)
         }
         guard let (cells, line) = row else {
@@ -58,7 +60,7 @@ struct CSVRows {
         }
         // A header is told from its rows by their numbers and dates.
         guard
-            titleLine == nil
+            titleLine == nil || below.isEmpty
                 || best.rows.joined().contains(where: { $0.string.map(Self.isLikeValue) == true })
         else {
             throw Failure(

@@ -26,7 +26,6 @@ import Tiering
 
     init() throws {
         var limits = WalLimits()
-        limits.maxHandoverObjects = 2
         limits.maxReplayBytes = 10_000
         let services = [
             TieringService.factory(store), DisklessService.factory(store, limits: limits),
@@ -80,7 +79,7 @@ import Tiering
         #expect(try consumed() == ["a", "b"])
     }
 
-    @Test(arguments: [0, 2])
+    @Test(arguments: [0, 12])
     func `a long span is tiered before its partition is handed over`(more: Int) throws {
         for _ in 0..<more { try produce("b") }
         let leader: Replica = try world.replica("t")
@@ -92,6 +91,33 @@ import Tiering
         #expect(!leader.status.isLeader)
         #expect((store.takeMovedBytes()[folder.key(0, of: wal)] == nil) == (more > 0))
         #expect(try world.replica("t").status.highWatermark.rawValue == 1 + Int64(more))
+    }
+
+    @Test func `a transaction that keeps the log for an hour raises an alert`() throws {
+        let replica: Replica = try world.replica("t")
+        var batch = RecordBatchBuilder()
+        batch.header.attributes.isTransactional = true
+        batch.header.producerID = ProducerID(rawValue: 7)
+        batch.header.producerEpoch = ProducerEpoch(rawValue: 0)
+        batch.header.baseSequence = 0
+        batch.append(timestamp: world.wall, key: nil, value: [1])
+        var transaction = TransactionalAppend()
+        if case .verify(let given) = try replica.transactionCheck(
+            producerID: batch.header.producerID, epoch: batch.header.producerEpoch, baseSequence: 0,
+            now: world.now)
+        {
+            transaction.verificationGuard = given
+        }
+        var buffer = ByteBuffer()
+        let header = batch.finish(into: &buffer)
+        var frame = buffer.mutableBytes
+        _ = try replica.append(
+            &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1,
+            now: world.now, transaction: transaction)
+        pass(ticks: 50, of: 60_000)
+        #expect(world.broker.alerts.all(of: .retainedWal).isEmpty)
+        pass(ticks: 20, of: 60_000)
+        #expect(world.broker.alerts.all(of: .retainedWal).count == 1)
     }
 
     @Test func `a long replay goes through the tier, and keeps only its last piece`() throws {

@@ -79,7 +79,9 @@ package final class BacklogMeter: Sendable {
         let range = Offset(rawValue: offsets.lowerBound)..<end.offset
         guard var counts = known ?? replica.counts(of: range, stopsAtRecord: !isNear)
         else { return backlog }
-        if known == nil, isNear { counts.vacant += replica.movedKeyCount(in: range) }
+        if known == nil, isNear, let count = replica.rescaledRecordCount(in: range) {
+            (counts.vacant, counts.isComplete) = (backlog.unread - count, true)
+        }
         let now = core.clock()
         // A far end is no part of the question, so an answer that has reached it does not last.
         if isNear || !counts.isComplete {
