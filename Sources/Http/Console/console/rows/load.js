@@ -53,7 +53,11 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
 
 /** @param {Preview} preview */
 function shown({ topic, exists, columns, key, notes, rows }) {
-    const described = columns.map((each) => ({ name: each.name, type: typeName(each), isKey: key.includes(each.name) }));
+    const described = columns.map((each) => ({
+        name: each.name,
+        type: typeName(each),
+        isKey: key.includes(each.name),
+    }));
     const first = rows.slice(0, SHOWN_ROWS).map((text) => new Map(Object.entries(members(text))));
     const title = `${plural(rows.length, "row")} for the ${exists ? "existing" : "new"} table ${topic}`;
     const replaces = exists && key.length > 0 ? ["Each replaces the row of its key."] : [];
