@@ -13,7 +13,9 @@ package struct CSV {
 
     private static let quote: UInt8 = UInt8(ascii: "\"")
 
-    /// Returns the next row with its line. A cell is null if it is empty, and loses the blanks around it, unless it is quoted.
+    /// Returns the next row with its line.
+    ///
+    /// A cell is null if it is empty, and loses the blanks around it, unless it is quoted.
     mutating func next() throws -> (cells: [JSON], line: Int)? {
         while true {
             if text.position == text.bytes.count, text.isAtEnd { return nil }

@@ -23,7 +23,9 @@ package struct FileLoad {
     private let open: Opener
     private let options: FileOptions
 
-    /// Checks a file; `table` is nil if the topic does not exist. `progress` gets the number of rows so far.
+    /// Checks a file; `table` is nil if the topic does not exist.
+    ///
+    /// `progress` gets the number of rows so far.
     package init(
         _ open: @escaping Opener, _ options: FileOptions, into table: TableColumnList?,
         progress: (Int) throws -> Void

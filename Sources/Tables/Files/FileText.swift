@@ -9,7 +9,7 @@ struct FileText {
     private(set) var isAtEnd: Bool = false
     private var read: () throws -> [UInt8]?
 
-    /// A row can have this size. It also bounds how far a quotation mark that is never closed is followed.
+    /// A row can have this size, which also bounds how far a quotation mark that is never closed is followed.
     static let maxRowBytes: Int = 4 << 20
 
     /// Reads the first pieces, enough to tell the format.

@@ -11,7 +11,7 @@ import Testing
 @testable import GatewayFixtures
 @testable import KafkaGateway
 
-/// The only partition of topic `t` has key "d", which belongs in the second of two. It is closed for the switch.
+/// The only partition of topic `t` has key "d", which belongs in the second of two, and is closed for the switch.
 @Suite struct FetchSiftingTests {
     private let world: ApiWorld
 

@@ -57,7 +57,7 @@ import Testing
         #expect(phase == (distance < 0 ? .copying : .draining))
     }
 
-    /// A transaction is always open. Each `checkpointMs` one ends, and the next begins unless it is held back.
+    /// A transaction is always open: each `checkpointMs` one ends, and the next begins unless it is held back.
     @Test(arguments: [(checkpointMs: 91_000, switches: true), (601_000, true), (9_000_000, false)])
     func `overlapping transactions are held back for longer, and one that is stuck is not`(
         checkpointMs: Int64, switches: Bool
