@@ -86,7 +86,7 @@ package struct CommittedPage {
                         return stop == nil
                     }
                 }
-                next = stop ?? header.nextOffset
+                next = stop ?? max(next, header.nextOffset)
                 isFirstBatch = false
                 return stop == nil
             }
