@@ -45,6 +45,26 @@ def test_a_frozen_relay_delivers_no_old_write_when_it_wakes():
         assert cluster.strom("consume t").split() == ["first", "second", "third", "fourth"]
 
 
+@pytest.mark.long
+def test_a_leader_that_pauses_for_less_than_its_session_loses_nothing_of_its_relay():
+    with on_loopback("broker.session.timeout.ms=9000", racks="ba") as cluster:
+        cluster.strom(f"topic create t {REMOTE}a")
+        producer = Producer(options(cluster, "b", {"acks": 0, "log_level": 0}))
+        acknowledged(producer, "0")
+        until(lambda: cluster.strom("consume t") == "0\n", "the first record")
+        cluster.nodes[1].pause()
+        try:
+            end = time.monotonic() + 7.5
+            sent = ["0"]
+            while time.monotonic() < end:
+                sent.append(str(len(sent)))
+                producer.produce("t", sent[-1])
+                producer.poll(0.1)
+        finally:
+            cluster.nodes[1].resume()
+        until(lambda: cluster.strom("consume t").split() == sent, "all records")
+
+
 @pytest.mark.root
 @pytest.mark.long
 @pytest.mark.parametrize("kind", ["blackhole", "unreachable"])

@@ -73,6 +73,11 @@ final class RelayLine {
             let (number, epoch) = service.links.openLine(to: target, over: parts.peers)
             link = (parts.peers, service.links, number, loop.image.clusterVersion >= 4 ? epoch : -1)
         }
+        if open.isEmpty, link?.epoch != -1,
+            let epoch = service.links.freshEpoch(at: target, now: loop.now)
+        {
+            link?.epoch = epoch
+        }
         let request: RelayedRequest = RelayedRequest(
             frame, hasRecords: hasRecords, number: nextSequence, on: self, service, parts, context)
         nextSequence += 1
@@ -193,7 +198,7 @@ final class RelayLine {
     /// Closes the connection to the target, now that the client's has ended.
     func end() {
         abandon()
-        if let link { link.links.closeLine(link.number) }
+        if let link { link.links.closeLine(link.number, forGood: true) }
     }
 }
 

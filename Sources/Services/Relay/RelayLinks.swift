@@ -3,15 +3,16 @@ import ClusterBroker
 import ClusterMetadata
 package import ClusterPeers
 import Configuration
-import Syscalls
+package import Syscalls
 import Telemetry
 package import KafkaMessages
 
 /// Which relays can reach which brokers, and the epochs that keep a relay from delivering what it has held for too long.
 ///
 /// In each round, a relay probes every other broker, and tells it whom it cannot reach. So each broker knows the ways that
-/// work without asking the controller. A target that misses five probes gives the relay a new epoch, and serves no
-/// connection that the relay has taken before (ZR7). Only after seven does any broker name another way (ZR8).
+/// work without asking the controller. A target that misses five probes gives the relay a new epoch, and serves no frame that
+/// the relay has taken before (ZR7). Only after seven does any broker name another way (ZR8). A relay waits for eleven
+/// answers, which is longer than a session: its clients must not leave a leader that is paused and may still go on.
 ///
 /// It counts rounds and not time, so that a broker does not take its own pause for the silence of others.
 package final class RelayLinks: Sendable {
@@ -28,7 +29,7 @@ package final class RelayLinks: Sendable {
         var wantsPlainBytes: Bool = false
         var isProbing: Bool = false
 
-        var isBroken: Bool { failedRounds >= brokenRounds }
+        var isBroken: Bool { failedRounds >= unansweredRounds }
     }
 
     private struct State {
@@ -39,19 +40,23 @@ package final class RelayLinks: Sendable {
         /// The connections of the relayed clients, by their numbers.
         var lines: [Int: (target: Int32, peers: any PeerNetwork)] = [:]
         var lineCount: Int = 0
+        /// When the last round began, and the last one that ended a pause of this process.
+        var lastRound: Instant?
+        var resumption: Instant?
     }
 
     private let context: ServiceContext
     private let state: Lock<State> = Lock(State())
 
     private static let fencingRounds: Int = 5
-    private static let brokenRounds: Int = 7
+    private static let silentRounds: Int = 7
+    private static let unansweredRounds: Int = 11
 
     init(_ context: ServiceContext) { self.context = context }
 
     private var nodeID: Int32 { context.configuration.nodeID }
 
-    /// All of it must happen before the controller fences a silent broker.
+    /// The controller fences a silent broker after nine rounds.
     private var roundMs: Int64 { max(context.configuration.membership.sessionTimeoutMs / 9, 100) }
 
     // MARK: Any broker
@@ -61,7 +66,7 @@ package final class RelayLinks: Sendable {
         state.withLock { state in
             guard relay != nodeID else { return state.links[target]?.isBroken != true }
             return state.links[relay].map {
-                $0.silentRounds < Self.brokenRounds && !$0.unreachable.contains(target)
+                $0.silentRounds < Self.silentRounds && !$0.unreachable.contains(target)
             } ?? true
         }
     }
@@ -126,11 +131,23 @@ package final class RelayLinks: Sendable {
         }
     }
 
-    /// Closes the connection to the target that belongs to a client's; its requests fail.
-    package func closeLine(_ number: Int) {
-        guard let (target, peers) = state.withLock({ $0.lines.removeValue(forKey: number) }) else {
-            return
+    /// The epoch that an idle connection takes with its next frame; nil if that may have waited through a pause of this process.
+    package func freshEpoch(at target: Int32, now: Instant) -> Int32? {
+        state.withLock { state in
+            guard let last = state.lastRound, now.milliseconds(since: last) <= 3 * roundMs,
+                state.resumption.map({ now.milliseconds(since: $0) > 2 * roundMs }) ?? true
+            else { return nil }
+            return state.links[target]?.epoch
         }
+    }
+
+    /// Closes the connection to the target that belongs to a client's; its requests fail.
+    package func closeLine(_ number: Int, forGood: Bool) {
+        guard
+            let (target, peers) = state.withLock({
+                forGood ? $0.lines.removeValue(forKey: number) : $0.lines[number]
+            })
+        else { return }
         peers.close(ConnectionKey(to: .node(target), for: .relay(number)))
     }
 
@@ -156,9 +173,16 @@ package final class RelayLinks: Sendable {
         let isRelay: Bool = !context.configuration.diskless.relayPorts.ranges.isEmpty
         var due: [Int32] = []
         let (peers, broken, lines): ((any PeerNetwork)?, [Int32], [Int]) = state.withLock { state in
+            let now: Instant = context.clock()
+            let pauseMs: Int64 = now.milliseconds(
+                since: exchange(&state.lastRound, with: now) ?? now)
+            if pauseMs > 3 * roundMs { state.resumption = now }
             for (id, var link) in state.links.sorted(by: { $0.key < $1.key }) {
                 link.silentRounds += 1
-                if link.silentRounds == Self.fencingRounds { link.grantedEpoch += 1 }
+                // After such a pause of its own, its relays may have sent their clients another way.
+                if link.silentRounds == Self.fencingRounds || pauseMs > 9 * roundMs {
+                    link.grantedEpoch += 1
+                }
                 if isRelay, image.brokers[id]?.isFenced == false { link.failedRounds += 1 }
                 if isRelay, !exchange(&link.isProbing, with: true) { due.append(id) }
                 state.links[id] = link
@@ -172,7 +196,7 @@ package final class RelayLinks: Sendable {
         }
         guard let peers else { return }
         peers.wake(at: context.clock().advanced(byMilliseconds: roundMs))
-        for number in lines { closeLine(number) }
+        for number in lines { closeLine(number, forGood: false) }
         context.alerts.set(broken.map(alert), of: .brokenLink, log: context.log)
         var probe: RelayRequest = RelayRequest()
         (probe.prober, probe.unreachable) = (nodeID, broken)
