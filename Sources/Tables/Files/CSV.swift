@@ -63,9 +63,9 @@ package struct CSV {
                     "line \(line), column \(cells.count + 1): the cell goes on behind its closing quotation mark",
                     advice: "Inside a quoted cell, write a quotation mark twice.")
             }
-            guard let cell = String(validating: content, as: UTF8.self) else {
-                throw FileText.notUTF8(at: line)
-            }
+            // Decoding is much faster than validating, and leaves valid text as it is.
+            let cell: String = String(decoding: content, as: UTF8.self)
+            guard cell.utf8.elementsEqual(content) else { throw FileText.notUTF8(at: line) }
             cells.append(isQuoted || !cell.isEmpty ? .string(cell) : .null)
             guard index < bytes.count, bytes[index] == delimiter else { break }
             index += 1

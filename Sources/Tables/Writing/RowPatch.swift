@@ -7,7 +7,7 @@ import SchemaCore
 ///
 /// A struct is patched field by field, so the fields that a patch does not name keep their bytes at any depth.
 struct RowPatch {
-    private typealias Entry = (column: WrittenColumn, given: JSON, value: JSON)
+    private typealias Entry = (part: Int, given: JSON, value: JSON)
 
     private let shape: WrittenColumn
     private var entries: [Entry] = []
@@ -15,20 +15,22 @@ struct RowPatch {
     /// Finds the columns that the members name.
     init(_ members: [(String, JSON)], in shape: WrittenColumn) throws(DataError) {
         self.shape = shape
-        var positions: [[UInt8]: Int] = [:]
+        entries.reserveCapacity(members.count)
+        var entryOfField: [Int?] = Array(repeating: nil, count: shape.parts.count)
         for (name, given) in members {
             do throws(DataError) {
-                guard let column = shape[name] else {
+                guard let part = shape.position(of: name, expected: entries.count) else {
                     throw DataError("the table has no such column")
                 }
-                let entry: Entry = (column, given, try column.fieldValue(of: given))
+                let column: WrittenColumn = shape.parts[part]
+                let entry: Entry = (part, given, try column.fieldValue(of: given))
                 guard column.kind != .extra || entry.value.isNull || entry.value.members != nil
                 else {
                     throw DataError("it must be an object in JSON")
                 }
                 // A field whose type has changed has several columns, of which at most one has a value.
-                guard let other = positions[Array(column.fieldName.utf8)] else {
-                    positions[Array(column.fieldName.utf8)] = entries.count
+                guard let other = entryOfField[shape.fieldNumbers[part]] else {
+                    entryOfField[shape.fieldNumbers[part]] = entries.count
                     entries.append(entry)
                     continue
                 }
@@ -44,11 +46,16 @@ struct RowPatch {
 
     /// The new values by the names of their fields; the members of `__extra` stand beside the others.
     var fields: [(String, JSON)] {
-        entries.flatMap { entry in
-            entry.column.kind == .extra
-                ? (entry.value.members ?? []).filter { !shape.declares($0.0) }
-                : [(entry.column.fieldName, entry.value)]
+        var fields: [(String, JSON)] = []
+        fields.reserveCapacity(entries.count)
+        for (part, _, value) in entries {
+            if shape.parts[part].kind == .extra {
+                fields += (value.members ?? []).filter { !shape.declares($0.0) }
+            } else {
+                fields.append((shape.parts[part].fieldName, value))
+            }
         }
+        return fields
     }
 
     var fieldValue: JSON { .object(fields) }
@@ -56,7 +63,8 @@ struct RowPatch {
     /// Returns an object in JSON with the new values; with `removesNulls`, a member is removed instead of becoming null.
     func applied(toJSON text: [UInt8], removesNulls: Bool) throws(DataError) -> [UInt8] {
         var object: JSONObjectText = try JSONObjectText(text)
-        for (column, given, value) in entries {
+        for (part, given, value) in entries {
+            let column: WrittenColumn = shape.parts[part]
             let old: [UInt8]? = object[column.fieldName]
             if column.kind == .extra {
                 object.removeMembers { !shape.declares($0) }

@@ -80,7 +80,7 @@ final class ValueEncoder {
     }
 
     /// Whether the value has a column of this name.
-    func hasColumn(_ name: String) -> Bool { shape[name] != nil }
+    func hasColumn(_ name: String) -> Bool { shape.position(of: name) != nil }
 
     /// Returns the names in the schema of the columns that a row has.
     func fieldNames(of row: [(String, JSON)]) -> [String] {

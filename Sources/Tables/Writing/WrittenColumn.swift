@@ -8,6 +8,9 @@ struct WrittenColumn {
     /// The name of its field in the newest schema that has it.
     let fieldName: String
     let parts: [WrittenColumn]
+    /// For each part, the position of the first part that has the same field.
+    let fieldNumbers: [Int]
+    private let names: [String]
     /// Names are compared as bytes, because `String` treats composed and decomposed accents as equal.
     private var positions: [[UInt8]: Int] = [:]
 
@@ -18,13 +21,23 @@ struct WrittenColumn {
         self.parts = parts.map {
             WrittenColumn(kind: $0.kind, fieldName: $0.sourceNames.last ?? $0.name, parts: $0.parts)
         }
+        names = parts.map(\.name)
+        let fieldNames: [[UInt8]] = self.parts.map { Array($0.fieldName.utf8) }
+        let firsts: [[UInt8]: Int] = Dictionary(zip(fieldNames, 0...), uniquingKeysWith: min)
+        fieldNumbers = fieldNames.compactMap { firsts[$0] }
         for (position, part) in parts.enumerated() {
             for name in part.aliases + part.sourceNames { positions[Array(name.utf8)] = position }
         }
         for (position, part) in parts.enumerated() { positions[Array(part.name.utf8)] = position }
     }
 
-    subscript(name: String) -> WrittenColumn? { positions[Array(name.utf8)].map { parts[$0] } }
+    subscript(name: String) -> WrittenColumn? { position(of: name).map { parts[$0] } }
+
+    /// Finds a part by its name, and tries `expected` first because most rows name their columns in order.
+    func position(of name: String, expected: Int = 0) -> Int? {
+        expected < names.count && names[expected].utf8.elementsEqual(name.utf8)
+            ? expected : positions[Array(name.utf8)]
+    }
 
     /// Whether one of its fields, other than `__extra`, has this name in the schema.
     func declares(_ name: String) -> Bool {

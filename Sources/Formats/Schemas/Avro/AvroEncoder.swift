@@ -12,7 +12,7 @@ struct AvroEncoder {
     private let isStandard: Bool
     /// Limits the work that the size of the value does not bound: defaults, and branches that do not fit.
     private var budget: StepBudget = StepBudget()
-    private(set) var payload: [UInt8] = []
+    var payload: [UInt8] = []
 
     init(types: [AvroType], unions: [UnionChoice?], isStandard: Bool) {
         self.types = types

@@ -19,11 +19,11 @@ package struct AvroPatcher {
     package func write(
         _ value: JSON, as index: Int, over old: ArraySlice<UInt8>?, into payload: inout [UInt8]
     ) throws(DataError) {
-        let type: AvroType = schema.types[index]
-        let branches: [Int] = type.parts.indices.filter {
-            schema.types[type.parts[$0]].kind != .null
+        var type: AvroType { schema.types[index] }
+        var branches: [Int] {
+            type.parts.indices.filter { schema.types[type.parts[$0]].kind != .null }
         }
-        switch (type.kind, value) {
+        switch (schema.types[index].kind, value) {
         case (.union, .object) where branches.count == 1,
             (.union, .array) where branches.count == 1:
             var number: [UInt8] = []
@@ -41,8 +41,9 @@ package struct AvroPatcher {
         default:
             var encoder: AvroEncoder = AvroEncoder(
                 types: schema.types, unions: unions, isStandard: false)
+            swap(&encoder.payload, &payload)
+            defer { swap(&encoder.payload, &payload) }
             try encoder.write(value, as: index, depth: 0)
-            payload += encoder.payload
         }
     }
 
@@ -105,8 +106,10 @@ package struct AvroPatcher {
             try fields(of: old, as: record)
         }
         var given: [JSON?] = type.fields.map { _ in nil }
-        for (name, value) in members {
-            if let position = type.positions[name]
+        for (place, (name, value)) in members.enumerated() {
+            if place < given.count, type.fields[place].name == name {
+                given[place] = value
+            } else if let position = type.positions[name]
                 ?? type.fields.firstIndex(where: { $0.aliases.contains(name) })
             {
                 given[position] = value
