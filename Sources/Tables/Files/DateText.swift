@@ -15,7 +15,9 @@ struct DateText {
         guard let instant = unsafe TimeText.instant(bytes.span.bytes) else { return nil }
         self.instant = instant
         hasTime = bytes.count > 15 && bytes[13] == UInt8(ascii: ":")
-        hasZone = hasTime && bytes[16...].contains { !"0123456789:.,".utf8.contains($0) }
+        // Only digits, the colon behind them in ASCII, and a decimal mark belong to the time.
+        hasZone =
+            hasTime && bytes[16...].contains { !(0x30...0x3a ~= $0 || $0 == 0x2c || $0 == 0x2e) }
     }
 
     /// Brings the date into the order and the widths of ISO 8601, unless its order is not known.

@@ -100,7 +100,7 @@ struct AvroEncoder {
 
     private mutating func write(_ value: JSON, asUnion index: Int, depth: Int) throws(DataError) {
         guard let choice = unions[index] else { preconditionFailure("each union has its choice") }
-        let union = types[index]
+        var union: AvroType { types[index] }
         let candidates: [Int]
         switch value {
         case .object(let members):
