@@ -52,7 +52,8 @@ extension Replica {
 
     /// Why the replica must not follow its leader; nil if it may.
     ///
-    /// A topic with `unclean.leader.election.enable` has given up such records in advance.
+    /// A topic with `unclean.leader.election.enable` has given up such records in advance. So has a cancelled rescaling, whose
+    /// child had the same number as this one.
     package func refusal(of divergence: Divergence, from position: FetchPosition) -> Refusal? {
         guard !divergence.isPurge else { return nil }
         let key = PartitionKey(self)
@@ -66,7 +67,9 @@ extension Replica {
                 return nil
             }
             let epoch = log.epochs.epoch(at: state.highWatermark.advanced(by: -1)) ?? .none
-            guard epoch >= state.uncleanEpoch else { return nil }
+            let born: Int32? = state.configuration.definition.state.scaling?.firstEpoch(
+                of: key.partition)
+            guard epoch >= state.uncleanEpoch, epoch.rawValue >= born ?? .min else { return nil }
             return Refusal(
                 leader: leader, records: start..<state.highWatermark,
                 report: state.report(of: key, .refusing))
