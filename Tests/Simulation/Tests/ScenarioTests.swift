@@ -21,6 +21,13 @@ struct ScenarioTests {
         try KeyedWorld(seed: seed).run(steps: 20)
     }
 
+    /// In these seeds a broker misses that a rescaling was cancelled and begun again, and still leads an earlier child (989) or
+    /// has its files (1423).
+    @Test(arguments: [989, 1423] as [UInt64])
+    func `A new child does not inherit from a cancelled one`(seed: UInt64) throws {
+        try DerivedWorld(seed: seed).run(steps: 16)
+    }
+
     @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
     func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
         throws

@@ -42,6 +42,8 @@ final class WalChecker {
             let status = replica.status
             guard status.isLeader, status.isOnline else { continue }
             let key = PartitionKey(replica)
+            // A broker with late metadata may still lead an earlier child with the same number.
+            guard !isGivenUp(key, in: status.leaderEpoch) else { continue }
             var (known, epoch) = committed[key] ?? (WalPosition(), .none)
             if isGivenUp(key, in: epoch) { known = WalPosition() }
             try hold(
