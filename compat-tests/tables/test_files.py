@@ -179,3 +179,10 @@ def test_a_missing_import_of_a_proto_file_is_named_with_its_commands(api, tmp_pa
     assert "--reference money.proto=money.proto" in strom(*command, code=1)
     register(api, "money.proto", money, "PROTOBUF")
     assert "version 1" in strom(*command, "--reference", "money.proto=money.proto")
+
+
+@pytest.mark.parametrize("function", ["sum", "max"])
+def test_a_load_says_when_its_values_are_added_to_sums(api, function):
+    load(api, f"of-{function}", "id,n\n1,2\n", "--primary-key", "id", "--config", f"strom.merge=aggregate:{function}(n)")
+    again = run(api.broker, "table", "load", f"of-{function}", "-", "--dry-run", text="id,n\n1,2\n", code=0)
+    assert ("added to its own" in again.stderr) == (function == "sum")

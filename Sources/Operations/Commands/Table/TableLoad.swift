@@ -118,9 +118,14 @@ struct TableLoad: ParsableCommand {
         let source: TableFile = try TableFile(file, encoding: encoding)
         try TableApi.with(topic, registry, options) { api in
             let table: TableColumnList?
-            do { table = TableColumnList(try api.describe()) } catch let refusal as TableApi.Refusal
-                where refusal.status == 404
-            {
+            do {
+                let description: JSON = try api.describe()
+                table = TableColumnList(description)
+                let engine: String = description["merge"]?.string ?? ""
+                if engine.split(whereSeparator: ":,( ".contains).contains("sum") {
+                    Notice.print("the table has sums, so the file's values are added to its own")
+                }
+            } catch let refusal as TableApi.Refusal where refusal.status == 404 {
                 table = nil
             }
             var progress: LoadProgress = LoadProgress()
