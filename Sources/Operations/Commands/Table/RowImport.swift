@@ -44,9 +44,11 @@ struct RowImport {
         if lines.count == Self.maxRows || page.count >= Self.maxBytes { try send() }
     }
 
-    /// Sends the last page, and commits.
-    mutating func finish() throws {
-        if !lines.isEmpty { try send() }
+    /// Sends the last page.
+    mutating func flush() throws { if !lines.isEmpty { try send() } }
+
+    /// Commits the pages that were sent.
+    mutating func commit() throws {
         guard let transaction else { return }
         do { warn(try end(transaction.text, commits: true)["warning"]?.string) } catch {
             // The abort is refused if the commit has succeeded after all.

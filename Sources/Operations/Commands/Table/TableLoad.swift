@@ -175,6 +175,7 @@ struct TableLoad: ParsableCommand {
                 }
                 progress.show("loaded \(rows.writtenCount) of \(load.rowCount) rows")
             }
+            try rows.flush()
         } catch {
             rows.abort()
             progress.clear()
@@ -186,7 +187,7 @@ struct TableLoad: ParsableCommand {
             }
             throw error
         }
-        try rows.finish()
+        try rows.commit()
     }
 
     private func create(_ load: FileLoad, by api: TableApi) throws {
