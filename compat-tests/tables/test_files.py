@@ -181,8 +181,18 @@ def test_a_missing_import_of_a_proto_file_is_named_with_its_commands(api, tmp_pa
     assert "version 1" in strom(*command, "--reference", "money.proto=money.proto")
 
 
-@pytest.mark.parametrize("function", ["sum", "max"])
+@pytest.mark.parametrize("function", ["sum", "SUM", "max"])
 def test_a_load_says_when_its_values_are_added_to_sums(api, function):
     load(api, f"of-{function}", "id,n\n1,2\n", "--primary-key", "id", "--config", f"strom.merge=aggregate:{function}(n)")
     again = run(api.broker, "table", "load", f"of-{function}", "-", "--dry-run", text="id,n\n1,2\n", code=0)
-    assert ("added to its own" in again.stderr) == (function == "sum")
+    assert ("added to its own" in again.stderr) == (function != "max")
+
+
+def test_a_load_that_fails_in_its_last_page_is_undone(api):
+    text = "id,note\n" + "".join(f"{number},a\n" for number in range(10_000)) + "10000," + "x" * 2_000_000 + "\n"
+    load(api, "late", "id,note\n-1,a\n")
+    assert "line 10002" in load(api, "late", text, code=1)
+    load(api, "late", "id,note\n-2,b\n")
+    assert rows(api, "late", "id") == [(-2,), (-1,)]
+    load(api, "late-new", text, code=1)
+    assert "created" in load(api, "late-new", "other\n1\n")

@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import Configuration
 internal import Encoding
 import Scheduling
 import SchemaClient
@@ -121,8 +122,9 @@ struct TableLoad: ParsableCommand {
             do {
                 let description: JSON = try api.describe()
                 table = TableColumnList(description)
-                let engine: String = description["merge"]?.string ?? ""
-                if engine.split(whereSeparator: ":,( ".contains).contains("sum") {
+                if case .fields(let functions)? = description["merge"]?.string.flatMap(
+                    MergeEngine.init), functions.values.contains(.sum)
+                {
                     Notice.print("the table has sums, so the file's values are added to its own")
                 }
             } catch let refusal as TableApi.Refusal where refusal.status == 404 {
