@@ -29,7 +29,8 @@ package final class EventLoop {
     package init(wokenBy waker: Waker) throws(Errno) {
         self.waker = waker
         epoll = try Epoll()
-        try epoll.add(waker.descriptor, for: .reading, token: Self.wakerToken)
+        // The waker is never read, which saves a system call for each wake-up. Its count has 64 bits.
+        try epoll.add(waker.descriptor, for: [.reading, .edges], token: Self.wakerToken)
     }
 
     /// Begins to watch a descriptor for a channel, which the loop holds until ``remove(_:descriptor:)``.
@@ -130,10 +131,7 @@ package final class EventLoop {
     private func serve(_ count: Int) {
         for index in 0..<count {
             let (token, readiness) = epoll.event(index)
-            guard token != Self.wakerToken else {
-                waker.silence()
-                continue
-            }
+            guard token != Self.wakerToken else { continue }
             channels[ChannelToken(rawValue: token)]?.ready(for: readiness)
         }
     }

@@ -40,11 +40,6 @@ package final class Waker: Sendable {
     /// ``disarm()``.
     func sleep() throws(Errno) {
         _ = try event.descriptor.waitUntilReadable()
-        silence()
-    }
-
-    /// Takes back the signal that woke the loop.
-    func silence() {
         event.clear()
     }
 }

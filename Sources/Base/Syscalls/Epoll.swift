@@ -18,6 +18,8 @@ package struct Readiness: OptionSet, Sendable {
     ///
     /// It is reported only if it is requested.
     package static let peerClosed = Readiness(rawValue: UInt32(EPOLLRDHUP.rawValue))
+    /// Reports each new event once, whether or not the descriptor was read since the last one.
+    package static let edges = Readiness(rawValue: UInt32(EPOLLET.rawValue))
     /// Reports at most one more event, not even ``hangup`` or ``failure`` after it, until the interest is changed.
     package static let silence = Readiness(rawValue: UInt32(EPOLLONESHOT.rawValue))
 }
