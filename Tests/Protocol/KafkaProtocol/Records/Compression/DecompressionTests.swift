@@ -46,6 +46,19 @@ import Testing
         }
     }
 
+    @Test func `gzip may have several members, but no wrong size and nothing behind them`() throws {
+        var buffer = ByteBuffer()
+        let bytes = [UInt8](repeating: 7, count: 500)
+        unsafe Compression(.gzip).compress(bytes.span.bytes, into: &buffer)
+        let member = Array(buffer)
+        #expect(try Self.expand(member + member, .gzip, limit: 1000) == bytes + bytes)
+        for wrong in [member + member.suffix(4), member.dropLast(4) + [255, 1, 0, 0]] {
+            #expect(throws: RecordBatchError.notDecompressible) {
+                try Self.expand(wrong, .gzip, limit: 1000)
+            }
+        }
+    }
+
     private static func expand(_ bytes: [UInt8], _ codec: Codec, limit: Int) throws -> [UInt8] {
         var expanded = ByteBuffer()
         try unsafe Decompression.expand(
