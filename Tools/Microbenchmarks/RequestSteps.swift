@@ -11,7 +11,8 @@ extension Microbenchmarks {
         let world = try World(in: directory)
         try world.create("async", partitions: 10, durability: "async")
         try world.create("sync", partitions: 10, durability: "sync")
-        return [decoding(), encoding()] + produces(in: world) + fetches(in: world)
+        return try [decoding(), encoding()] + produces(in: world) + fetches(in: world)
+            + [200, 2000].map { try idleFetch(of: $0, in: world) }
     }
 
     /// What a whole Produce allocates is the same for any number of records.
@@ -44,6 +45,21 @@ extension Microbenchmarks {
             fetch("Fetch", partitions: 1, in: world, allows: 15, because: reason),
             fetch("Fetch of 10 partitions", partitions: 10, in: world, allows: 33, because: reason),
         ]
+    }
+
+    /// A partition without news costs neither an allocation nor a read, as librdkafka asks for it in every fetch.
+    private static func idleFetch(of partitions: Int32, in world: World) throws -> Step {
+        let topic: String = "partitions-without-news-\(partitions)"
+        try world.create(topic, partitions: partitions, durability: "sync")
+        let frame: HeldFrame = HeldFrame(
+            Frames.fetch(from: 0, of: topic, partitions: partitions, waitMs: 0, version: 12))
+        return Step(
+            "Fetch of \(partitions) idle partitions", allows: 20, reads: 0,
+            because: "arrays of the request, the targets and the answer, whose bytes grow"
+        ) { meter in
+            let reply: Reply = meter.measure { world.answer(&frame.bytes) }
+            precondition(reply.byteCount > 30 * partitions, "it lacks partitions")
+        }
     }
 
     private static func decoding() -> Step {

@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from confluent_kafka import Producer, TopicPartition
+from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.clients import PATIENCE, insist
 from lib.cluster import Cluster, until
@@ -98,3 +98,23 @@ def test_prompt_return(cluster: Cluster, admin: AdminClient) -> None:
     cluster.nodes[2].start()
     with promptly("the return"):
         until(lambda: in_sync() == {3}, "the broker returns", PATIENCE)
+
+
+@pytest.mark.parametrize("isolation", ["read_committed", "read_uncommitted"])
+def test_a_consumer_of_idle_partitions_is_woken_for_each_record(cluster: Cluster, admin: AdminClient, isolation: str) -> None:
+    """Its connection keeps the watches of one fetch for the next."""
+    create(admin, isolation, 12)
+    client = {"bootstrap.servers": cluster.bootstrap, "log_level": 0}
+    consumer = Consumer(client | {"group.id": isolation, "enable.auto.commit": False, "isolation.level": isolation, "fetch.wait.max.ms": 30_000})
+    producer = Producer(client | {"linger.ms": 0})
+    with contextlib.closing(consumer):
+        # Until it has these, the consumer may leave a partition out of a fetch that then waits.
+        for partition in range(12):
+            producer.produce(isolation, b"first", partition=partition)
+        assert producer.flush(PATIENCE) == 0
+        consumer.assign([TopicPartition(isolation, partition, 0) for partition in range(12)])
+        assert all(consumer.poll(PATIENCE + 30) for _ in range(12))
+        for number in range(200):
+            with promptly(f"record {number}"):
+                producer.produce(isolation, str(number), partition=number * number % 11)
+                assert consumer.poll(PATIENCE).value() == str(number).encode()

@@ -1,4 +1,5 @@
 import Configuration
+import EventLoop
 package import KafkaProtocol
 package import LogEngine
 import Syscalls
@@ -51,6 +52,8 @@ package struct ReadResult: Sendable {
     package var awaitsTier = false
     /// How far the partition was, for ``Replica/progress(tell:)``.
     package var progress = 0
+    /// If the asker is at the end and awaits nothing: the value of ``ReplicaLock/uses`` for which this result holds.
+    package var idleAt: Int?
     /// Where the asker's log parts from ours (F-10); then there are no batches.
     package var divergingEpoch: EpochEnd?
     /// The tombstones and markers that the log lacks.
@@ -76,8 +79,9 @@ extension Replica {
         while true {
             var result = ReadResult()
             do throws(ReplicaError) {
-                let readSnapshot = try state.withLock { state throws(ReplicaError) in
+                let readSnapshot = try state.withUncountedLock { state throws(ReplicaError) in
                     var readSnapshot = try state.readSnapshot(for: request, at: offset)
+                    readSnapshot.lockUses = self.state.uses.value
                     if state.hasScaling {
                         // A follower may learn of the switch late.
                         if request.placedAmong > 1,
@@ -157,7 +161,7 @@ extension Replica {
         var progress: Int
         var divergingEpoch: EpochEnd?
         var purge: PurgeMark
-        /// All that a follower lacks, if the log knows without a search where that lies.
+        /// All that the asker lacks, if the log knows without a search where that lies.
         var newest: FileSlice?
         /// Nil where there is nothing to search for.
         var view: LogView?
@@ -168,6 +172,7 @@ extension Replica {
         var standing = FollowerMembership.member
         var keyFilter: PartitionKeyFilter?
         var awaitsSwitch: Bool = false
+        var lockUses: Int = 0
 
         /// A closed parent gives nothing, because other brokers may already know of its switch, and serve its children.
         mutating func hideMovedKeys(
@@ -212,10 +217,14 @@ extension ReadResult {
         let end = request.end(readSnapshot)
         awaitsSync = request.awaitsSync(at: offset, readSnapshot)
         slice = readSnapshot.newest
+        if offset >= end, !awaitsSync { idleAt = readSnapshot.lockUses }
         guard offset < end, let view = readSnapshot.view else { return }
-        let found = try view.slice(
-            from: offset, upTo: end, maxBytes: request.maxBytes,
-            wholeFirstBatch: request.wholeFirstBatch)
+        var found: (batches: FileSlice, end: Offset)? = slice.map { ($0, end) }
+        if found == nil {
+            found = try view.slice(
+                from: offset, upTo: end, maxBytes: request.maxBytes,
+                wholeFirstBatch: request.wholeFirstBatch)
+        }
         guard let found else {
             // A first batch stays behind only where there is none, or where it does not fit.
             hasMore = !request.wholeFirstBatch
@@ -259,18 +268,23 @@ extension Replica.State {
     ) throws(ReplicaError) -> Replica.ReadSnapshot {
         if request.allowsFollower { try checkService() } else { try checkLeading() }
         try check(request.currentLeaderEpoch)
-        let isCopied = request.replicaID >= 0
-        let newest = isCopied ? log?.newest(from: offset, maxBytes: request.maxBytes) : nil
-        let needsView = !isCopied || newest == nil && offset < endOffset
-        return Replica.ReadSnapshot(
+        var snapshot: Replica.ReadSnapshot = Replica.ReadSnapshot(
             highWatermark: highWatermark, lastStableOffset: lastStableOffset,
             startOffset: startOffset, endOffset: endOffset, isFollower: isFollowing,
             endAfterSync: endAfterSync,
             progress: progress.total,
             divergingEpoch: try divergence(of: request, at: offset),
-            purge: log?.purge ?? .none, newest: newest, view: needsView ? log?.view() : nil,
+            purge: log?.purge ?? .none,
             tiered: tier?.range(holding: offset, before: localStart(for: request)),
             deciding: request.seesCommittedOnly ? tierDeciding(at: offset) : nil)
+        let end: Offset = request.end(snapshot)
+        if end == snapshot.endOffset {
+            snapshot.newest = log?.newest(from: offset, maxBytes: request.maxBytes)
+        }
+        if offset < end, snapshot.newest == nil || request.seesCommittedOnly {
+            snapshot.view = log?.view()
+        }
+        return snapshot
     }
 
     private func localStart(for request: ReadRequest) -> Offset? {

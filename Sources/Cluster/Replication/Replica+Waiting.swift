@@ -25,7 +25,7 @@ extension Replica {
     /// As ``watch(before:tell:)``, for the last stable offset: records of a transaction that is open
     /// wake nobody, its marker does.
     package func watch(stableBefore goal: Offset, tell mailbox: Mailbox<LoopEvent>) -> Bool {
-        state.withLock { state in
+        state.withUncountedLock { state in
             guard state.isOnline, state.lastStableOffset < goal else { return false }
             state.stableWatchers.insert(LoopWatch(mailbox))
             state.stableGoal = min(state.stableGoal, goal)
@@ -38,7 +38,7 @@ extension Replica {
     ///
     /// A later value that is larger by `n` means that at most `n` bytes were added; see ``ReadResult/progress``.
     package func progress(tell mailbox: Mailbox<LoopEvent>) -> Int {
-        state.withLock { state in
+        state.withUncountedLock { state in
             state.watch(mailbox)
             return state.progress.total
         }

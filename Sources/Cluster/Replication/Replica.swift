@@ -3,7 +3,7 @@ package import Configuration
 package import EventLoop
 package import KafkaProtocol
 package import LogEngine
-package import Syscalls
+import Syscalls
 
 /// One partition on this broker: its log, its role as leader or follower, and its high watermark.
 ///
@@ -44,7 +44,7 @@ package final class Replica: Sendable {
     package let partition: TopicPartition
     package let syncs: SyncQueue
     package let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
-    package let state: Lock<State>
+    package let state: ReplicaLock
     /// Changes with everything that a follower may be told.
     package let changeCount: ChangeCount
 
@@ -226,7 +226,7 @@ package final class Replica: Sendable {
         self.partition = partition
         self.syncs = syncs
         changeCount = state.followerWatches.changes
-        self.state = Lock(state)
+        self.state = ReplicaLock(state)
     }
 
     /// The files of the data directory that it is in; nil if it is in none.

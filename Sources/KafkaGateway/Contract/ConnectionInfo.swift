@@ -71,6 +71,10 @@ package final class ConnectionInfo {
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.
     var copied: CopiedPartitions?
+    /// The partitions of the consumer's last fetch, between two fetches.
+    var fetched: FetchedPartitions?
+    /// What the next fetch will watch if it names the same partitions.
+    package var nextWatched: [ObjectIdentifier]? { fetched?.watched }
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
     package var clientSoftwareName = "" {
         didSet { producerLimits = ProducerLimits(of: clientSoftwareName) }

@@ -32,7 +32,9 @@ package final class LoopContext {
     /// Where other threads report that an object which this loop watches has advanced.
     package let mailbox: Mailbox<LoopEvent>
     /// The latest image that was posted to this loop.
-    package internal(set) var image: MetadataImage
+    package internal(set) var image: MetadataImage { didSet { routingVersion += 1 } }
+    /// Changes with ``image`` and when the broker becomes stale: a client may then lose the right to read a replica here.
+    private(set) var routingVersion: Int = 0
     private(set) var recentlyFenced = RecentlyFenced()
     /// This broker's rack while the cluster has topics that can be relayed; the records of those are then counted.
     private(set) var zone: String?
@@ -140,6 +142,7 @@ package final class LoopContext {
             !broker.pauseDetector.check(at: now)
             && (image.brokers.count > 1 || broker.pauseDetector.isWithdrawn)
         guard isStale, !wasStale else { return false }
+        routingVersion += 1
         // The fetch session of a follower looks only at the partitions whose replicas have woken it.
         for replica in broker.replicas.all { replica.wakeWatchers() }
         return true

@@ -115,7 +115,7 @@ extension FetchSessions {
     /// Records the results of the reads in the session, creating it for a full fetch, and selects the
     /// partitions to send.
     package func conclude(
-        _ step: FetchStep, _ outcomes: [FetchOutcome], now: Instant
+        _ step: FetchStep, _ outcomes: @autoclosure () -> [FetchOutcome], now: Instant
     ) -> Conclusion {
         switch step.kind {
         case .sessionless: return .whole(sessionID: 0)
@@ -127,13 +127,13 @@ extension FetchSessions {
             guard let id else { return .whole(sessionID: 0) }
             let session = FetchSession(
                 id: id, namesTopicsByID: namesTopicsByID, targets: step.targets,
-                outcomes: outcomes)
+                outcomes: outcomes())
             let isKept = table.withLock {
                 $0.add(session, isPrivileged: isPrivileged, now: now)
             }
             return .whole(sessionID: isKept ? id : 0)
         case .later(let session, let epoch):
-            guard let news = session.conclude(epoch: epoch, step.targets, outcomes) else {
+            guard let news = session.conclude(epoch: epoch, step.targets, outcomes()) else {
                 return .refused(.invalidFetchSessionEpoch)
             }
             return .news(sessionID: session.id, news)

@@ -5,6 +5,11 @@ import KafkaProtocol
 extension Fetch {
     /// The partitions of a request, each once, however often it is named.
     static func targets(_ request: FetchRequest, version: Int16) -> [FetchTarget] {
+        withoutRepetitions(listedTargets(request, version: version))
+    }
+
+    /// The partitions as a request lists them.
+    static func listedTargets(_ request: FetchRequest, version: Int16) -> [FetchTarget] {
         var targets: [FetchTarget] = []
         targets.reserveCapacity(request.topics.reduce(0) { $0 + $1.partitions.count })
         for asked in request.topics {
@@ -20,7 +25,11 @@ extension Fetch {
                 targets.append(target)
             }
         }
-        return mayRepeat(targets) ? unique(targets) : targets
+        return targets
+    }
+
+    static func withoutRepetitions(_ targets: [FetchTarget]) -> [FetchTarget] {
+        mayRepeat(targets) ? unique(targets) : targets
     }
 
     /// Whether a partition may be listed twice; exact for up to 16 targets, and a cheap conservative test for more.

@@ -39,15 +39,23 @@ package enum Fetch: Api {
         }
         let count = request.topics.reduce(0) { $0 + $1.partitions.count }
         guard context.hasRoom(for: count, each: 800) else { return .close }
+        let listed: [FetchTarget] = listedTargets(request, version: context.version)
+        let last: FetchedPartitions? = context.connection.fetched.take()
+        let isIncremental: Bool = request.sessionEpoch > 0
+        var isKnown: Bool = !isIncremental && last?.recognize(listed) == true
         let opening = context.loop.sessions.open(
             claim(request, version: context.version),
-            targets: targets(request, version: context.version), now: context.loop.now)
+            targets: isKnown ? listed : withoutRepetitions(listed), now: context.loop.now)
         switch opening {
         case .refused(let error):
             return .reply(refusal(error, in: context))
         case .begun(let step):
             guard context.throttleMs == 0 else { return .reply(putOff(step, in: context)) }
-            var pending = Pending(request, step, in: context)
+            if isIncremental { isKnown = last?.recognize(step.targets) == true }
+            let partitions: FetchedPartitions =
+                (isKnown ? last : nil)
+                ?? FetchedPartitions(step.targets, context.loop.memory.ledger)
+            var pending = Pending(request, step, partitions, in: context)
             return pending.finish(in: context.loop).map(Outcome.reply) ?? .wait(pending)
         }
     }
@@ -118,12 +126,17 @@ extension Fetch {
         private(set) var context: RequestContext
         private let quota: ClientQuota?
         private let step: FetchSessions.FetchStep
+        private let partitions: FetchedPartitions
         let limits: FetchReading.Limits
         private let minBytes: Int
         private var missing = MissingBytes()
         private var sifting: FetchSifting?
 
-        init(_ request: FetchRequest, _ step: FetchSessions.FetchStep, in context: RequestContext) {
+        init(
+            _ request: FetchRequest, _ step: FetchSessions.FetchStep,
+            _ partitions: FetchedPartitions,
+            in context: RequestContext
+        ) {
             let replicaID = Fetch.replicaID(request, version: context.version)
             let limitMs: Int32 = replicaID < 0 ? .max : Self.waitLimitMs(of: replicaID, context)
             let waitMs: Int32 = min(request.maxWaitMs, limitMs)
@@ -149,6 +162,7 @@ extension Fetch {
             self.context = context
             self.context.forgetClient()
             self.step = step
+            self.partitions = partitions
         }
 
         /// The limit of record bytes in a response, whatever client and broker allow: the size of a
@@ -171,7 +185,7 @@ extension Fetch {
             sifting?.deadline ?? (awaitsSync ? syncEnd : awaitsTier ? tierEnd : end)
         }
 
-        var watched: [ObjectIdentifier] { sifting?.watched ?? missing.watched }
+        var watched: [ObjectIdentifier] { sifting?.watched ?? partitions.watched }
 
         var account: MemoryAccount { .fetches }
 
@@ -179,7 +193,7 @@ extension Fetch {
 
         var keptByteCount: Int { step.targets.count * Self.targetByteCount }
 
-        /// About what a partition takes while its Fetch waits, beside what a session remembers of it.
+        /// About what a partition takes while its Fetch waits, beside what a session and the connection remember of it.
         private static let targetByteCount = 128
         /// A client that may not wait should ask again after this time.
         static let pauseMs: Int32 = 500
@@ -189,19 +203,23 @@ extension Fetch {
         mutating func finish(in loop: LoopContext) -> Reply? {
             guard sifting == nil else { return answerSifted(in: loop) }
             let isConsumer: Bool = limits.replicaID < 0
-            if isConsumer, !loop.isDue(end), missing.countMoved(step.targets, limits, in: loop) {
-                return nil
-            }
+            if isConsumer, !loop.isDue(end), stillLacksBytes(in: loop) { return nil }
             while true {
                 if !isConsumer { watchAppends(in: loop) }
-                let reading = FetchReading(step.targets, limits, in: loop)
+                let reading = partitions.read(step.targets, limits, in: loop)
                 guard !isDue(reading, in: loop) else { return conclude(reading, in: loop) }
                 guard Self.mayWait(in: loop) else {
                     context.throttle(Self.pauseMs)
                     return conclude(reading, in: loop)
                 }
-                let count = minBytes - reading.byteCount
-                if missing.begin(with: count, after: reading, limits, in: loop) { return nil }
+                missing.begin(with: minBytes - reading.byteCount)
+                if partitions.watch(limits, in: loop) { return nil }
+            }
+        }
+
+        private mutating func stillLacksBytes(in loop: LoopContext) -> Bool {
+            missing.countMoved { [partitions, targets = step.targets, limits] slot in
+                partitions.countNewBytes(in: slot, of: targets, limits, in: loop)
             }
         }
 
@@ -218,7 +236,7 @@ extension Fetch {
 
         /// Whether there is nothing to wait for.
         private mutating func isDue(_ reading: FetchReading, in loop: LoopContext) -> Bool {
-            guard !reading.isUrgent, !reading.parts.isEmpty else { return true }
+            guard !reading.isUrgent, !step.targets.isEmpty else { return true }
             awaitsSync = reading.awaitsSync && reading.byteCount == 0 && !loop.isDue(syncEnd)
             awaitsTier = reading.awaitsTier && reading.byteCount == 0 && !loop.isDue(tierEnd)
             return !awaitsSync && !awaitsTier
@@ -255,31 +273,72 @@ extension Fetch {
             guard mayTake(reading.byteCount, in: loop) else {
                 return Fetch.putOff(step, in: context)
             }
-            let conclusion = loop.sessions.conclude(step, reading.outcomes, now: loop.now)
+            let conclusion = loop.sessions.conclude(step, outcomes(after: reading), now: loop.now)
             if context.connection.relay != nil {
-                context.connection.readAhead = reading.readAhead(of: step.targets, limits, in: loop)
+                context.connection.readAhead = reading.readAhead(
+                    of: partitions.readTargets(of: step.targets), limits, in: loop)
             }
-            var answer = FetchAnswer(context)
+            var answer: FetchAnswer
             switch conclusion {
             case .refused(let error): return Fetch.refusal(error, in: context)
             case .whole(let id):
+                answer = FetchAnswer(context, partitionCount: step.targets.count)
                 answer.response.sessionId = id
-                for (index, (target, part)) in zip(step.targets, reading.parts).enumerated() {
-                    answer.add(part, of: target, limits)
-                    if let bytes = sifting?.records[index] {
-                        answer.replaceLastRecords(with: bytes)
-                    }
-                }
+                add(reading, only: nil, to: &answer)
             case .news(let id, let news):
+                answer = FetchAnswer(context)
                 answer.response.sessionId = id
-                for (index, isNews) in news.enumerated() where isNews {
-                    answer.add(reading.parts[index], of: step.targets[index], limits)
-                    if let bytes = sifting?.records[index] {
-                        answer.replaceLastRecords(with: bytes)
-                    }
+                add(reading, only: news, to: &answer)
+            }
+            keepPartitions(after: reading, in: loop)
+            return context.reply(answer.response, slices: answer.slices)
+        }
+
+        /// What the session must know of each partition.
+        private func outcomes(after reading: FetchReading) -> [FetchOutcome] {
+            var outcomes: [FetchOutcome] = step.targets.indices.map { position in
+                var outcome: FetchOutcome = FetchOutcome()
+                outcome.highWatermark = partitions.ends(at: position).highWatermark
+                outcome.logStartOffset = partitions.ends(at: position).logStartOffset
+                return outcome
+            }
+            for (position, part) in zip(partitions.readPositions, reading.parts) {
+                outcomes[position] = part.outcome
+            }
+            return outcomes
+        }
+
+        /// Adds the partitions that were read and the idle ones between them, or only those that have `news`.
+        private func add(_ reading: FetchReading, only news: [Bool]?, to answer: inout FetchAnswer)
+        {
+            func addIdle(_ positions: Range<Int>) {
+                guard let news else {
+                    return answer.add(idle: positions, of: step.targets, partitions, limits)
+                }
+                for position in positions where news[position] {
+                    answer.add(idle: position..<position + 1, of: step.targets, partitions, limits)
                 }
             }
-            return context.reply(answer.response, slices: answer.slices)
+            var next: Int = 0
+            for (index, position) in partitions.readPositions.enumerated() {
+                addIdle(next..<position)
+                next = position + 1
+                guard news?[position] ?? true else { continue }
+                answer.add(reading.parts[index], of: step.targets[position], limits)
+                if let bytes = sifting?.records[index] { answer.replaceLastRecords(with: bytes) }
+            }
+            addIdle(next..<step.targets.count)
+        }
+
+        /// Leaves the partitions to the connection's next fetch, unless waiting fetches may need the memory.
+        ///
+        /// A partition without a replica may not exist, and its name may have any length.
+        private func keepPartitions(after reading: FetchReading, in loop: LoopContext) {
+            let ledger: MemoryLedger = loop.memory.ledger
+            guard ledger[.fetches] <= ledger.maxInFetches / 2,
+                reading.parts.allSatisfy({ $0.replica != nil })
+            else { return }
+            context.connection.fetched = partitions
         }
 
         /// Counts the records that the client is to be given.

@@ -20,10 +20,13 @@ struct FetchAnswer {
     /// The records of the partitions, in their order.
     private(set) var slices: [FileSlice] = []
     private let context: RequestContext
+    private let partitionCount: Int
     private var topic: RequestedTopic?
 
-    init(_ context: RequestContext) {
+    /// `partitionCount` is the room that the first topic gets at once.
+    init(_ context: RequestContext, partitionCount: Int = 0) {
         self.context = context
+        self.partitionCount = partitionCount
     }
 
     mutating func add(
@@ -65,6 +68,26 @@ struct FetchAnswer {
         response.responses[response.responses.count - 1].partitions.append(entry)
     }
 
+    /// Adds partitions that are at their ends.
+    mutating func add(
+        idle positions: Range<Int>, of targets: [FetchTarget], _ partitions: FetchedPartitions,
+        _ limits: FetchReading.Limits
+    ) {
+        let targets: Span<FetchTarget> = targets.span
+        let isCommitted: Bool = limits.isolation == .readCommitted
+        for position in positions {
+            if topic != targets[position].topic { begin(targets[position].topic) }
+            var entry: FetchResponse.Responses.Partitions = FetchResponse.Responses.Partitions()
+            if !isCommitted { entry.abortedTransactions = nil }
+            let ends: FetchedPartitions.Ends = partitions.ends(at: position)
+            entry.partitionIndex = targets[position].partition
+            entry.highWatermark = ends.highWatermark.rawValue
+            entry.lastStableOffset = ends.lastStableOffset.rawValue
+            entry.logStartOffset = ends.logStartOffset.rawValue
+            response.responses[response.responses.count - 1].partitions.append(entry)
+        }
+    }
+
     /// Gives the partition that was added last these records in the place of its slice.
     mutating func replaceLastRecords(with bytes: [UInt8]) {
         let topic: Int = response.responses.count - 1
@@ -91,6 +114,7 @@ struct FetchAnswer {
         case .name(let name): entry.topic = name
         case .id(let id): entry.topicId = id
         }
+        if response.responses.isEmpty { entry.partitions.reserveCapacity(partitionCount) }
         response.responses.append(entry)
     }
 }

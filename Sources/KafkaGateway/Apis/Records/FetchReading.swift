@@ -10,10 +10,10 @@ import Scheduling
 import Syscalls
 import Telemetry
 
-/// One attempt to read all partitions of a fetch, in the order in which they are served.
+/// One attempt to read partitions of a fetch, in the order in which they are served.
 ///
 /// The partitions share the request's byte limit, so earlier ones can use it up. The caller decides from the totals
-/// whether to respond now, or to call `watch` and read again when a partition has changed.
+/// whether to respond now, or to read again when a partition has changed.
 struct FetchReading {
     /// The result for each partition, in the order of the targets.
     private(set) var parts: [Part] = []
@@ -48,6 +48,17 @@ struct FetchReading {
         var isCatchingUp = false
 
         var byteCount: Int { result.slice?.count ?? 0 }
+
+        /// What the session must know of it.
+        var outcome: FetchOutcome {
+            var outcome: FetchOutcome = FetchOutcome()
+            outcome.error = error
+            outcome.highWatermark = result.highWatermark
+            outcome.logStartOffset = result.logStartOffset
+            outcome.byteCount = byteCount
+            outcome.isDiverging = result.divergingEpoch != nil
+            return outcome
+        }
     }
 
     /// The limits and options of the whole fetch; each partition also has a byte limit of its own.
@@ -201,35 +212,6 @@ extension FetchReading {
         byteCount += (slice?.count ?? 0) - parts[index].byteCount
         parts[index].result.slice = slice
         parts[index].error = error
-    }
-
-    /// What the session must know of each partition.
-    var outcomes: [FetchOutcome] {
-        parts.map { part in
-            var outcome = FetchOutcome()
-            outcome.error = part.error
-            outcome.highWatermark = part.result.highWatermark
-            outcome.logStartOffset = part.result.logStartOffset
-            outcome.byteCount = part.byteCount
-            outcome.isDiverging = part.result.divergingEpoch != nil
-            return outcome
-        }
-    }
-
-    /// Arranges to wake the loop when a partition changes or, for read_committed, its last stable offset advances.
-    ///
-    /// - Returns: false if a partition has changed since it was read, so that the caller must read again.
-    func watch(_ limits: Limits, in loop: LoopContext) -> Bool {
-        for part in parts {
-            guard let replica = part.replica else { continue }
-            let waits =
-                limits.seesCommittedOnly && !part.result.awaitsTier
-                ? replica.watch(
-                    stableBefore: part.result.lastStableOffset.advanced(by: 1), tell: loop.mailbox)
-                : replica.progress(tell: loop.mailbox) == part.result.progress
-            guard waits else { return false }
-        }
-        return true
     }
 }
 

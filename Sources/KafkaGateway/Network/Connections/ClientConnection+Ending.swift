@@ -120,6 +120,7 @@ extension ClientConnection {
             wait.waiting.abandon()
         }
         waits = []
+        removeSpareEntry()
         for timer in [muteTimer, closeTimer, handshakeTimer, loginTimer] {
             if let timer { loop.events.cancel(timer) }
         }

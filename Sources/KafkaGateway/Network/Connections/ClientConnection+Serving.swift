@@ -4,6 +4,7 @@ internal import EventLoop
 internal import KafkaGateway
 internal import KafkaProtocol
 internal import Syscalls
+import Telemetry
 
 /// Starts the requests of a connection in the order in which they arrived.
 ///
@@ -153,7 +154,7 @@ extension ClientConnection {
         let ticket = replies.enter()
         let place = WaitKey(connection: token, ticket: ticket)
         let watched = waiting.watched
-        let entry = loop.waits.add(place, watching: watched)
+        let entry = enter(place, of: api, watching: watched)
         let deadline = waiting.deadline
         let kept = Self.waitByteCount + waiting.keptByteCount
         loop.memory.enter(kept, in: waiting.account)
@@ -216,8 +217,38 @@ extension ClientConnection {
     func forget(_ wait: PendingWait) {
         loop.memory.enter(-wait.charged, in: wait.waiting.account)
         loop.events.cancel(wait.timer)
-        loop.waits.remove(wait.entry, watching: wait.watched)
+        guard !isClosed, wait.watched.count > 1, wait.watched == info.nextWatched else {
+            return loop.waits.remove(wait.entry, watching: wait.watched)
+        }
+        removeSpareEntry()
+        loop.waits.pass(wait.entry, to: nil)
+        loop.memory.enter(wait.watched.count * Self.spareWatchByteCount, in: .fetches)
+        spareEntry = (wait.entry, wait.watched)
     }
+
+    private func enter(_ key: WaitKey, of api: ApiKey, watching watched: [ObjectIdentifier])
+        -> LoopWaits.Token
+    {
+        guard spareEntry?.watched == watched, let spare = takeSpareEntry() else {
+            if api == .fetch { removeSpareEntry() }
+            return loop.waits.add(key, watching: watched)
+        }
+        loop.waits.pass(spare.entry, to: key)
+        return spare.entry
+    }
+
+    func removeSpareEntry() {
+        if let spare = takeSpareEntry() { loop.waits.remove(spare.entry, watching: spare.watched) }
+    }
+
+    private func takeSpareEntry() -> (entry: LoopWaits.Token, watched: [ObjectIdentifier])? {
+        guard let spare = spareEntry.take() else { return nil }
+        loop.memory.enter(-spare.watched.count * Self.spareWatchByteCount, in: .fetches)
+        return spare
+    }
+
+    /// About what a partition of ``spareEntry`` takes in the loop's table.
+    private static let spareWatchByteCount: Int = 80
 }
 
 extension RawSpan {

@@ -61,6 +61,8 @@ final class ClientConnection: Channel {
 
     /// Requests begun that have no answer yet, oldest first.
     var waits: [PendingWait] = []
+    /// The entry of the last fetch that has waited; the next one mostly watches the same partitions.
+    var spareEntry: (entry: LoopWaits.Token, watched: [ObjectIdentifier])?
     /// The replies owed, up to the oldest request that waits.
     var replies = ReplyQueue<Reply>()
     /// Whether ``input`` has a complete frame that may not begin yet.

@@ -55,6 +55,9 @@ struct LoopWaits: ~Copyable {
         free.append(token.entry)
     }
 
+    /// Gives an entry to another request that watches the same objects; without a key, it wakes nobody meanwhile.
+    mutating func pass(_ token: Token, to key: WaitKey?) { entries[Int(token.entry)].key = key }
+
     /// Notes that an object has moved.
     mutating func wake(_ object: ObjectIdentifier) {
         var next = lists[object]?.first
@@ -100,7 +103,7 @@ extension LoopWaits {
 
     /// A request that waits.
     private struct Entry {
-        /// Nil if the entry is unused.
+        /// Nil if no request has the entry.
         var key: WaitKey?
         var watches: [Watch] = []
         /// The first of the watches whose objects have moved.
