@@ -1,4 +1,5 @@
 import Bytes
+import KafkaProtocol
 
 extension [UInt8] {
     /// Encodes each number as eight bytes, big-endian.
@@ -7,9 +8,7 @@ extension [UInt8] {
     }
 
     /// Decodes the number with this index; 0 after the end.
-    package func number(_ index: Int) -> Int64 {
-        var reader = ByteReader(unsafe span.bytes)
-        reader.skip(8 * index)
-        return reader.read(Int64.self)
+    @usableFromInline package func number(_ index: Int) -> Int64 {
+        8 * index + 8 <= count ? unsafe span.bytes.integer(at: 8 * index, as: Int64.self) : 0
     }
 }

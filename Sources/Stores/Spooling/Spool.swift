@@ -2,9 +2,9 @@ package import LogEngine
 package import Syscalls
 
 /// Why a spool cannot take or return bytes.
-package struct SpoolError: Error, CustomStringConvertible {
+@usableFromInline package struct SpoolError: Error, CustomStringConvertible {
     /// A sentence without a capital and a period.
-    package let description: String
+    @usableFromInline package let description: String
 
     package init(description: String) { self.description = description }
 }

@@ -117,7 +117,13 @@ final class CurrentOffsets: CachedScan {
         }
         while !lasts.isDone {
             let found: [KeyHash: Last] = try lasts.nextKeys()
-            for last in found.values where !last.isTombstone { try keep(last.offset) }
+            var stretches: [[Int64]] = found.isEmpty ? [] : starts.map { _ in [] }
+            for last in found.values where !last.isTombstone {
+                stretches[stretch(of: last.offset)].append(last.offset)
+            }
+            for (stretch, offsets) in stretches.enumerated() where !offsets.isEmpty {
+                try winners.append(offsets, to: stretch)
+            }
             try table.call.proceed()
             guard found.isEmpty || lasts.isDone || Instant.now() < deadline else { return false }
         }
@@ -132,7 +138,7 @@ final class CurrentOffsets: CachedScan {
         for stretch in stretch(of: start.rawValue)..<starts.count {
             let all: [Int64] =
                 try loaded.flatMap { $0.stretch == stretch ? $0.offsets : nil }
-                ?? Set(winners.numbers(in: stretch)).sorted()
+                ?? Self.inOrder(winners.numbers(in: stretch))
             loaded = (stretch, all)
             let rest: ArraySlice<Int64> = all[all.partitionPoint { $0 < start.rawValue }...]
             if !rest.isEmpty { return rest }
@@ -144,16 +150,22 @@ final class CurrentOffsets: CachedScan {
         max(0, starts.partitionPoint { $0 <= offset } - 1)
     }
 
-    private func keep(_ offset: Int64) throws {
-        try winners.append([offset], to: stretch(of: offset))
+    /// Sorts offsets and removes repetitions; those of a stretch mostly lie so close that marking them is fastest.
+    private static func inOrder(_ offsets: [Int64]) -> [Int64] {
+        guard let first = offsets.min(), let last = offsets.max(), last - first < 16 * offsets.count
+        else { return Set(offsets).sorted() }
+        var isPresent: [Bool] = [Bool](repeating: false, count: Int(last - first) + 1)
+        for offset in offsets { isPresent[Int(offset - first)] = true }
+        return isPresent.indices.compactMap { isPresent[$0] ? first + Int64($0) : nil }
     }
 
     /// Nothing replaces a record without a key.
     private func note(_ rowKey: [UInt8]?, at offset: Int64, isTombstone: Bool) throws {
         assert(range ~= Offset(rawValue: offset), "a record outside the range replaces nothing")
         recordCount += 1
-        guard let rowKey else { return try keep(offset) }
-        try lasts?.note(Last(offset: offset, isTombstone: isTombstone), of: KeyHash(of: rowKey))
+        guard let rowKey else { return try winners.append([offset], to: stretch(of: offset)) }
+        try lasts?.note(
+            Last(offset: offset, isTombstone: isTombstone), of: KeyHash(inProcessOf: rowKey))
     }
 
     private func readTable(_ table: OpenTable, below logStart: Offset, _ keys: TopicKeys) throws
