@@ -1,11 +1,12 @@
 package import ClusterBroker
+import ClusterMetadata
 import Configuration
-package import KafkaMessages
 import KafkaProtocol
-package import SchemaClient
-package import SchemaRegistry
 import ServiceToolkit
 import Syscalls
+package import KafkaMessages
+package import SchemaClient
+package import SchemaRegistry
 package import Telemetry
 
 /// The schema registry: Confluent's REST API on the topic `_schemas`.
@@ -98,7 +99,16 @@ package final class RegistryService: Service {
         registry(on: broker).schemas(done)
     }
 
-    /// Gives them at once if this broker leads `_schemas`, and its copy lacks nothing.
+    /// Gives the schemas that this broker has now, which may lack the newest; nil if it has none, or would have to wait.
+    package func knownSchemas(on broker: BrokerCore) -> RecordSchemas? {
+        let topic = broker.image.topics[SchemasTopic.name]?.id
+        guard let copy = started?.copy, copy.useIfFree({ $0.isServable(of: topic) }) == true else {
+            return nil
+        }
+        return copy.recordSchemas
+    }
+
+    /// Gives every acknowledged schema at once if this broker leads `_schemas`, and its copy lacks nothing.
     package func currentSchemas(on broker: BrokerCore) -> RecordSchemas? {
         guard let copy = started?.copy, let log = SchemasLog(on: broker),
             let position = copy.useIfFree({ $0.isServable(of: log.topicID) ? $0.position : nil }),

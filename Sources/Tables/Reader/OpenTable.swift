@@ -29,7 +29,7 @@ final class OpenTable {
     /// Whether a record replaces the row of its key.
     let isKeyed: Bool
     let memory: ReservedMemory
-    /// The columns, and what records have shown about them, are known after ``loadColumns(likeSnapshot:)``.
+    /// The columns, and what records have shown about them, are known after ``loadColumns(likeSnapshot:mayLag:)``.
     private(set) var columns: TableColumns = TableColumns()
     private(set) var learned: ColumnsCache.Learned = ColumnsCache.Learned()
     /// The warning that the rows of the answer will carry.
@@ -160,9 +160,9 @@ final class OpenTable {
     /// Has the registry catch up, and finds the columns; with `likeSnapshot` their ids are those of ``snapshot()``.
     ///
     /// Call it after the records were fetched. A schema is registered before its records, so one that is still missing then
-    /// does not exist.
-    func loadColumns(likeSnapshot: Bool = false) throws {
-        let (registry, revision) = try source.registry()
+    /// does not exist. After `mayLag`, a later call must confirm that the ``plan`` was the current one.
+    func loadColumns(likeSnapshot: Bool = false, mayLag: Bool = false) throws {
+        let (registry, revision) = try source.registry(mayLag: mayLag)
         let origin = ColumnsCache.Origin(
             settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
         )

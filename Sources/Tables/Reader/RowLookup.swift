@@ -21,6 +21,8 @@ final class RowLookup {
     private var found: [(index: Int, key: [UInt8], hit: LookUpKeysResponse.Hits)] = []
     private var foundBytes: Int = 0
     private var missed: [LakeOnlyRows.Wanted] = []
+    /// Adds the rows that only the lake table has; nil if there are none.
+    private var addStoredRows: ((RowPage) throws -> Void)?
 
     init(_ table: OpenTable, _ question: KeyQuestion) throws {
         // Reading the lake, and finding out what a mask hides, can wait for others.
@@ -29,8 +31,35 @@ final class RowLookup {
         self.table = table
     }
 
+    /// Guesses that this broker has the newest schemas, and searches again if it turns out otherwise.
+    ///
+    /// So the registry's leader is asked once, after the search, and not before it too.
     func answer() throws -> EncodedRows {
-        try table.loadColumns()
+        var guess: TablePlan.Origin?
+        do {
+            try table.loadColumns(mayLag: true)
+            guess = table.plan.origin
+            try search()
+        } catch {
+            try table.loadColumns()
+            guard table.plan.origin != guess else { throw error }
+            guess = nil
+        }
+        if table.plan.origin != guess {
+            (found, foundBytes, missed, table.warning) = ([], 0, [], nil)
+            try table.loadColumns()
+            try search()
+        }
+        return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
+            for (index, key, hit) in found {
+                page.lookup = Int32(index)
+                try hit.show(key: key, in: hit.partition) { try page.addCurrent($0, at: $1) }
+            }
+            try addStoredRows?(page)
+        }
+    }
+
+    private func search() throws {
         // A lookup would reveal whether a masked key exists.
         if !table.masks.isEmpty { _ = try RowSelection(of: table).ownName(of: ColumnName("__key")) }
         let names: [String] = try question.names(in: table)
@@ -77,13 +106,7 @@ final class RowLookup {
         let stored = try lakeOnly?.find(missed, among: question.values, by: names) ?? []
         // The records that were found may have schemas that are newer than the first load.
         try table.loadColumns(likeSnapshot: !stored.isEmpty)
-        return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
-            for (index, key, hit) in found {
-                page.lookup = Int32(index)
-                try hit.show(key: key, in: hit.partition) { try page.addCurrent($0, at: $1) }
-            }
-            if !stored.isEmpty { try lakeOnly?.add(stored, to: page) }
-        }
+        addStoredRows = stored.isEmpty ? nil : { try lakeOnly?.add(stored, to: $0) }
     }
 
     private func keep(_ index: Int, _ result: FoundKey) throws {

@@ -69,8 +69,10 @@ package protocol TableSource: AnyObject {
     /// Opens the current version of a lake table; nil if the broker has no lake.
     func snapshot(of table: LakeTable) throws -> (any LakeSnapshot)?
 
-    /// Returns the schema registry after it has caught up, and a number that changes with its contents.
-    func registry() throws -> (schemas: RecordSchemas, revision: Int)
+    /// Returns the schema registry, and a number that changes with its contents.
+    ///
+    /// With `mayLag` it may lack the newest schemas, which saves a request to another broker.
+    func registry(mayLag: Bool) throws -> (schemas: RecordSchemas, revision: Int)
     /// Lets a supplier find the schemas of the topic's keys or values.
     func connect(
         _ supplier: SubjectSupplier, for part: RecordPart, to registry: RecordSchemas, mapping: Int)

@@ -110,7 +110,7 @@ final class MemorySource: TableSource, TableCaller {
         -> [LookUpKeysResponse]
     { throw NoIndex() }
 
-    func registry() -> (schemas: RecordSchemas, revision: Int) {
+    func registry(mayLag: Bool) -> (schemas: RecordSchemas, revision: Int) {
         (RecordSchemas(SchemaCache()) { _ in }, 0)
     }
 

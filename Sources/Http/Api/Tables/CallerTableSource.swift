@@ -147,8 +147,10 @@ private final class CallerTableSource: TableSource {
         try call.broker.service(LakeService.self)?.snapshot(of: table, on: call.broker)
     }
 
-    func registry() throws -> (schemas: RecordSchemas, revision: Int) {
-        (try currentSchemas(), call.broker.service(RegistryService.self)?.revision ?? 0)
+    func registry(mayLag: Bool) throws -> (schemas: RecordSchemas, revision: Int) {
+        let service: RegistryService? = call.broker.service(RegistryService.self)
+        let known: RecordSchemas? = mayLag ? service?.knownSchemas(on: call.broker) : nil
+        return (try known ?? currentSchemas(), service?.revision ?? 0)
     }
 
     private func currentSchemas() throws -> RecordSchemas {
