@@ -1,7 +1,7 @@
 """The page: goals, ceilings, the start, a table for each kind of workload, and two drawings."""
 import os
 
-from . import comparison, features, goals, plots, regressions, table_goals
+from . import comparison, feature_goals, features, goals, plots, regressions
 from .figures import believed, number
 from .page import table
 from .tables import TABLES, Row
@@ -30,7 +30,7 @@ class Report:
         costs = tables.pop("costs")
         # Neither the regressions nor the general goals look at the workloads of features.
         is_general = "start" in self.result or any(case["id"] != "W19" for case in self.result["cases"].values())
-        parts = [self.head() + self.legend(), *((regressions.text(self.result), self.goals()) if is_general else ()), table_goals.text(self.result),
+        parts = [self.head() + self.legend(), *((regressions.text(self.result), self.goals()) if is_general else ()), feature_goals.text(self.result),
                  comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs,
                  *features.tables(self.result), self.notes()]
         return "\n\n".join(part for part in parts if part)

@@ -71,6 +71,14 @@ FEATURES = [
     feature("diskless-join", "diskless:join", "the start of a fourth broker", dict(partitions=1000)),
     feature("diskless-cost", "diskless:cost", "writing at full speed, until full segments are in the tier", dict(mebibytes=1024)),
     feature("diskless-hours", "diskless:hours", "the requests of one broker in an hour", dict(seconds=60)),
+    *(feature(f"everyday-{name}", "everyday:trickle", f"a trickle to {title}", dict(partitions=partitions, consumers=consumers, rate=500, seconds=4), 3,
+              brokers=brokers, own=False)
+      for name, title, brokers, partitions, consumers in (
+          ("200", "four consumers of 200 partitions", 1, 200, 4), ("12", "one consumer of 12 partitions", 1, 12, 1),
+          ("2000", "four consumers of 2,000 partitions", 1, 2000, 4), ("three-200", "four consumers of 200 partitions on three brokers", 3, 200, 4),
+          ("three-12", "one consumer of 12 partitions on three brokers", 3, 12, 1))),
+    feature("everyday-kcat", "everyday:codecs", "kcat produces orders", dict(orders=600_000, partitions=12, codecs="none,gzip,snappy,lz4,zstd"), 3,
+            brokers=1, own=False),
     *(feature(f"fields-{name}", "fields:measure", "CPU seconds to read the fields of a million orders",
               dict(format=name, orders=100_000), 5, brokers=1, settings=SERVED) for name in FORMATS),
     feature("keys", "keys:measure", "building an index, and look-ups beside Redis",
@@ -93,6 +101,7 @@ FEATURES = [
             brokers=1, settings=SERVED),
     feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
     feature("tables-rows", "rows:pages", "CPU for rows in Arrow, beside polars on one thread", dict(orders=400_000), 7),
+    feature("tables-current", "rows:current", "CPU for the current rows of a keyed topic, beside all its records", dict(orders=300_000), 5),
     feature("tables-lookups", "rows:lookups", "CPU for POST /lookups", dict(orders=200_000, calls=20), 5),
     feature("tables-redis", "keys:batches", "look-ups in batches with a warm cache, beside Redis's GET",
             dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=1, index="key", redis="redis-server"), 5, pinned=True),

@@ -9,7 +9,7 @@ its tail needs. With 20 seconds, the measured part has one of the journal's roun
 import resource
 from typing import Any
 
-from .. import clusters, partitioned, proc, table_goals, tools
+from .. import clusters, feature_goals, partitioned, proc, tools
 from . import Figures
 
 # A log keeps a tail in memory only once its segment has 64 KiB.
@@ -33,7 +33,7 @@ def cost(run: Any, partitions: int, given: Any) -> list[float]:
 
 def measure(run: Any, given: Any) -> Figures:
     (many, many_writes), (few, few_writes) = (cost(run, partitions, given) for partitions in (given.partitions, given.few))
-    yield from table_goals.beside(table_goals.BATCH, many, few)
+    yield from feature_goals.beside(feature_goals.BATCH, many, few)
     yield "write calls for a batch, many partitions", many_writes
     yield "write calls for a batch, few partitions", few_writes
     yield "the limit on files", resource.getrlimit(resource.RLIMIT_NOFILE)[1]

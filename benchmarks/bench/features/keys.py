@@ -20,7 +20,7 @@ from lib.api import Api
 from lib.cluster import free_ports, until
 from lib.strom import binary
 
-from .. import proc, table_goals, tools
+from .. import feature_goals, proc, tools
 from ..brokers import Strom
 from . import ONE_LOOP, Figures
 
@@ -130,7 +130,7 @@ def both_loaded(run: Any) -> Iterator[tuple[Way, Way]]:
 def batches(run: Any, given: Any) -> Figures:
     """Only LookUpKeys with 100 keys and Redis. Both servers are loaded once, and serve all rounds."""
     own, peer = (ask(run, way, given, given.seconds)[0] for way in run.kept(both_loaded))
-    yield from table_goals.beside(table_goals.BATCHES, own, peer)
+    yield from feature_goals.beside(feature_goals.BATCHES, own, peer)
 
 
 def measure(run: Any, given: Any) -> Figures:

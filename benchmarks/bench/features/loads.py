@@ -23,7 +23,7 @@ from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
-from .. import clusters, proc, table_goals
+from .. import clusters, feature_goals, proc
 from ..orders import AVRO, Order, order
 from . import SERVED, Figures
 from .rows import KEY, orders
@@ -74,7 +74,7 @@ def file(run: Any, given: Any) -> Figures:
     yield "CPU of the command, s", command
     yield "CPU of the broker, s", served
     yield "CPU of both, s", command + served
-    yield from table_goals.beside(table_goals.LOAD_MEMORY, loaded(run, 10 * given.orders)[2], small)
+    yield from feature_goals.beside(feature_goals.LOAD_MEMORY, loaded(run, 10 * given.orders)[2], small)
 
 
 def produce(node: Any, rows: list[dict[str, Any]]) -> None:
@@ -102,4 +102,4 @@ def frame(run: Any, given: Any) -> Figures:
         begun = time.perf_counter()
         produce(node, rows)
         peer = time.perf_counter() - begun
-    yield from table_goals.beside(table_goals.PYTHON_WRITE, given.orders / own, given.orders / peer)
+    yield from feature_goals.beside(feature_goals.PYTHON_WRITE, given.orders / own, given.orders / peer)

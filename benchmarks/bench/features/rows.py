@@ -1,6 +1,6 @@
-"""The brokers' CPU time for Avro orders as rows in Arrow: pages beside polars, and POST /lookups on one broker and on three.
+"""The brokers' CPU time for Avro orders as rows in Arrow: pages beside polars, current rows, and POST /lookups on one broker and on three.
 
-Each order has eight fields and an Avro key. The brokers are loaded once, and serve all rounds.
+Each order has eight fields and an Avro key. Except for current rows, the brokers are loaded once and serve all rounds.
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
@@ -25,13 +25,14 @@ from lake.column_cases.table import zigzag
 from lib.api import Api
 from lib.cluster import until
 
-from .. import clusters, proc, table_goals, tools
+from .. import clusters, feature_goals, proc, tools
 from ..orders import AVRO, Order, as_avro, order
 from ..origin import digest
 from . import SERVED, Figures
 
 KEY = {"type": "record", "name": "Key", "fields": [{"name": "id", "type": "long"}]}
-KEYED = ("--config", "cleanup.policy=compact", "--config", "strom.changes=true")
+COMPACTED = ("--config", "cleanup.policy=compact")
+KEYED = (*COMPACTED, "--config", "strom.changes=true")
 # The most keys that a call may have.
 MAX_KEYS = 1000
 REQUIREMENTS = f"{tools.HERE}/requirements.txt"
@@ -66,10 +67,10 @@ class Loaded:
         assert answer.status == 200, (path, answer.status, content[:300])
         return pyarrow.ipc.open_stream(content).read_all().num_rows, answer.headers
 
-    def scan(self, columns: Sequence[str]) -> None:
+    def scan(self, columns: Sequence[str], query: str = "") -> None:
         offset = found = 0
         while offset < self.count:
-            rows, headers = self.call(f"partitions/0/rows?from={offset}&columns={','.join(columns)}")
+            rows, headers = self.call(f"partitions/0/rows?from={offset}&columns={','.join(columns)}{query}")
             offset, found = int(headers["Strom-Next-Offset"]), found + rows
         assert found == self.count, f"{found} rows of {self.count}"
 
@@ -79,6 +80,13 @@ class Loaded:
     def microseconds(self) -> float:
         """The CPU time of all brokers so far."""
         return 1e6 * sum(map(proc.cpu_clock, self.pids))
+
+    def cpu_of_row(self, columns: Sequence[str], query: str = "") -> float:
+        """The microseconds for a row, if all of them are read."""
+        self.connection.close()  # the broker may have closed it since the last round
+        before = self.microseconds()
+        self.scan(columns, query)
+        return (self.microseconds() - before) / self.count
 
     def cpu_of_call(self, keys: int, calls: int) -> float:
         """The microseconds for a call with so many random keys."""
@@ -130,25 +138,32 @@ def avro_file(place: str, count: int) -> str:
 
 def pages(run: Any, given: Any) -> Figures:
     loaded, path = run.kept(log, given.orders), avro_file(run.place, given.orders)
-    loaded.connection.close()
-    for name, columns in (table_goals.ROW, Order._fields), (table_goals.TWO_COLUMNS, ("id", "price")):
-        before = loaded.microseconds()
-        loaded.scan(columns)
-        own, before = (loaded.microseconds() - before) / given.orders, time.process_time()
+    for name, columns in (feature_goals.ROW, Order._fields), (feature_goals.TWO_COLUMNS, ("id", "price")):
+        own, before = loaded.cpu_of_row(columns), time.process_time()
         assert polars().read_avro(path, columns=list(columns)).shape == (given.orders, len(columns))
         peer = (time.process_time() - before) * 1e6 / given.orders
-        yield from table_goals.beside(name, own, peer)
+        yield from feature_goals.beside(name, own, peer)
+
+
+def current(run: Any, given: Any) -> Figures:
+    """Each round has a new broker, so that none gains from an earlier snapshot. The topic has no index, and every record has another key."""
+    with clusters.started(1, run.broker.program, run.place, SERVED) as cluster:
+        loaded = Loaded(cluster, given.orders, ["--partitions", "1", *COMPACTED])
+        loaded.scan(Order._fields)
+        records = loaded.cpu_of_row(Order._fields)
+        rows = loaded.cpu_of_row(Order._fields, f"&to={given.orders}&snapshotOffset={given.orders}&maxWaitMs=500")
+    yield from feature_goals.beside(feature_goals.CURRENT_ROW, rows, records)
 
 
 def lookups(run: Any, given: Any) -> Figures:
     loaded = run.kept(keyed, given.orders, 1, 1)
-    yield table_goals.KEY, loaded.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS
-    yield table_goals.CALL, loaded.cpu_of_call(1, 25 * given.calls)
+    yield "a key among 1,000 in POST /lookups, µs", loaded.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS
+    yield "a call with one key, µs", loaded.cpu_of_call(1, 25 * given.calls)
 
 
 def spread(run: Any, given: Any) -> Figures:
     both = [run.kept(keyed, given.orders, brokers, given.partitions) for brokers in (3, 1)]
     three, one = (each.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS for each in both)
-    yield from table_goals.beside(table_goals.THREE_BROKERS, three, one)
+    yield from feature_goals.beside(feature_goals.KEY_ON_THREE, three, one)
     three, one = (each.cpu_of_call(1, 10 * given.calls) for each in both)
-    yield from table_goals.beside("a call with one key on three brokers, µs", three, one)
+    yield from feature_goals.beside(feature_goals.CALL_ON_THREE, three, one)
