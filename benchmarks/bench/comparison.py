@@ -27,7 +27,11 @@ def measured(key: str) -> Cell:
 
 
 def copies(size: str) -> Cell:
-    return lambda results, lane: str(number(results.three_against_one(size + lane), "{:.1f} ×"))
+    def cell(results: Any, lane: str) -> str:
+        three, one = (results.case(f"{count}-{size}{lane}", "per.broker_cpu_per_gib") for count in ("three", "one"))
+        return str(number(part(three, one), "{:.1f} ×"))
+
+    return cell
 
 
 def synced(key: str, path: str, form: str) -> Cell:

@@ -2,7 +2,6 @@
 import contextlib, itertools, os
 
 from . import proc
-from .syncs import Syncs
 from .tools import Run, end_all
 
 GIB = 1 << 30
@@ -48,24 +47,21 @@ class Measuring:
         run = Run("load", "create", self.broker.address, "--topic", self.topic, "--partitions", partitions, *self.config, cpu=self.load_cpu)
         run.figures()
 
-    def measure(self, main, *beside, more=(), counts_syncs=False):
+    def measure(self, main, *beside, more=()):
         """Waits for the measured part of the main load, and gives its figures with what they cost. `more` are further parts of it."""
         load = [run.process.pid for run in (main, *more, *beside)]
         pids = self.broker.pids
         main.await_line("begin")
-        syncs = Syncs(self.broker.pid) if counts_syncs else None
         for pid in pids:
             proc.forget_peak(pid)
         before = proc.look(pids, load)
         main.await_line("end")
         after = proc.look(pids, load)
         memory = proc.total([proc.memory(pid) for pid in pids])
-        counted = syncs.count() if syncs else None
         figures = together([run.figures() for run in (main, *more)])
         others = [run.figures() for run in beside]
         cost = proc.between(before, after)
         cost["load_cpu_seconds"] = sum(f.get("load_cpu_seconds", 0) for f in [figures, *others])
-        cost["syncs"] = counted
         return {**figures, "beside": others, "cost": {**cost, **memory}, "per": per(figures, cost), "marks": marks([figures, *others], cost)}
 
 

@@ -60,10 +60,9 @@ class Report:
             return None
         having = lambda figure: [(name, one) for name, one in self.ceilings.items() if figure in one]
         rates = [(name, number(c["megabytes_per_second"], "{:,.0f}"), number(c["cpu_seconds_per_gib"], "{:.3f}")) for name, c in having("megabytes_per_second")]
-        echoes = [(name, number(c["per_second"], "{:,.0f}"), number(c["cpu_seconds_per_million"], "{:.2f}")) for name, c in having("per_second")]
         waits = [(name, number(c["p50_us"], "{:,.0f}"), number(c["p99_us"], "{:,.0f}")) for name, c in having("p50_us")]
         return ("### Ceilings of the machine, the best of two looks in the same run\n\n" + table(["", "MB/s", "CPU-s per GiB"], rates) + "\n\n"
-                + table(["100 bytes, 256 connections, one core", "per second", "CPU-s per million"], echoes) + "\n\n" + table(["", "p50, µs", "p99, µs"], waits))
+                + table(["", "p50, µs", "p99, µs"], waits))
 
     def start(self):
         start = self.result.get("start")

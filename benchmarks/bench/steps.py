@@ -8,13 +8,9 @@ def _word(words, name, default=1):
     return words[words.index(name) + 1] if name in words else default
 
 
-def produce(run, counts_syncs=False):
+def produce(run):
     load = run.start("produce", "--topic", run.topic, *run.case.words, *run.config, "--bytes", run.pace.bytes)
-    return run.measure(load, counts_syncs=counts_syncs)
-
-
-def produce_counting_syncs(run):
-    return produce(run, counts_syncs=True)
+    return run.measure(load)
 
 
 def produce_and_fetch(run):

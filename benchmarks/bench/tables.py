@@ -70,12 +70,6 @@ def of_writing(row):
     return percent(row.median("megabytes_per_second"), row.ceiling(CACHE if row.case["lane"] == "P" else WRITES, "megabytes_per_second"))
 
 
-def of_echo(row):
-    """Only a broker that has one core, and is asked by as many connections, can be held against the echo."""
-    name = "echo, 5 in flight" if "5 in flight" in row.case["title"] else "echo, one at a time"
-    return percent(row.median("requests_per_second"), row.ceiling(name, "per_second")) if row.case["pinned"] else "–"
-
-
 def against_disk(row):
     """p50 and p99 against the disk's own, where records are acknowledged from it."""
     own = [ratio(row.median(f"latency_us.{p}"), row.ceiling("fdatasync after 4 KiB", f"{p}_us")) for p in ("p50", "p99")]
@@ -127,9 +121,8 @@ TABLES = {
         ("× twin", per_twin("fetch.per.broker_cpu_per_gib")), ("machine's, less the load's", of("fetch.per.machine_cpu_per_gib", "{:.3f}")),
         ("seconds", plain("fetch.seconds", "{:.2f}"))]),
     "single": Table("Single records", lambda row: row.case["id"] in ("W4", "W10") and row.has("latency_us") and not is_paced(row), [
-        *NAMED, ("requests/s", of("requests_per_second")), ("of a bare echo", of_echo), *PERCENTILES,
-        ("broker CPU-s per million", of("per.broker_cpu_per_million", "{:.1f}")),
-        ("requests per sync", lambda row: number(ratio(row.median("requests"), row.median("cost.syncs")), "{:.0f}")), LOAD],
+        *NAMED, ("requests/s", of("requests_per_second")), *PERCENTILES,
+        ("broker CPU-s per million", of("per.broker_cpu_per_million", "{:.1f}")), LOAD],
         "*× fdatasync* may be less than 1: the disk's own is that of a file which grows, while the broker writes small batches into room that was "
         "written as zeros before, so that a sync finds no new size to keep."),
     "paced": Table("At a fixed rate, whatever is answered", is_paced, [

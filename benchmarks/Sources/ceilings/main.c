@@ -1,5 +1,5 @@
 // What this machine can do at best, whatever a broker does: bytes over loopback, bytes from a file in
-// the page cache to a socket, bytes to a file and to its disk, three copies, echoes.
+// the page cache to a socket, bytes to a file and to its disk, and three copies.
 //
 //   ceilings DIRECTORY BYTES
 //
@@ -13,22 +13,32 @@
 
 enum { CHUNK = 256 << 10, SMALL = 16 << 10, GROUP = 4 << 20, SYNCS = 200, COPIED = 2000 };
 
-double cpu_seconds(void) {
+struct cost {
+    double seconds, cpu;
+};
+
+static double cpu_seconds(void) {
     struct rusage usage;
     getrusage(RUSAGE_SELF, &usage);
     return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
            (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
+int listen_somewhere(struct sockaddr_in *address) {
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    *address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t length = sizeof *address;
+    if (bind(listener, (void *)address, sizeof *address) || listen(listener, 1) ||
+        getsockname(listener, (void *)address, &length))
+        die("bind: %s", strerror(errno));
+    return listener;
+}
+
 // A socket whose other end a child reads until it closes, copying or discarding; the child's CPU goes
 // into `other_cpu` when it is waited for.
 static int socket_to_child(uint64_t bytes, int flags, pid_t *child) {
-    int listener = socket(AF_INET, SOCK_STREAM, 0);
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t length = sizeof address;
-    if (bind(listener, (void *)&address, sizeof address) || listen(listener, 1) ||
-        getsockname(listener, (void *)&address, &length))
-        die("bind: %s", strerror(errno));
+    struct sockaddr_in address;
+    int listener = listen_somewhere(&address);
     *child = fork();
     if (*child == 0) {
         int fd = accept(listener, NULL, NULL);
@@ -75,12 +85,9 @@ static struct cost loopback(uint64_t bytes) {
 static struct cost receive_loopback(uint64_t bytes) {
     int ends[2];
     pid_t child;
-    int listener = socket(AF_INET, SOCK_STREAM, 0);
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t length = sizeof address;
-    if (pipe(ends) || bind(listener, (void *)&address, sizeof address) || listen(listener, 1) ||
-        getsockname(listener, (void *)&address, &length))
-        die("bind: %s", strerror(errno));
+    struct sockaddr_in address;
+    int listener = listen_somewhere(&address);
+    if (pipe(ends)) die("pipe: %s", strerror(errno));
     child = fork();
     if (child == 0) {
         int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -171,23 +178,16 @@ static void print_syncs(const char *directory, size_t size, const char *name) {
            quantile(latencies, SYNCS, 0.99));
 }
 
-static void print_copies(const char *directory, int is_synced, const char *name) {
+static void print_copies(const char *directory, int is_synced, const char *name, const char *end) {
     static double latencies[COPIED];
     replicate(directory, is_synced, latencies, COPIED);
-    printf("\"%s\": {\"p50_us\": %.0f, \"p99_us\": %.0f}, ", name, quantile(latencies, COPIED, 0.5),
-           quantile(latencies, COPIED, 0.99));
+    printf("\"%s\": {\"p50_us\": %.0f, \"p99_us\": %.0f}%s", name, quantile(latencies, COPIED, 0.5),
+           quantile(latencies, COPIED, 0.99), end);
 }
 
 static void print(const char *name, struct cost cost, uint64_t bytes) {
     printf("\"%s\": {\"megabytes_per_second\": %.1f, \"cpu_seconds_per_gib\": %.4f}, ", name,
            (double)bytes / cost.seconds / 1e6, cost.cpu * 1073741824.0 / (double)bytes);
-}
-
-static void print_echo(const char *name, int depth) {
-    struct cost cost;
-    uint64_t echoes = echo(256, depth, 2, &cost);
-    printf("\"%s\": {\"per_second\": %.0f, \"cpu_seconds_per_million\": %.4f}", name, (double)echoes / cost.seconds,
-           cost.cpu * 1e6 / (double)echoes);
 }
 
 int main(int count, char **words) {
@@ -210,10 +210,6 @@ int main(int count, char **words) {
     print_syncs(words[1], 4 << 10, "4 KiB");
     print_syncs(words[1], 128 << 10, "128 KiB");
     print_syncs(words[1], 1 << 20, "1 MiB");
-    print_copies(words[1], 1, "three copies of 2,000 records/s, synced");
-    print_copies(words[1], 0, "three copies of 2,000 records/s, not synced");
-    print_echo("echo, one at a time", 1);
-    printf(", ");
-    print_echo("echo, 5 in flight", 5);
-    printf("}\n");
+    print_copies(words[1], 1, "three copies of 2,000 records/s, synced", ", ");
+    print_copies(words[1], 0, "three copies of 2,000 records/s, not synced", "}\n");
 }
