@@ -10,7 +10,7 @@ from .figures import cell
 from .goals import Figure
 from .page import table
 
-TRICKLE = "CPU, % of a core"
+TRICKLE = "CPU for a record, µs"
 DELAY = "from the producer to a consumer, p{}, ms"
 CODEC = "{}: CPU seconds"
 ROW = "a row in Arrow, µs"

@@ -61,8 +61,8 @@ def of(result: Result) -> list[Headline]:
     lines = [
         ("start until the first record is acknowledged, median", "{:,.0f} ms", at_start("exec to first ack, ms")),
         ("memory, idle", "{:,.1f} MiB", at_start("RSS idle, MiB")),
-        ("CPU for 500 records a second to four consumers of 200 partitions", "{:.0f} % of a core", trickle(feature_goals.TRICKLE)),
-        ("time from their producer to a consumer, p99", "{:,.1f} ms", trickle(feature_goals.DELAY.format(99))),
+        ("CPU for a record, at 500 a second to four consumers of 200 partitions", "{:,.0f} µs", trickle(feature_goals.TRICKLE)),
+        ("time from its producer to a consumer, p99", "{:,.1f} ms", trickle(feature_goals.DELAY.format(99))),
         ("throughput in batches of one record of 1 KiB", "{:,.0f} MB/s", produced("one-single", "megabytes_per_second")),
         ("throughput in batches of 16 KiB", "{:,.0f} MB/s", produced("one-16k", "megabytes_per_second")),
         ("time until such a batch is acknowledged, p99", "{:,.1f} ms", produced("one-16k", "latency_us.p99", 1000)),

@@ -91,7 +91,7 @@ def trickle(run: Any, given: Any) -> Figures:
         before = cpu_seconds(run)
         found = sorted(delays(producer, consumer, run.topic, count, given.rate))
         used = cpu_seconds(run) - before
-    yield feature_goals.TRICKLE, 100 * used / given.seconds
+    yield feature_goals.TRICKLE, 1e6 * used / count
     for rank in 50, 99:
         yield feature_goals.DELAY.format(rank), found[count * rank // 100]
 
