@@ -74,6 +74,23 @@ def check_history(position: Position, table: Any, topic: str) -> None:
         raise LakeError(f"{topic} lacks commits that were read, as after a restored backup. Begin anew.", may_pass=is_behind)
 
 
+def rows_behind(position: Position, places: Any) -> Any:
+    """The rows that were not read at this position."""
+    arrow, compute = needed("pyarrow"), needed("pyarrow.compute")
+    pairs = compute.add(compute.multiply(places[PARTITION].cast(arrow.int64()), 1 << 32), places[EPOCH])
+    distinct = compute.unique(pairs).drop_null()
+    firsts = arrow.array([position.first_unread(*divmod(pair, 1 << 32)) for pair in distinct.to_pylist()], arrow.int64())
+    return places.filter(compute.greater_equal(places[OFFSET], firsts.take(compute.index_in(pairs, distinct))))
+
+
+def including(position: Position, places: Any) -> Position:
+    """The position after these rows were read too."""
+    new = rows_behind(position, places)
+    lasts = new.group_by([PARTITION, EPOCH]).aggregate([(OFFSET, "max")]).to_pylist()
+    position = position.behind(sorted((row[PARTITION], row[EPOCH], row[f"{OFFSET}_max"]) for row in lasts))
+    return position.with_counts(position.counts._replace(passed=position.counts.passed + new.num_rows) if position.counts else ())
+
+
 class Follower:
     """Reads each snapshot twice: the places of the rows in its new files, and then these rows, batch by batch."""
 
@@ -135,7 +152,7 @@ class Follower:
         # An update has two rows in a changelog.
         span = max(1, self._batch_rows // (1 + len(commit)))
         for path in files.keys() - self._finished:
-            places = self._behind(position, self._source.rows(table, [files[path]], self._terms.AlwaysTrue(), (*PLACE, *commit)))
+            places = rows_behind(position, self._source.rows(table, [files[path]], self._terms.AlwaysTrue(), (*PLACE, *commit)))
             places = places.append_column("stretch", self._compute.divide(places[OFFSET], span))
             sums = places.group_by(names).aggregate([(OFFSET, how) for how in ("min", "max", "count")])
             for row in sums.to_pylist():
@@ -156,13 +173,6 @@ class Follower:
                 whole.paths |= stretch.paths
             joined.append(whole)
         return joined
-
-    def _behind(self, position: Position, places: Any) -> Any:
-        arrow, compute = self._source.arrow, self._compute
-        pairs = compute.add(compute.multiply(places[PARTITION].cast(arrow.int64()), 1 << 32), places[EPOCH])
-        distinct = compute.unique(pairs).drop_null()
-        firsts = arrow.array([position.first_unread(*divmod(pair, 1 << 32)) for pair in distinct.to_pylist()], arrow.int64())
-        return places.filter(compute.greater_equal(places[OFFSET], firsts.take(compute.index_in(pairs, distinct))))
 
     def _groups(self, stretches: Sequence[Stretch]) -> Iterator[List[Stretch]]:
         group: List[Stretch] = []

@@ -1,4 +1,9 @@
-"""A Lance data set with the rows of a table. Rows and their position are one transaction, so a kill repeats nothing."""
+"""A Lance data set with the rows of a table.
+
+A kill must repeat no row, so rows and their position are one transaction. But Lance's clean-up removes the transactions of
+old versions. So the position is also among the *notes* in the schema's metadata, which every later version inherits. Lance cannot
+add rows and change these in one commit. After a kill between the two, the places of the rows show how far the notes are behind.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +13,7 @@ import os
 from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Sequence
 
 from strom.lake._catalog import LakeError, needed
+from strom.lake._following import PLACE, including
 from strom.lake._position import Position
 from strom.lake._row_ids import id_columns, row_ids
 from strom.lake._vectors import with_vectors
@@ -21,6 +27,10 @@ MOST_ATTEMPTS = 10
 Stored = Callable[[Sequence[str]], Any]
 
 
+def notes_of(dataset: Any) -> Dict[str, str]:
+    return {name: value for name, value in dataset.schema_metadata.items() if name.startswith("strom.")}
+
+
 class LanceCopy:
     """The data set in a folder or a bucket. Of two followers, one stops before it writes a row twice."""
 
@@ -29,30 +39,37 @@ class LanceCopy:
         self._path, self._options = path, dict(options) or None
         # The newest version that this follower has read its position from, or has written.
         self._version = 0
-        if "://" in path:
-            return
-        os.makedirs(path, exist_ok=True)
-        try:
-            fcntl.flock(os.open(path, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise self._rival() from None
+        self._notes: Dict[str, str] = {}
+        if "://" not in path:
+            os.makedirs(path, exist_ok=True)
+            try:
+                fcntl.flock(os.open(path, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise self._rival() from None
+        if (dataset := self._open()) is not None:
+            self._version, self._notes = dataset.version, notes_of(dataset)
+            self._note(self._find_position(dataset).to_properties())
 
     def position(self) -> Optional[Position]:
-        """That of the newest version with one: a compaction or an index makes versions without. None without a data set."""
-        dataset = self._open()
-        if dataset is None:
-            return None
-        self._version = limit = dataset.version
-        for version in sorted((each["version"] for each in dataset.versions()), reverse=True):
-            transaction = dataset.read_transaction(version) if version <= limit else None
+        """How far the table is copied; None without a data set."""
+        return Position.from_properties(self._notes)
+
+    def _find_position(self, dataset: Any) -> Position:
+        """Releases before the notes have left it only in their transactions."""
+        position, limit = self.position(), dataset.version
+        for version in [limit] if position else sorted((each["version"] for each in dataset.versions()), reverse=True):
+            transaction = self._transaction(dataset, version) if version <= limit else None
             if transaction is None:
                 continue
             if isinstance(transaction.operation, self._lance.LanceOperation.Restore):
                 limit = transaction.operation.version
-            position = Position.from_properties(transaction.transaction_properties or {})
-            if position is not None:
-                return position
-        raise LakeError(f"No version of the data set {self._path} has offsets. Name a new folder.")
+            if written := Position.from_properties(transaction.transaction_properties or {}):
+                position = written
+                break
+        if position is None:
+            raise LakeError(f"No version of the data set {self._path} has offsets. Name a new folder.")
+        # The position in an upsert table has no offsets.
+        return including(position, dataset.to_table(columns=list(PLACE))) if position.offsets else position
 
     def ids(self) -> Any:
         """The ids of its rows; None without a data set."""
@@ -83,6 +100,12 @@ class LanceCopy:
                 self._add_columns(dataset, new, values())
             rows = self._arrow.RecordBatchReader.from_batches(first.schema, batches)
             self._update(self._lance.fragment.write_fragments(rows, self._own(), storage_options=self._options), removed, properties)
+            self._note(properties)
+
+    def _note(self, notes: Mapping[str, str]) -> None:
+        if not notes.items() <= self._notes.items():
+            self._own().update_schema_metadata(dict(notes))
+            self._notes.update(notes)
 
     def _update(self, fragments: List[Any], removed: Any, properties: Dict[str, str]) -> None:
         """Lance would let two followers append the same rows. So each also updates the last fragment, which only one can."""
@@ -106,9 +129,11 @@ class LanceCopy:
                     raise
 
     def _write(self, schema: Any, batches: Iterable[Any], mode: str, properties: Dict[str, str]) -> None:
+        notes = {**self._notes, **properties}
         self._version = self._lance.write_dataset(
-            self._arrow.RecordBatchReader.from_batches(schema, batches), self._path, mode=mode, transaction_properties=properties,
-            data_storage_version=FILE_VERSION, storage_options=self._options).version
+            self._arrow.RecordBatchReader.from_batches(schema.with_metadata(notes), batches), self._path, mode=mode,
+            transaction_properties=properties, data_storage_version=FILE_VERSION, storage_options=self._options).version
+        self._notes = notes
 
     def _add_columns(self, dataset: Any, names: Sequence[str], values: Any) -> None:
         """Older rows get what the table has for them, such as a default."""
@@ -140,14 +165,27 @@ class LanceCopy:
     def _own(self) -> Any:
         """The newest version, unless another follower or a restore has changed the rows since this one's last."""
         dataset = self._open()
-        for version in range(self._version + 1, dataset.version + 1) if dataset is not None else []:
-            transaction = dataset.read_transaction(version)
+        if dataset is None:
+            return None
+        for version in range(self._version + 1, dataset.version + 1):
+            transaction = self._transaction(dataset, version)
             if transaction and Position.from_properties(transaction.transaction_properties or {}):
                 raise self._rival()
             if transaction and isinstance(transaction.operation, self._lance.LanceOperation.Restore):
                 raise LakeError(f"The data set {self._path} was restored to an earlier version. Start again.")
             self._version = version
+        if notes_of(dataset) != self._notes:
+            raise LakeError(f"Another follower or a restore has changed {self._path}. Start again.")
         return dataset
+
+    def _transaction(self, dataset: Any, version: int) -> Any:
+        """None if a clean-up has removed the version."""
+        try:
+            return dataset.read_transaction(version)
+        except OSError as error:
+            if "was not found" not in str(error):
+                raise
+            return None
 
     def _rival(self) -> LakeError:
         return LakeError(f"Another follower writes to {self._path}.")
