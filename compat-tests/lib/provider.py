@@ -15,6 +15,7 @@ import urllib.parse
 
 CLIENT = "strom", "a secret"
 ISSUER, AUDIENCE = "https://provider.example", "strom"
+DISCOVERY = "/.well-known/openid-configuration"
 # The hash, and the bytes of a number if the signature consists of two.
 ALGORITHMS = {"RS256": ("sha256", 0), "RS384": ("sha384", 0), "RS512": ("sha512", 0), "PS256": ("sha256", 0),
               "ES256": ("sha256", 32), "ES384": ("sha384", 48), "ES512": ("sha512", 66)}
@@ -113,6 +114,8 @@ class Provider:
                     return self.answer(401, {})
                 if provider.media_type not in self.headers.get("Accept", provider.media_type):
                     return self.answer(406, {})
+                if self.path == DISCOVERY:
+                    return self.answer(200, {"issuer": ISSUER, "jwks_uri": f"{provider.url}/keys"})
                 return self.answer(*((200, provider.document()) if self.path == "/keys" else (404, {})))
 
             def do_POST(self):

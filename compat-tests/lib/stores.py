@@ -141,6 +141,11 @@ class Minio(Server):
 
     key, secret = "tester", "testing-minio"
 
+    def __init__(self, *variables: str) -> None:
+        """`variables` are further settings, as NAME=VALUE."""
+        super().__init__()
+        self.variables = variables
+
     def start(self) -> None:
         place = Path(__file__).resolve().parents[1] / "out/minio"
         with open(__file__, "rb") as lock:
@@ -148,7 +153,7 @@ class Minio(Server):
             if not (place / "bin/minio").exists():
                 conda.create(place, "minio-server")
         self.run("minio", "env", f"MINIO_ROOT_USER={self.key}", f"MINIO_ROOT_PASSWORD={self.secret}", "MINIO_BROWSER=off", "MINIO_UPDATE=off",
-                 str(place / "bin/minio"), "server", "--address", f"127.0.0.1:{self.port}", f"{self.home}/data")
+                 *self.variables, str(place / "bin/minio"), "server", "--address", f"127.0.0.1:{self.port}", f"{self.home}/data")
         until(lambda: urllib.request.urlopen(f"{self.url}/minio/health/cluster", timeout=5).status == 200, "MinIO is ready", 120)
 
 
