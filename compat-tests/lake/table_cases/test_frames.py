@@ -40,7 +40,7 @@ def test_pandas_and_polars_read(seed, broker):
 
 
 def test_lance_has_every_row_once_through_kills(seed):
-    """The follower is killed at random moments, while the schema grows and the user compacts the data set."""
+    """The follower is killed at random moments, while the schema grows and the user compacts and cleans up the data set."""
     import lance
 
     def rows():
@@ -65,7 +65,9 @@ def test_lance_has_every_row_once_through_kills(seed):
                 finally:
                     follower.kill()
             if number % 3 == 1:
-                lance.dataset(folder).optimize.compact_files()
+                dataset = lance.dataset(folder)
+                dataset.optimize.compact_files()
+                dataset.cleanup_old_versions(versions=list(range(2, dataset.version + 1)))
         expected = orders.expected()
         subprocess.run([*command, "--once"], check=True, stdout=subprocess.DEVNULL)
         same("Lance", rows_of(lance.dataset(folder).to_table()), expected)

@@ -34,7 +34,7 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
         except urllib.error.HTTPError as error:
             with error:
                 if error.code not in (429, 503) or time.monotonic() >= deadline:
-                    raise failure(error.code, _reason(error.read())) from None
+                    raise failure(error.code, reason_in(error.read())) from None
         except (OSError, http.client.HTTPException) as error:
             raise failure(0, f"{url} does not answer: {error}") from error
         time.sleep(0.25)
@@ -48,7 +48,7 @@ def require(package: str, user: str) -> Any:
         raise ImportError(f"{user} needs {package}: pip install {package}") from None
 
 
-def _reason(body: bytes) -> str:
+def reason_in(body: bytes) -> str:
     try:
         error = json.loads(body)["error"]
         return ". ".join(filter(None, (error["message"], error["advice"])))

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
+import math
 import sys
 import warnings
 from pathlib import Path
-from typing import Any, Dict, Iterator, Optional, Sequence
+from typing import Any, Dict, Iterable, Iterator, Optional, Sequence
 
 from strom.lake._catalog import LakeError, Source
+from strom.lake._erasures import Erasures, compared_columns, erased
 from strom.lake._following import Follower, MissedRows, watch
+from strom.lake._group import commit_offsets
 from strom.lake._lance import LanceCopy
 from strom.lake._upserts import UpsertFollower
 from strom.lake._vectors import declared_vectors
@@ -26,6 +30,9 @@ def parser() -> argparse.ArgumentParser:
     lance.add_argument("path", help="the folder of the data set, or a URL such as s3://BUCKET/orders.lance")
     lance.add_argument("--once", action="store_true", help="end at the last record that is committed now")
     lance.add_argument("--skip-missed", action="store_true", help="go on without the rows that were removed before this start")
+    lance.add_argument("--group", metavar="NAME", help="commit the copied offsets to this consumer group, which then shows the lag")
+    lance.add_argument("--grace", type=float, default=3600, metavar="SECONDS", help="how long the versions from before an erasure stay (3600)")
+    lance.add_argument("--delete-expired", action="store_true", help="let an erasure also delete the rows that have expired from the table")
     lance.add_argument("--interval", type=float, default=10, metavar="SECONDS", help="time between looks for new rows (10)")
     lance.add_argument("--batch-rows", type=int, default=100_000, metavar="COUNT", help="most rows in a commit, except of an upsert table (100000)")
     lance.add_argument("--properties", metavar="FILE", help="lines such as credential=NAME:PASSWORD for pyiceberg's catalog")
@@ -39,52 +46,88 @@ def properties_in(path: Optional[str]) -> Dict[str, str]:
     return {name.strip(): value.strip() for name, _, value in pairs}
 
 
-def copy_to_lance(given: argparse.Namespace) -> Iterator[str]:
-    """Yields a line for each commit."""
-    copy, source = LanceCopy(given.path, properties_in(given.storage)), Source(given.url, given.topic, properties_in(given.properties))
-    start = copy.position()
-    appends = Follower(source, start.with_counts(()) if start and given.skip_missed else start, given.batch_rows)
-    upserts: Optional[UpsertFollower] = None
+class Copier:
+    """Brings a data set up to each version of a table. Its methods yield a line for each change."""
 
-    def commit(*change: Any) -> None:
-        """The followers have gone past these rows, so only a new start may repeat it."""
+    def __init__(self, given: argparse.Namespace) -> None:
+        if not 0 <= given.grace < math.inf:
+            raise ValueError("--grace must be a number of seconds, and not negative")
+        self._given = given
+        self._copy = LanceCopy(given.path, properties_in(given.storage))
+        self._source = Source(given.url, given.topic, properties_in(given.properties))
+        start = self._copy.position()
+        self._appends = Follower(self._source, start.with_counts(()) if start and given.skip_missed else start, given.batch_rows)
+        self._upserts: Optional[UpsertFollower] = None
+
+    def run(self) -> Iterator[str]:
+        return watch(self._source, self._look, wait=not self._given.once, interval=self._given.interval)
+
+    def _look(self, table: Any) -> Iterator[str]:
+        if missing := declared_vectors(table).keys() - set(table.schema().column_names):
+            warnings.warn(f"strom.lake.vectors names {', '.join(sorted(missing))}, which the table lacks. Columns need a schema.", stacklevel=1)
+        erasures = Erasures.of(table)
+        if self._copy.position() is None:
+            self._copy.begin_after(erasures)
+        yield from self._copy_rows(table)
+        if erasures.exceed(self._copy.erasures()):
+            yield from self._erase(table, erasures)
+        with self._writing():
+            count = self._copy.purge()
+        if count:
+            yield f"deleted {count} versions from before an erasure"
+        if self._given.group:
+            commit_offsets(self._source, table, self._given.group)
+
+    def _copy_rows(self, table: Any) -> Iterator[str]:
+        if table.properties.get("strom.mode") != "upsert":
+            for rows, position in self._appends.new_batches(table):
+                self._commit(table, [rows], position)
+                if self._given.group:
+                    commit_offsets(self._source, table, self._given.group, position.offsets)
+                yield f"{rows.num_rows} more rows"
+            return
+        self._upserts = self._upserts or UpsertFollower(self._source, self._copy.position(), self._copy.ids())
+        for pieces, added, removed, position in self._upserts.differences(table):
+            self._commit(table, pieces, position, removed)
+            yield f"{added} new rows, {len(removed)} replaced or deleted"
+
+    def _erase(self, table: Any, erasures: Erasures) -> Iterator[str]:
+        if int(table.properties.get("strom.expired.rows", 0)) and not self._given.delete_expired:
+            warnings.warn(
+                "The data set keeps rows that were erased, because it cannot tell them from those that have expired. "
+                "--delete-expired deletes both.", stacklevel=1)
+            return
+        pieces, removed = erased(self._source, table, self._copy.columns(compared_columns(table)))
+        if len(removed):
+            self._commit(table, pieces, self._copy.position(), removed)
+        with self._writing():
+            self._copy.seal(erasures, self._given.grace)
+        yield f"followed an erasure, which has changed {len(removed)} more rows"
+
+    def _commit(self, table: Any, pieces: Iterable[Any], position: Any, removed: Any = None) -> None:
+        def stored(columns: Sequence[str]) -> Any:
+            scan = table.scan()
+            return self._source.rows(table, list(scan.plan_files()), scan.row_filter, columns)
+
+        with self._writing():
+            self._copy.commit(pieces, position, declared_vectors(table), stored, removed)
+
+    @contextlib.contextmanager
+    def _writing(self) -> Iterator[None]:
+        """The followers have gone past the rows of a commit that fails, so only a new start may repeat it."""
         try:
-            copy.commit(*change)
+            yield
         except LakeError:
             raise
         except Exception as error:
-            raise LakeError(f"Cannot write the data set {given.path}: {error}") from error
-
-    def look(table: Any) -> Iterator[str]:
-        nonlocal upserts
-
-        def stored(columns: Sequence[str]) -> Any:
-            scan = table.scan()
-            return source.rows(table, list(scan.plan_files()), scan.row_filter, columns)
-
-        vectors = declared_vectors(table)
-        if missing := vectors.keys() - set(table.schema().column_names):
-            warnings.warn(f"strom.lake.vectors names {', '.join(sorted(missing))}, which the table lacks. Columns need a schema.", stacklevel=1)
-        if table.properties.get("strom.mode") != "upsert":
-            if int(table.properties.get("strom.erased.rows", 0)):
-                warnings.warn("Rows were erased from the table. Delete those that the data set got before.", stacklevel=1)
-            for rows, position in appends.new_batches(table):
-                commit([rows], position, vectors, stored)
-                yield f"{rows.num_rows} more rows"
-            return
-        upserts = upserts or UpsertFollower(source, start, copy.ids())
-        for pieces, added, removed, position in upserts.differences(table):
-            commit(pieces, position, vectors, stored, removed)
-            yield f"{added} new rows, {len(removed)} replaced or deleted"
-
-    return watch(source, look, wait=not given.once, interval=given.interval)
+            raise LakeError(f"Cannot write the data set {self._given.path}: {error}") from error
 
 
 def main() -> int:
     given = parser().parse_args()
     warnings.showwarning = lambda message, *_, **__: print(f"strom.lake: warning: {message}", file=sys.stderr)
     try:
-        for line in copy_to_lance(given):
+        for line in Copier(given).run():
             print(f"{given.topic}: {line}", flush=True)
     except (LakeError, ImportError, OSError, ValueError) as error:
         advice = " --skip-missed goes on without them." if isinstance(error, MissedRows) else ""

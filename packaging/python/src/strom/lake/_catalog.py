@@ -67,6 +67,10 @@ class Source:
 
         return type("Catalog", (base,), {"_config_headers": prepare})("strom", **self._properties)
 
+    def post(self, path: str, body: Any) -> Any:
+        """The answer of the same broker's HTTP API. After a load, the catalog's session has the login and the certificates."""
+        return self._catalog._session.post(self._uri[:-len("/iceberg")] + path, json=body)
+
     def rows(self, table: Any, files: Sequence[Any], where: Any, columns: Sequence[str] = ()) -> pyarrow.Table:
         """The rows of some files that fit an expression. Their types are the same for any files."""
         schema = table.schema().select(*columns) if columns else table.schema()

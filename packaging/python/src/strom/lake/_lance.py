@@ -9,10 +9,14 @@ from __future__ import annotations
 
 import fcntl
 import itertools
+import json
 import os
-from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Sequence
+import time
+import warnings
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, Optional, Sequence
 
 from strom.lake._catalog import LakeError, needed
+from strom.lake._erasures import Erasures
 from strom.lake._following import PLACE, including
 from strom.lake._position import Position
 from strom.lake._row_ids import id_columns, row_ids
@@ -22,6 +26,8 @@ from strom.lake._vectors import with_vectors
 FILE_VERSION = "2.2"
 # A commit is repeated so often if a compaction of the data set comes in between.
 MOST_ATTEMPTS = 10
+# The notes of the erasures that the copy has followed, and of the time at which the versions before a number must go.
+ERASURES, PURGES = "strom.erasures", "strom.purges"
 
 # Reads some columns of all rows that the table has now.
 Stored = Callable[[Sequence[str]], Any]
@@ -74,7 +80,47 @@ class LanceCopy:
     def ids(self) -> Any:
         """The ids of its rows; None without a data set."""
         dataset = self._open()
-        return None if dataset is None else row_ids(dataset.to_table(columns=id_columns(dataset.schema)))
+        return None if dataset is None else row_ids(dataset.to_table(columns=id_columns(dataset.schema.names)))
+
+    def columns(self, names: Sequence[str]) -> Iterator[Any]:
+        """Some columns of its rows, in batches. A name can be the path of a field in a struct."""
+        return iter(self._own().to_batches(columns=list(names)))
+
+    def erasures(self) -> Erasures:
+        """Those that it has followed."""
+        return Erasures(*json.loads(self._notes.get(ERASURES, "[]")))
+
+    def begin_after(self, erasures: Erasures) -> None:
+        """For a data set that does not exist yet, and so has no erased rows."""
+        self._notes[ERASURES] = json.dumps(erasures)
+
+    def seal(self, erasures: Erasures, grace: float) -> None:
+        """Rewrites the files with deleted rows, and notes that all earlier versions must go after `grace` seconds."""
+        dataset = self._own()
+        dataset.optimize.compact_files(materialize_deletions=True, materialize_deletions_threshold=0)
+        purges = [*json.loads(self._notes.get(PURGES, "[]")), [time.time() + grace, dataset.version]]
+        self._note({ERASURES: json.dumps(erasures), PURGES: json.dumps(purges)})
+        if names := [index.name for index in dataset.describe_indices()]:
+            warnings.warn(f"These indexes may keep erased values until you create them again: {', '.join(names)}.", stacklevel=1)
+
+    def purge(self) -> int:
+        """Deletes the versions that are due, with their files. Returns their number."""
+        purges = json.loads(self._notes.get(PURGES, "[]"))
+        end = max((version for due, version in purges if due <= time.time()), default=0)
+        if not end:
+            return 0
+        dataset = self._own()
+
+        def old() -> List[int]:
+            return [each["version"] for each in dataset.versions() if each["version"] < end]
+
+        if (before := old()) and dataset.cleanup_old_versions(versions=before, error_if_tagged_old_versions=False).failed_deletes:
+            raise LakeError(f"Some files of {self._path} with erased rows cannot be deleted. Check the permissions, and run Lance's clean-up.")
+        if left := old():
+            warnings.warn(f"The versions {left} of {self._path} keep erased rows until you remove their tags and branches.", stacklevel=1)
+        else:
+            self._note({PURGES: json.dumps([[due, version] for due, version in purges if version > end])})
+        return len(before) - len(left)
 
     def commit(self, pieces: Iterable[Any], position: Position, vectors: Mapping[str, int], stored: Stored, removed: Any = None) -> None:
         """Adds the rows of `pieces`, of which there is at least one, and deletes those with the ids in `removed`."""
@@ -86,7 +132,8 @@ class LanceCopy:
         new = [column.name for column in first.schema if known.get(column.name) != column.type]
 
         def values() -> Any:
-            return with_vectors(stored([*id_columns(first.schema), *(name for name in new if name not in id_columns(first.schema))]), vectors)
+            ids = id_columns(first.schema.names)
+            return with_vectors(stored([*ids, *(name for name in new if name not in ids)]), vectors)
 
         if dataset is None:
             self._write(first.schema, batches, "create", properties)
@@ -113,7 +160,7 @@ class LanceCopy:
             dataset = self._own()
             changed = {each.fragment_id: each.metadata for each in dataset.get_fragments()[-1:]}
             for fragment in dataset.get_fragments() if removed is not None and len(removed) else []:
-                rows = fragment.to_table(columns=id_columns(dataset.schema), with_row_address=True)
+                rows = fragment.to_table(columns=id_columns(dataset.schema.names), with_row_address=True)
                 addresses = rows["_rowaddr"].filter(self._compute.is_in(row_ids(rows), removed)).to_pylist()
                 if addresses:
                     changed[fragment.fragment_id] = fragment.delete_rows([address & 0xFFFFFFFF for address in addresses])
@@ -142,7 +189,7 @@ class LanceCopy:
         def look_up(batch: Any) -> Any:
             return columns.take(self._compute.index_in(row_ids(batch), ids)).combine_chunks().to_batches()[0]
 
-        dataset.add_columns(self._lance.batch_udf(columns.schema)(look_up), read_columns=id_columns(dataset.schema), batch_size=1 << 20)
+        dataset.add_columns(self._lance.batch_udf(columns.schema)(look_up), read_columns=id_columns(dataset.schema.names), batch_size=1 << 20)
 
     def _filled(self, dataset: Any, names: Sequence[str], values: Any, vectors: Mapping[str, int], removed: Any) -> Iterable[Any]:
         """The old rows with the table's values in these columns. Rows that the table no longer has keep their own."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
+from typing import Any, Dict, Iterator, NamedTuple, Optional, Tuple
 
 from strom.lake._catalog import Source, needed
 from strom.lake._following import PLACE, check_history, committer_of
 from strom.lake._position import Position
-from strom.lake._row_ids import row_ids
+from strom.lake._row_ids import joined, row_ids, rows_with
 
 
 class Difference(NamedTuple):
@@ -38,24 +38,12 @@ class UpsertFollower:
             check_history(self._position, table, self._source.topic)
         tasks = {(task.file.file_path, *sorted(each.file_path for each in task.delete_files)): task for task in table.scan().plan_files()}
         new = {key: row_ids(self._source.rows(table, [task], self._all, PLACE)) for key, task in tasks.items() if key not in self._ids}
-        before, after = self._joined([ids for key, ids in self._ids.items() if key not in tasks]), self._joined(list(new.values()))
+        before, after = joined([ids for key, ids in self._ids.items() if key not in tasks]), joined(list(new.values()))
         added, removed = self._without(after, before), self._without(before, after)
-
-        def pieces() -> Iterator[Any]:
-            yield self._source.rows(table, [], self._all)
-            for key, ids in new.items():
-                if self._compute.any(self._compute.is_in(ids, added)).as_py():
-                    rows = self._source.rows(table, [tasks[key]], self._all)
-                    yield rows.filter(self._compute.is_in(row_ids(rows), added))
-
         position = Position(table_id, {}, {}, sequence, committer_of(sequence, table))
         if len(added) or len(removed):
-            yield Difference(pieces(), len(added), removed, position)
+            yield Difference(rows_with(added, self._source, table, [(tasks[key], ids) for key, ids in new.items()]), len(added), removed, position)
         self._position, self._ids = position, {key: new[key] if key in new else self._ids[key] for key in tasks}
-
-    def _joined(self, arrays: List[Any]) -> Any:
-        arrow = self._source.arrow
-        return arrow.chunked_array(arrays, arrow.large_binary()).combine_chunks()
 
     def _without(self, ids: Any, others: Any) -> Any:
         return ids.filter(self._compute.invert(self._compute.is_in(ids, others)))
