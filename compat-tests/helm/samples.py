@@ -9,6 +9,8 @@ INGRESS = {"enabled": True, "host": "console.test"}
 FIXED = [{"loadBalancerIP": f"192.0.2.{number}"} for number in (1, 2, 3)]
 SIDECAR = {"name": "agent", "image": "agent"}
 DISKLESS = {"diskless": {"enabled": True}, "tier": {"url": "s3://bucket"}}
+LANCE = {"image": "python", "copies": {"13": {"table": "14", "path": "s3://bucket/$(a)", "options": ["--interval=60"]}}}
+TABLES = {"http": {"services": ["catalog", "api"]}}
 EVERYTHING = {
     "controllers": {"replicas": 3, "storage": {"className": "fast"}, "affinity": {"nodeAffinity": {}}},
     "brokers": {
@@ -28,7 +30,8 @@ EVERYTHING = {
         "enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"},
         "perBroker": FIXED,
     },
-    "http": {"services": ["console"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
+    "lance": LANCE | {"secretName": "15", "serviceAccountName": "16"},
+    "http": {"services": ["console", "catalog", "api"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
     "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "KAFKA_NUM_PARTITIONS", "value": "1"}],
     "extraVolumes": [{"name": "tier", "persistentVolumeClaim": {"claimName": "tier"}}],
     "extraVolumeMounts": [{"name": "tier", "mountPath": "/tier"}],

@@ -7,7 +7,7 @@ import pytest
 import yaml
 from helm import tools
 from helm.release import CHART
-from helm.samples import AUTH, CONSOLE, DISKLESS, EVERYTHING, FIXED, INGRESS, ISSUED, OPEN, SIDECAR
+from helm.samples import AUTH, CONSOLE, DISKLESS, EVERYTHING, FIXED, INGRESS, ISSUED, LANCE, OPEN, SIDECAR, TABLES
 from helm.steps import create
 
 pytestmark = [pytest.mark.occasional, pytest.mark.root, pytest.mark.timeout(900)]
@@ -48,6 +48,11 @@ CONTRADICTIONS = [
     ("acls[0] has no effect", {"acls": [{"allow": "a", "producer": True, "topic": "a"}]}),
     ("needs either operation", {"auth": AUTH, "acls": [{"allow": "a", "topic": "a"}]}),
     ("group for consumer", {"auth": AUTH, "acls": [{"allow": "a", "consumer": True, "topic": "a"}]}),
+    ("needs lance.image", TABLES | {"lance": LANCE | {"image": ""}}),
+    ("needs catalog and api", CONSOLE | {"lance": LANCE}),
+    ("needs lance.secretName", TABLES | {"lance": LANCE, "auth": AUTH, "tls": ISSUED}),
+    ("shows no certificate", TABLES | {"lance": LANCE, "tls": ISSUED | {"requireClientCertificates": True}}),
+    ("copies/a/path", TABLES | {"lance": LANCE | {"copies": {"a": {"table": "a", "path": "/tmp/a"}}}}),
     ("without tier.url", {"tier": {"region": "a"}}),
     ("extraVolumeMounts", {"tier": {"url": "file:///tmp/tier"}}),
     ("needs a bucket", DISKLESS | {"tier": {}}),

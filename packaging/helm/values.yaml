@@ -94,6 +94,15 @@ mirror:
   exclude: []
   secretName: "" # a Secret with client.properties for that cluster; its files are in /secrets/mirror
 
+# Copies lake tables to Lance data sets in buckets. It needs catalog and api in http.services.
+lance:
+  copies: {} # by name: articles: {table: articles, path: s3://BUCKET/articles.lance, options: [--interval=60]}
+  image: "" # an image whose python has the package strom[lance]
+  secretName: "" # a Secret with catalog.properties and storage.properties, either of which may be empty
+  serviceAccountName: "" # an account that exists, for a role of the cloud
+  resources:
+    requests: {cpu: 100m, memory: 1Gi}
+
 tier:
   url: "" # s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, or file:///FOLDER in one of extraVolumes
   endpoint: ""

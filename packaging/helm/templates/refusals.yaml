@@ -154,6 +154,18 @@
   {{- end }}
 {{- end }}
 
+{{- if (.Values.lance).copies }}
+  {{- if not .Values.lance.image }}
+    {{- fail "lance.copies needs lance.image, because the image of the brokers has no Python" }}
+  {{- else if not (and (has "catalog" .Values.http.services) (has "api" .Values.http.services)) }}
+    {{- fail "lance.copies needs catalog and api in http.services" }}
+  {{- else if and .Values.auth.enabled (not .Values.lance.secretName) }}
+    {{- fail "lance.copies with auth.enabled needs lance.secretName, whose catalog.properties has the login" }}
+  {{- else if and .Values.tls.requireClientCertificates (not .Values.auth.enabled) }}
+    {{- fail "lance.copies needs auth.enabled, because the copier shows no certificate" }}
+  {{- end }}
+{{- end }}
+
 {{- if .Values.racks.relays }}
   {{- if not .Values.racks.enabled }}{{ fail "racks.relays needs racks.enabled, which gives each broker its zone" }}{{ end }}
   {{- if not .Values.tier.url }}{{ fail "racks.relays needs tier.url, because the object store carries the records" }}{{ end }}
