@@ -14,6 +14,7 @@ from helm.samples import AUTH, ISSUED, TABLES
 from lib import commands
 from lib.certificates import Certificates
 from lib.cluster import until
+from lib.lake import catalog
 from lib.programs import install
 from lib.stores import BUCKET, Minio
 from lib.strom import ROOT
@@ -149,6 +150,17 @@ def test_an_erasure_reaches_replaced_rows_and_the_raw_bytes_in_each_history(shop
         copied(shop, tmp_path / table, "--grace", "0", table=table)
         rows, expected = (sorted(each.to_pylist(), key=repr) for each in (dataset(tmp_path / table).to_table(), lake.read(f"http://{shop.broker.admin}", table)))
         assert rows == expected and not has_secret(tmp_path / table), table
+
+
+def test_a_copier_that_was_stopped_learns_of_an_erasure_of_hidden_rows(shop, tmp_path):
+    create(shop.broker, "t", *TEXTS, "strom.lake.mode=upsert")
+    for value in SECRET, "moved":
+        shop.commit("t", (b"ann", value.encode()))
+        copied(shop, tmp_path)
+    erase(shop, f"value = '{SECRET}'", "--grace", "0s")
+    until(lambda: "strom.purges" not in catalog(shop.broker).load_table("strom.t").properties, "the purge ends", 120, pause=0.2)
+    copied(shop, tmp_path, "--grace", "0")
+    assert values(tmp_path) == ["moved"] and not has_secret(tmp_path)
 
 
 def test_an_erasure_names_the_tags_and_indexes_that_keep_its_rows(shop, tmp_path):

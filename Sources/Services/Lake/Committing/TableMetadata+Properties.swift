@@ -22,6 +22,8 @@ extension TableMetadata {
         case expiredRows = "strom.expired.rows"
         /// Rows that `strom lake delete` has removed.
         case erasedRows = "strom.erased.rows"
+        /// The sequence number of the last erasure's seal, by which a copy learns of it after its purge has ended.
+        case lastErasure = "strom.last.erasure"
         /// 1 if rows were erased from the topic's last table.
         case earlierErasures = "strom.earlier.erasures"
         /// How often another writer's partition spec was replaced.

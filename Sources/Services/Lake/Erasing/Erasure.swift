@@ -143,7 +143,11 @@ struct Erasure: Sendable {
         var draft = draft
         let graceMs: Int64 = min(max(request.graceMs, 0), Self.maxGraceMs)
         let due = Timestamp(rawValue: lake.trustedTime.withLock { $0 }.rawValue + graceMs)
-        for member in draft.members { draft[member].addPurge(due: due) }
+        for member in draft.members {
+            let sequenceNumber: Int64 = draft[member].lastSequenceNumber + 1
+            draft[member][.lastErasure] = sequenceNumber
+            draft[member].addPurge(due: due)
+        }
         for index in draft.histories.indices { draft.histories[index].change.purge = .seal }
         var change = TableChange(summary: ["strom.erasure": request.id.hyphenated])
         change.purge = .seal

@@ -23,8 +23,9 @@ class Erasures(NamedTuple):
 
     @staticmethod
     def of(table: Any) -> Erasures:
+        # Earlier releases of the broker name an erasure only until its purge has ended.
         sequences = [purge["before"] for purge in json.loads(table.properties.get("strom.purges", "[]"))]
-        return Erasures(int(table.properties.get("strom.erased.rows", 0)), max(sequences, default=0))
+        return Erasures(int(table.properties.get("strom.erased.rows", 0)), max([int(table.properties.get("strom.last.erasure", 0)), *sequences]))
 
     def exceed(self, followed: Erasures) -> bool:
         return self.rows > followed.rows or self.sequence > followed.sequence
