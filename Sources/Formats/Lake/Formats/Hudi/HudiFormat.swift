@@ -9,7 +9,8 @@ import ObjectStorage
 /// the timeline would thus make removed files visible again.
 ///
 /// So a checkpoint names every file in the folder that is not part of the table: the orphans, and the
-/// files that wait for their snapshots to expire. Only then can the timeline be trimmed.
+/// files that wait for their snapshots to expire. Only then can the timeline be trimmed. The checkpoint
+/// leaves out the files that the rest of the timeline names, because Trino refuses a file that is replaced twice.
 package struct HudiFormat: TableFormat {
     package let name: String = "hudi"
 
@@ -27,9 +28,11 @@ package struct HudiFormat: TableFormat {
             let listed = try list(commit.folder)
             var dead = Set(listed.files)
             try commit.folder.forEachFile(of: commit.table) { dead.remove($0.name) }
-            replaced = dead.sorted()
             // A fresh entry deletes the whole timeline, because a gap would hide the files of the missed commits.
             old = listed.timeline.dropLast(entry.isFresh ? 0 : LogEntry.checkpointInterval)
+            let kept: [String] = Array(listed.timeline.dropFirst(old.count))
+            let named: Set<String> = try replacedIds(in: kept, of: commit.folder)
+            replaced = dead.filter { !named.contains(Self.fileId($0)) }.sorted()
         }
         let action = replaced.isEmpty ? "commit" : "replacecommit"
         let metadata = try metadata(entry, of: commit, replacing: replaced)
@@ -82,6 +85,21 @@ package struct HudiFormat: TableFormat {
         return (names.filter { $0.hasSuffix(".parquet") && !$0.contains("/") }, timeline)
     }
 
+    /// The ids of the files that these commits of the timeline replace.
+    private func replacedIds(in commits: [String], of folder: TableFolder) throws(TableError)
+        -> Set<String>
+    {
+        var ids: Set<String> = []
+        for name in commits where name.hasSuffix(".replacecommit") {
+            let bytes: [UInt8] = try folder.read(name)
+            let items: [JSON]? = JSON(reading: bytes)?["partitionToReplaceFileIds"]?[""]?.items
+            ids.formUnion((items ?? []).compactMap(\.string))
+        }
+        return ids
+    }
+
+    private static func fileId(_ name: String) -> String { String(name.prefix { $0 != "_" }) }
+
     private func widestFile(of commit: FormatCommit) throws(TableError) -> DataFile? {
         var widest: DataFile?
         try commit.folder.forEachFile(of: commit.table) { file in
@@ -93,7 +111,7 @@ package struct HudiFormat: TableFormat {
     private func metadata(_ entry: LogEntry, of commit: FormatCommit, replacing replaced: [String])
         throws(TableError) -> JSON
     {
-        func fileId(_ name: String) -> JSON { .string(String(name.prefix { $0 != "_" })) }
+        func fileId(_ name: String) -> JSON { .string(Self.fileId(name)) }
         var files = commit.change.added
         var extra = commit.table.position
         if let schema = HudiSchema.json(of: commit.table.fields) {
