@@ -12,6 +12,7 @@ import uuid
 from unittest import mock
 
 import pytest
+from lib.cluster import until
 
 from .engine_cases.engines import EXAMPLES, Spark, Trino, install_spark, install_trino
 from .engine_cases.tables import CHANGES, PRIMITIVES, Tables
@@ -133,7 +134,6 @@ def test_agrees_with_a_consumer(engine, tables):
 def in_delta(topic, trino, tables):
     """Registers the table, and returns its name."""
     name = f"table{uuid.uuid4().hex}"
-    trino.ask("CREATE SCHEMA IF NOT EXISTS delta.strom")
     trino.ask(f"CALL delta.system.register_table('strom', '{name}', '{tables.load(topic).location()}')")
     return f"delta.strom.{name}"
 
@@ -203,3 +203,27 @@ def test_logs_in_and_reads_served_files(engine):
 @pytest.mark.parametrize("topic", TOPICS)
 def test_reads_the_delta_log(topic, trino, tables):
     same(trino.ask(f"SELECT * FROM {in_delta(topic, trino, tables)}"), rows_of(tables.load(topic)))
+
+
+@pytest.mark.parametrize("topic", [topic for topic in TOPICS if not topic.startswith("keyed")])
+def test_reads_the_hudi_timeline(topic, trino, tables):
+    table = tables.load(topic)
+    same(trino.ask(f"SELECT * FROM {trino.in_hudi(table)}"), rows_of(table))
+
+
+def test_reads_hudi_through_checkpoints_and_an_erasure(trino, tables):
+    """Files merge all the time, and the second checkpoint trims the timeline."""
+    def check(expected):
+        # A query fails between a checkpoint and the trimming of the timeline.
+        rows = until(lambda: trino.ask(f"SELECT value FROM {name}"), "Trino reads the table", pause=1)
+        assert sorted(int(row["value"]) for row in rows) == list(expected)
+
+    # Trino would take a checkpoint of Delta for a file of rows.
+    tables.create("counted", "strom.lake=hudi,paimon", "strom.lake.value=string")
+    name = trino.in_hudi(tables.load("counted"))
+    for number in range(220):
+        tables.commit("counted", [str(number)])
+        if number % 20 == 19:
+            check(range(number + 1))
+    tables.strom("lake", "delete", "counted", "--where", "value = '0'", "-b", tables.broker.bootstrap)
+    check(range(1, 220))

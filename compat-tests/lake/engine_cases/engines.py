@@ -15,11 +15,14 @@ import signal
 import subprocess
 import sys
 import urllib.request
+import uuid
 
 from lib import conda
 from lib.cluster import free_ports, until
 from lib.programs import install
 from lib.strom import ROOT
+from pyiceberg.table import Table
+from pyiceberg.types import IcebergType, ListType, MapType, StructType
 
 EXAMPLES = pathlib.Path(ROOT, "examples/lake")
 INSTALLED = pathlib.Path(ROOT, "compat-tests/out/lake-engines")
@@ -46,19 +49,31 @@ def example(name, broker):
     return (EXAMPLES / name).read_text().replace("localhost:9644", broker.admin)
 
 
+def hive_type(kind: IcebergType) -> str:
+    match kind:
+        case StructType():
+            return f"struct<{','.join(f'{field.name.lower()}:{hive_type(field.field_type)}' for field in kind.fields)}>"
+        case ListType():
+            return f"array<{hive_type(kind.element_type)}>"
+        case MapType():
+            return f"map<{hive_type(kind.key_type)},{hive_type(kind.value_type)}>"
+    return {"long": "bigint", "timestamptz": "timestamp"}.get(str(kind), str(kind).replace(" ", ""))
+
+
 class Trino:
-    """It also has the catalog `delta`."""
+    """It also has the catalogs `delta` and `hudi`."""
 
     quote, local_time = '"', "TIMESTAMP"
 
-    def __init__(self, port):
-        self.port = port
+    def __init__(self, port, metastore):
+        self.port, self.metastore = port, metastore
 
     @classmethod
     @contextlib.contextmanager
     def started(cls, home, tables):
         (port,) = free_ports(1)
-        keys = tables.served_keys()
+        keys, metastore = tables.served_keys(), home / "metastore"
+        in_files = f"hive.metastore=file\nhive.metastore.catalog.dir=file://{metastore}"
         catalogs = {
             "lake": example("trino.properties", tables.broker),
             "served": example("trino.properties", tables.served) + "\n".join([
@@ -66,28 +81,27 @@ class Trino:
                 f"hive.s3.endpoint={keys['s3.endpoint']}", "hive.s3.path-style-access=true",
                 f"hive.s3.aws-access-key={keys['s3.access-key-id']}", f"hive.s3.aws-secret-key={keys['s3.secret-access-key']}",
             ]),
-            "delta": "\n".join([
-                "connector.name=delta_lake", "hive.metastore=file", f"hive.metastore.catalog.dir=file://{home}/metastore",
-                "delta.register-table-procedure.enabled=true",
-            ]),
+            "delta": f"connector.name=delta_lake\n{in_files}\ndelta.register-table-procedure.enabled=true",
+            "hudi": f"connector.name=hudi\n{in_files}",
         }
         for folder in ("etc/catalog", "plugin"):
             (home / folder).mkdir(parents=True)
-        for plugin in ("iceberg", "delta-lake"):
+        for plugin in ("iceberg", "delta-lake", "hudi"):
             (home / "plugin" / plugin).symlink_to(TRINO / "plugin" / plugin)
         for name, settings in catalogs.items():
             (home / f"etc/catalog/{name}.properties").write_text(settings)
         (home / "config").write_text("\n".join([
             "node.environment=test", "node.bind-ip=127.0.0.1", "node.internal-address=127.0.0.1", "http-server.log.enabled=false",
-            f"http-server.http.port={port}", f"discovery.uri=http://127.0.0.1:{port}",
+            f"http-server.http.port={port}", f"discovery.uri=http://127.0.0.1:{port}", "query.max-run-time=5m",
         ]))
         command = ["java", "-Xmx2g", "-XX:+UseG1GC", *JAVA_OPTIONS, "-Dconfig=config", "-cp", f"{TRINO}/lib/*", "io.trino.server.TrinoServer"]
         with open(home / "log", "wb") as log, subprocess.Popen(command, cwd=home, stdout=log, stderr=log) as process:
             try:
                 until(lambda: process.poll() is not None or "SERVER STARTED" in (home / "log").read_text(), "Trino starts", 600)
                 assert process.poll() is None, (home / "log").read_text()[-3000:]
-                trino = cls(port)
+                trino = cls(port, metastore)
                 until(lambda: trino.ask("SELECT * FROM system.runtime.nodes"), "Trino has a worker", 120)
+                trino.ask("CREATE SCHEMA delta.strom")
                 yield trino
             finally:
                 process.kill()
@@ -119,6 +133,22 @@ class Trino:
     def about(self, table, part):
         """The name of a metadata table."""
         return f'lake.strom."{table}${part}"'
+
+    def in_hudi(self, table: Table) -> str:
+        """Enters the table into the metastore, as Hudi's own tool does, and returns its name. Trino has no statement for that."""
+        folder = self.metastore / "strom" / f"table{uuid.uuid4().hex}"
+        folder.mkdir()
+        (folder / ".trinoSchema").write_text(json.dumps({
+            "writerVersion": self.ask("SELECT version() AS own")[0]["own"],
+            "tableType": "EXTERNAL_TABLE", "externalLocation": table.location(),
+            "dataColumns": [{"name": field.name.lower(), "type": hive_type(field.field_type), "properties": {}} for field in table.schema().fields],
+            "partitionColumns": [], "parameters": {}, "serdeParameters": {}, "columnStatistics": {},
+            "originalStorageFormat": {
+                "serde": "org.apache.hadoop.hive.ql.io.parquet.serde.ParquetHiveSerDe", "inputFormat": "org.apache.hudi.hadoop.HoodieParquetInputFormat",
+                "outputFormat": "org.apache.hadoop.hive.ql.io.parquet.MapredParquetOutputFormat",
+            },
+        }))
+        return f"hudi.strom.{folder.name}"
 
 
 class Spark:

@@ -114,8 +114,8 @@ class Tables:
         return strom(*words, text=lines, environment=self.environment(), seconds=None)
 
     def create(self, topic, *settings):
-        settings = ["strom.lake=iceberg,delta", "strom.lake.commit.interval.ms=3600000", *settings]
-        self.strom("topic", "create", topic, "--partitions", "3", *(word for line in settings for word in ("--config", line)))
+        chosen = dict(line.split("=", 1) for line in ["strom.lake=iceberg,delta,hudi", "strom.lake.commit.interval.ms=3600000", *settings])
+        self.strom("topic", "create", topic, "--partitions", "3", *(f"--config={name}={value}" for name, value in chosen.items()))
 
     def load(self, topic):
         """The table for pyiceberg, with all records, and with times that are not dated back."""
