@@ -73,7 +73,7 @@ let table: [Row] = [
     .library("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     .library("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
     .library("KeyValueStores", in: "Stores/KeyValueStores", [unchecked], imports: "Bytes Syscalls KafkaProtocol LogEngine CRocks"),
-    .library("Spooling", in: "Stores/Spooling", [unchecked], imports: "Bytes Syscalls Security LogEngine"),
+    .library("Spooling", in: "Stores/Spooling", [unchecked], imports: "Bytes Syscalls Security KafkaProtocol LogEngine"),
     .library("KafkaClient", in: "Protocol/KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security Kerberos TLS OAuth KafkaProtocol KafkaMessages"),
     .library("ClusterMetadata", in: "Cluster/Metadata", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
     .library("Balancing", in: "Services/Balancer/Planner", [optimized, unchecked, small], imports: "Configuration ClusterMetadata"),

@@ -28,8 +28,8 @@ import Security
 
     @inlinable package func hash(into hasher: inout Hasher) { hasher.combine(high ^ low) }
 
-    /// What dictionaries call: the bits are a hash already, so they are only mixed with the dictionary's seed.
     // swift-format-ignore: NoLeadingUnderscores
+    /// What dictionaries call: the bits are a hash already, so they are only mixed with the dictionary's seed.
     @inlinable package func _rawHashValue(seed: Int) -> Int {
         let mixed: Int = (Int(high ^ low) ^ seed) &* 0x2545_f491_4f6c_dd1d
         return mixed ^ mixed >> 32

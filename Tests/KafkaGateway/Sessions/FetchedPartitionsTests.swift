@@ -1,7 +1,10 @@
 import ClusterBroker
+import ClusterController
+import ClusterMetadata
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
+import LogEngine
 import Security
 import SimulationCore
 import Telemetry
@@ -37,6 +40,17 @@ import Testing
         }
     }
 
+    private func deleteRecords(of topic: String, _ partition: Int32) throws {
+        _ = try world.ask(DeleteRecords.self) { request in
+            request.timeoutMs = 1000
+            request.topics = [.init()]
+            request.topics[0].name = topic
+            request.topics[0].partitions = [.init()]
+            request.topics[0].partitions[0].partitionIndex = partition
+            request.topics[0].partitions[0].offset = -1
+        }
+    }
+
     private func codes(_ held: ApiWorld.Held<FetchResponse>) -> [Int16]? {
         held.answer?.responses.flatMap(\.partitions).map(\.errorCode)
     }
@@ -57,7 +71,7 @@ import Testing
             case 5: places.shuffle(using: &random)
             case 6: asked[index] = asked[0]
             case 7: isolation = 1 - isolation
-            case 8: _ = try world.delete(before: -1, in: "t")
+            case 8: try deleteRecords(of: topic, partition)
             default: places.append(places.removeFirst())
             }
             let remembered = try fetch(asked, isolation: isolation).answer

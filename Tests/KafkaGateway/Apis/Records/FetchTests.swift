@@ -134,7 +134,8 @@ import Testing
         #expect(try fetch().answer?.throttleTimeMs == 500)
         let warnings = world.context.warnings
         #expect(!warnings.warn(about: "waiting fetches", now: world.context.now, "again"))
-        memory.enter(-1, in: .fetches)
+        // The fetch's own partition counts too.
+        memory.enter(-256, in: .fetches)
         #expect(try fetch().answer == nil)
     }
 

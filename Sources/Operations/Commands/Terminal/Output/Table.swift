@@ -11,6 +11,7 @@ package struct Table {
     /// Adds a row, which has a cell for each heading.
     package mutating func add(_ cells: String...) { add(cells) }
 
+    /// Adds a row whose cells are in an array.
     package mutating func add(_ cells: [String]) {
         precondition(cells.count == rows[0].count, "a cell for every heading")
         rows.append(cells.map(\.printableLine))

@@ -52,7 +52,8 @@ import Testing
         unsafe Compression(.gzip).compress(bytes.span.bytes, into: &buffer)
         let member = Array(buffer)
         #expect(try Self.expand(member + member, .gzip, limit: 1000) == bytes + bytes)
-        for wrong in [member + member.suffix(4), member.dropLast(4) + [255, 1, 0, 0]] {
+        let wrongs: [[UInt8]] = [member + member.suffix(4), member.dropLast(4) + [255, 1, 0, 0]]
+        for wrong in wrongs {
             #expect(throws: RecordBatchError.notDecompressible) {
                 try Self.expand(wrong, .gzip, limit: 1000)
             }
