@@ -5,7 +5,8 @@ internal import CZlib
 /// The codec gzip: one or more members, each with its checksum (RFC 1952).
 ///
 /// libdeflate expands a usual batch much faster than zlib, but only as a whole. zlib takes large batches in steps, and
-/// everything that libdeflate refuses, and all batches on a system without libdeflate.
+/// everything that libdeflate refuses, and all batches on a system without libdeflate. It also validates new batches
+/// (`isStrict`), because libdeflate accepts some malformed streams at which every consumer would stop for ever.
 enum Gzip {
     /// zlib's parameter for the largest window (15), with the gzip header and trailer (16).
     private static let windowBits: Int32 = 15 + 16
@@ -15,10 +16,10 @@ enum Gzip {
     private static let plainHeader: UInt32 = 0x1F8B_0800
 
     static func expand(
-        _ bytes: RawSpan, limit: Int, taking memory: Decompression.Memory,
+        _ bytes: RawSpan, limit: Int, isStrict: Bool, taking memory: Decompression.Memory,
         through buffer: inout ByteBuffer, drain: Decompression.Drain
     ) throws(RecordBatchError) {
-        if expandWhole(bytes, limit: limit, taking: memory, into: &buffer) {
+        if !isStrict, expandWhole(bytes, limit: limit, taking: memory, into: &buffer) {
             _ = try drain(&buffer)
             return
         }

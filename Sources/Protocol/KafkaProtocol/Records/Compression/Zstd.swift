@@ -8,17 +8,22 @@ enum Zstd {
     ///
     /// Kafka has the same limit. The window's memory is touched only as output is produced.
     private static let maxWindowLog: Int32 = 27
-    /// The last context is kept up to this size, because the kernel would have to map and clear each new window.
-    ///
-    /// The default level needs 2.5 MiB, of which only a batch's size is touched.
-    private static let maxSpareByteCount: Int = 3 << 20
+    /// The header of a frame at the default level, after its magic number: no size, and a window of 2 MiB.
+    private static let usualHeader: UInt16 = 0x0058
 
     static func expand(
         _ bytes: RawSpan, limit: Int, taking memory: Decompression.Memory,
         through buffer: inout ByteBuffer, drain: Decompression.Drain
     ) throws(RecordBatchError) {
-        let context: OpaquePointer = unsafe takeContext()
-        defer { unsafe release(context) }
+        let isShared: Bool = isUsualFrame(bytes)
+        let spare: OpaquePointer? = unsafe isShared ? OpaquePointer(zstd_exchange_spare(nil)) : nil
+        let context: OpaquePointer? = unsafe spare ?? ZSTD_createDCtx()
+        precondition(unsafe context != nil, "zstd has no memory")
+        defer {
+            unsafe ZSTD_freeDCtx(
+                isShared ? OpaquePointer(zstd_exchange_spare(.init(context))) : context)
+        }
+        unsafe ZSTD_DCtx_reset(context, ZSTD_reset_session_only)
         unsafe ZSTD_DCtx_setParameter(context, ZSTD_d_windowLogMax, maxWindowLog)
         try unsafe Decompression.stream(
             bytes, limit: limit, window: ZSTD_sizeof_DCtx(context), taking: memory,
@@ -34,19 +39,17 @@ enum Zstd {
         }
     }
 
-    private static func takeContext() -> OpaquePointer {
-        let spare: OpaquePointer? = unsafe OpaquePointer(zstd_exchange_spare(nil))
-        guard let context = unsafe spare ?? ZSTD_createDCtx() else {
-            preconditionFailure("zstd has no memory")
+    /// Whether the bytes are one frame with the usual header.
+    ///
+    /// Such frames pass their context on, because the kernel would have to map and clear each new window. No other frame
+    /// may have that context: its window would let a match through that reaches back too far.
+    private static func isUsualFrame(_ bytes: RawSpan) -> Bool {
+        guard bytes.byteCount > 6, bytes.integer(at: 4, as: UInt16.self) == usualHeader else {
+            return false
         }
-        unsafe ZSTD_DCtx_reset(context, ZSTD_reset_session_only)
-        return unsafe context
-    }
-
-    private static func release(_ context: OpaquePointer) {
-        let isKept: Bool = unsafe ZSTD_sizeof_DCtx(context) <= maxSpareByteCount
-        unsafe ZSTD_freeDCtx(
-            isKept ? OpaquePointer(zstd_exchange_spare(.init(context))) : context)
+        return unsafe bytes.withUnsafeBytes {
+            unsafe ZSTD_findFrameCompressedSize($0.baseAddress, $0.count) == $0.count
+        }
     }
 
     static func compress(_ bytes: RawSpan, level: Int?, into buffer: inout ByteBuffer) {
