@@ -175,11 +175,15 @@ final class OpenTable {
         if known == nil { try call.requireThread() }
         readsStoredRows = likeSnapshot
         self.origin = origin
+        // A later load must not take half-built columns for known ones.
+        var isLoaded: Bool = false
+        defer { if !isLoaded { self.origin = nil } }
         columns =
             try known ?? snapshot()?.columns
             ?? TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps)
         try loadPlan(
             TablePlan.Origin(metadataOffset: metadataOffset, registryRevision: revision), registry)
+        isLoaded = known != nil
         guard known == nil else { return try reserveColumns() }
         columns.placeholder = settings.placeholder
         columns.numericScale = settings.numericScale
@@ -197,6 +201,7 @@ final class OpenTable {
             try columns.evolve(
                 for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
         }
+        isLoaded = true
         learn { if $0.lacksSchemas { $0.ends = [:] } }
         try reserveColumns()
     }

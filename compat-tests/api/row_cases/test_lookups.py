@@ -1,19 +1,27 @@
 """Look-ups in batches, on three brokers."""
 
+import copy
 import random
+from pathlib import Path
 
 import pytest
 from lib.api import SERVED, Api
-from lib.cluster import Cluster
+from lib.cluster import Cluster, until
+from lib.commands import run
 
-from ..record_cases import register, write
-from . import INDEXED, Topic, logical, with_two_key_schemas
+from ..record_cases import register, served, write
+from . import INDEXED, Topic, logical, record, with_two_key_schemas
 
 
 @pytest.fixture(scope="module")
-def api():
-    with Cluster.configured(3, SERVED) as cluster:
-        yield Api(cluster.nodes[0])
+def cluster():
+    with Cluster.configured(3, SERVED) as three:
+        yield three
+
+
+@pytest.fixture(scope="module")
+def api(cluster):
+    return Api(cluster.nodes[0])
 
 
 def test_keys_and_fields_find_the_current_rows(api):
@@ -62,3 +70,33 @@ def test_a_key_may_be_any_message_of_its_file(api):
     _, frame = register(api, "second-key", 'syntax = "proto3"; message A { int64 a = 1; } message K { int64 id = 1; }', "PROTOBUF")
     write(api, "second", [{"key": frame + b"\2\2\x08\7", "value": topic.value({"n": 1})}])
     assert topic.look_up(topic.describe()["key"], [[7]], columns="n") == [(1,)]
+
+
+def test_every_broker_finds_a_column_that_was_just_registered(cluster, api):
+    topic = Topic(api, "growing", {"id": "long"}, *INDEXED, key=["id"])
+    topic.write([{"id": 1}])
+    schema = record("Row", id="long")
+    for number, node in enumerate(cluster.nodes):
+        reader = copy.copy(topic)
+        reader.api = Api(node)
+        assert reader.look_up(["__key_decoded.id"], [[1]], columns="*") == [(1, *[7] * number)]
+        schema["fields"].append({"name": f"more{number}", "type": "long", "default": 7})
+        topic.encoder("value", schema)
+        assert reader.look_up(["__key_decoded.id"], [[1]], columns="*") == [(1, *[7] * (number + 1))]
+
+
+def test_a_lookup_that_cannot_open_the_lake_table_leaves_no_wrong_columns():
+    with served() as api:
+        topic = Topic(api, "t", {"id": "long"}, *INDEXED, "strom.lake=iceberg", "strom.lake.mode=upsert", "strom.lake.commit.interval.ms=3600000", key=["id"])
+        topic.write([{"id": 1}])
+        schema = record("Row", id="long")
+        schema["fields"].append({"name": "more", "type": "long", "default": 7})
+        topic.encoder("value", schema)
+        until(lambda: run(api.broker, "lake", "flush", "t").returncode == 0, "the commit")
+        files = list(Path(api.broker.data).rglob("*.metadata.json"))
+        for file in files:
+            file.rename(f"{file}.away")
+        topic.look_up(["__key_decoded.id"], [[1]], 503, columns="id")
+        for file in files:
+            Path(f"{file}.away").rename(file)
+        assert topic.look_up(["__key_decoded.id"], [[1]], columns="id,more") == [(1, 7)]
