@@ -1,16 +1,20 @@
 """The JVMs of the engines: their command lines, and Flink's JobManager with its TaskManagers."""
 
+import fcntl
 import json
 import re
 import subprocess
 import urllib.request
+from pathlib import Path
 
 import build
+from lib import conda
 from lib.cluster import until
+from lib.strom import ROOT
 
 OPENED = "java.lang java.lang.invoke java.net java.nio java.util java.util.concurrent.atomic sun.nio.ch sun.util.calendar sun.security.action"
-JAVA = ["java", "-Xmx3g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8",
-        *(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in OPENED.split())]
+OPTIONS = ["-Xmx3g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8",
+           *(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in OPENED.split())]
 # The connectors' warnings go to one file for each JVM, and the addresses at which it listens to another.
 LOGGING = """
 appender.err.type = Console
@@ -35,10 +39,23 @@ logger.{short}.appenderRef.file.ref = ready
 """ for short, name in {"rpc": "rpc.pekko.PekkoRpcServiceUtils", "rest": "dispatcher.DispatcherRestEndpoint"}.items())
 
 
-def java(home, role, jars, *words):
-    """The command of a JVM that runs in the folder `home`."""
+def java_for(version):
+    """The oldest version of each engine runs on Java 11, and the others on the machine's Java."""
+    if version not in (build.FLINK_VERSIONS[0], build.SPARK_VERSIONS[0]):
+        return "java"
+    place = Path(ROOT, "compat-tests/out/openjdk-11")
+    with open(__file__, "rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (place / "bin/java").exists():
+            conda.create(place, "openjdk=11")
+    return place / "bin/java"
+
+
+def java(version, home, role, jars, *words):
+    """The command of a JVM for this version of an engine, which runs in the folder `home`."""
     (home / "log4j2.properties").write_text(LOGGING)
-    return [*JAVA, f"-Djava.io.tmpdir={home}", f"-Drole={role}", "-Dlog4j.configurationFile=log4j2.properties", "-cp", build.class_path(jars), *words]
+    return [java_for(version), *OPTIONS, f"-Djava.io.tmpdir={home}", f"-Drole={role}", "-Dlog4j.configurationFile=log4j2.properties",
+            "-cp", build.class_path(jars), *words]
 
 
 class SessionCluster:
@@ -57,13 +74,13 @@ class SessionCluster:
     # Flink's caches of generated code hold a job's classes softly, which would hide whether anything else holds them.
     COLLECTS_CACHES = "-XX:SoftRefLRUPolicyMSPerMB=0"
 
-    def __init__(self, home, jars):
-        self.home, self.jars, self.processes, self.rest = home, jars, [], None
+    def __init__(self, version, home, jars):
+        self.version, self.home, self.jars, self.processes, self.rest = version, home, jars, [], None
 
     def _start(self, role, main, port):
         (self.home / "config.yaml").write_text("".join(f"{name}: {value}\n" for name, value in (self.SETTINGS | {"jobmanager.rpc.port": port}).items()))
         (self.home / f"{role}.ready").write_text("")
-        command = java(self.home, role, self.jars, self.COLLECTS_CACHES, f"org.apache.flink.runtime.{main}", "--configDir", str(self.home))
+        command = java(self.version, self.home, role, self.jars, self.COLLECTS_CACHES, f"org.apache.flink.runtime.{main}", "--configDir", str(self.home))
         self.processes.append(subprocess.Popen(command, cwd=self.home, stdin=subprocess.DEVNULL))
 
     def _await(self, pattern):

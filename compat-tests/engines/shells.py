@@ -129,7 +129,7 @@ class Shell(contextlib.AbstractContextManager):
         self.api = Api(cluster.nodes[0], ":".join(LOGIN.values()))
         self.home = Path(tempfile.mkdtemp(dir=cluster.nodes[0].home))
         self.jars = [*[jar or connector(engine)] * has_connector, compiled(engine, version), *getattr(build, engine)(version)]
-        self.command = java(self.home, "shell", self.jars, *(f"-D{name}={value}" for name, value in properties.items()), f"{engine.title()}Shell")
+        self.command = java(version, self.home, "shell", self.jars, *(f"-D{name}={value}" for name, value in properties.items()), f"{engine.title()}Shell")
 
     def ask(self, **request):
         self.process = self.process or subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -165,7 +165,7 @@ class Flink(Shell):
 
     def __init__(self, cluster, version, **options):
         super().__init__(cluster, "flink", version, {}, **options)
-        self.servers = SessionCluster(self.home, self.jars)
+        self.servers = SessionCluster(version, self.home, self.jars)
 
     def kill(self):
         super().kill()

@@ -40,7 +40,7 @@ def writes_beside_its_own_kafka(flink, jar):
                   f"INSERT INTO strom.strom.written SELECT echo(n + 1, '{broker['host']}:{broker['port']}', '{jaas}') FROM strom.strom.written"]
     topic.write([{"n": 1, "partition": 0}])
     for _ in range(2):
-        command = java(flink.home, "client", flink.jars, "org.apache.flink.client.cli.CliFrontend", "run", "-m", flink.servers.address(), "-c", "Job", jar, *statements)
+        command = java(flink.version, flink.home, "client", flink.jars, "org.apache.flink.client.cli.CliFrontend", "run", "-m", flink.servers.address(), "-c", "Job", jar, *statements)
         subprocess.run(command, cwd=flink.home, env={"FLINK_CONF_DIR": str(flink.home), "PATH": "/usr/bin"}, check=True)
     assert sorted(tuples(read(flink.api, "written", "n", "__partition"))) == [(1, 0), (2, 2), (2, 2), (3, 2)]
     assert sorted(tuples(read(flink.api, "echoes", "__value"))) == [(b"2",), (b"2",), (b"3",)]

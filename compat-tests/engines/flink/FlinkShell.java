@@ -60,25 +60,25 @@ public final class FlinkShell {
 
     private Object answer(Json request) throws Exception {
         JobClient job = jobs.get(request.get("job").text());
-        return switch (request.get("verb").text()) {
-            case "check" -> isRunning(job);
-            case "cancel" ->
-                    job.cancel()
-                            .thenCompose(done -> results.get(job))
-                            .handle((result, error) -> null)
-                            .get();
-            case "save" ->
-                    job.triggerSavepoint(
-                                    request.get("folder").text(), SavepointFormatType.CANONICAL)
-                            .get();
-            case "stop" ->
-                    job.stopWithSavepoint(
-                                    false,
-                                    request.get("folder").text(),
-                                    SavepointFormatType.CANONICAL)
-                            .get();
-            default -> run(request);
-        };
+        switch (request.get("verb").text()) {
+            case "check":
+                return isRunning(job);
+            case "cancel":
+                return job.cancel()
+                        .thenCompose(done -> results.get(job))
+                        .handle((result, error) -> null)
+                        .get();
+            case "save":
+                return job.triggerSavepoint(
+                                request.get("folder").text(), SavepointFormatType.CANONICAL)
+                        .get();
+            case "stop":
+                return job.stopWithSavepoint(
+                                false, request.get("folder").text(), SavepointFormatType.CANONICAL)
+                        .get();
+            default:
+                return run(request);
+        }
     }
 
     /** Throws the cause if the job has failed. */
@@ -141,9 +141,9 @@ public final class FlinkShell {
         return Shell.plain(
                 value,
                 each ->
-                        each instanceof Row row
-                                ? IntStream.range(0, row.getArity())
-                                        .mapToObj(row::getField)
+                        each instanceof Row
+                                ? IntStream.range(0, ((Row) each).getArity())
+                                        .mapToObj(((Row) each)::getField)
                                         .toArray()
                                 : each);
     }

@@ -13,7 +13,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -68,26 +67,32 @@ final class Shell {
      */
     static Object plain(Object given, UnaryOperator<Object> open) {
         Object value =
-                given instanceof LocalDateTime wall
-                        ? wall.toInstant(ZoneOffset.UTC)
+                given instanceof LocalDateTime
+                        ? ((LocalDateTime) given).toInstant(ZoneOffset.UTC)
                         : open.apply(given);
-        if (value instanceof Map<?, ?> map) {
-            return new TreeMap<>(map)
+        if (value instanceof Map) {
+            return new TreeMap<>((Map<?, ?>) value)
                     .entrySet().stream()
                             .map(each -> plain(new Object[] {each.getKey(), each.getValue()}, open))
-                            .toList();
+                            .collect(Collectors.toList());
         }
-        if (value instanceof Object[] items) {
-            return Arrays.stream(items).map(item -> plain(item, open)).toList();
+        if (value instanceof Object[]) {
+            return Arrays.stream((Object[]) value)
+                    .map(item -> plain(item, open))
+                    .collect(Collectors.toList());
         }
-        if (value instanceof Instant time) {
-            return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+        if (value instanceof Instant) {
+            return ChronoUnit.MICROS.between(Instant.EPOCH, (Instant) value);
         }
-        if (value instanceof LocalTime time) {
-            return time.toNanoOfDay() / 1_000_000;
+        if (value instanceof LocalTime) {
+            return ((LocalTime) value).toNanoOfDay() / 1_000_000;
         }
-        if (value instanceof byte[] bytes) {
-            return HexFormat.of().formatHex(bytes);
+        if (value instanceof byte[]) {
+            StringBuilder digits = new StringBuilder();
+            for (byte each : (byte[]) value) {
+                digits.append(String.format("%02x", each));
+            }
+            return digits.toString();
         }
         boolean isJson =
                 value == null

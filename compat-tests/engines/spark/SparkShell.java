@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -59,7 +60,7 @@ public final class SparkShell {
         query.awaitTermination();
         return Arrays.stream(query.recentProgress())
                 .map(StreamingQueryProgress::numInputRows)
-                .toList();
+                .collect(Collectors.toList());
     }
 
     private static Object collect(Dataset<Row> rows) {
@@ -68,14 +69,15 @@ public final class SparkShell {
 
     /** It uses only what Scala 2.12 and 2.13 share. */
     private static Object open(Object value) {
-        if (value instanceof Row row) {
+        if (value instanceof Row) {
+            Row row = (Row) value;
             return IntStream.range(0, row.size()).mapToObj(row::get).toArray();
         }
-        if (!(value instanceof scala.collection.Iterable<?> collection)) {
+        if (!(value instanceof scala.collection.Iterable)) {
             return value;
         }
         List<Object> items = new ArrayList<>();
-        for (var rest = collection.iterator(); rest.hasNext(); ) {
+        for (var rest = ((scala.collection.Iterable<?>) value).iterator(); rest.hasNext(); ) {
             items.add(rest.next());
         }
         if (!(value instanceof scala.collection.Map)) {

@@ -31,7 +31,15 @@ import java.util.concurrent.TimeoutException;
  * thread may use it.
  */
 public final class Api {
-    record Answer(HttpHeaders headers, byte[] body) {}
+    static final class Answer {
+        final HttpHeaders headers;
+        final byte[] body;
+
+        Answer(HttpHeaders headers, byte[] body) {
+            this.headers = headers;
+            this.body = body;
+        }
+    }
 
     /**
      * The thread of an HttpClient ends only when that is collected, and keeps a job's classes
@@ -71,7 +79,7 @@ public final class Api {
 
     /** Returns the one client that the tasks of a process share. */
     public static synchronized Api of(Connection connection) {
-        SHARED.values().removeIf(each -> each.refersTo(null));
+        SHARED.values().removeIf(each -> each.get() == null);
         Api api = SHARED.containsKey(connection) ? SHARED.get(connection).get() : null;
         if (api == null) {
             api = new Api(connection);
@@ -110,11 +118,11 @@ public final class Api {
 
     /** Asks each broker at most once. */
     Json getOnce(String path) {
-        return Json.parse(new String(send("GET", path, null, "", Duration.ZERO).body(), UTF_8));
+        return Json.parse(new String(send("GET", path, null, "", Duration.ZERO).body, UTF_8));
     }
 
     Json call(String method, String path, Object body) {
-        return Json.parse(new String(send(method, path, body, "").body(), UTF_8));
+        return Json.parse(new String(send(method, path, body, "").body, UTF_8));
     }
 
     /** Like {@link #call}, but empty if there is no such thing. */

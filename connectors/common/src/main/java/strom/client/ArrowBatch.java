@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -26,13 +27,29 @@ import java.util.stream.IntStream;
  */
 final class ArrowBatch {
     /** An array with the positions of its buffers; that of a missing bitmap of validity is -1. */
-    private record Vector(
-            Column.Kind kind,
-            int scale,
-            int validity,
-            int offsets,
-            int values,
-            Map<String, Vector> children) {}
+    private static final class Vector {
+        final Column.Kind kind;
+        final int scale;
+        final int validity;
+        final int offsets;
+        final int values;
+        final Map<String, Vector> children;
+
+        Vector(
+                Column.Kind kind,
+                int scale,
+                int validity,
+                int offsets,
+                int values,
+                Map<String, Vector> children) {
+            this.kind = kind;
+            this.scale = scale;
+            this.validity = validity;
+            this.offsets = offsets;
+            this.values = values;
+            this.children = children;
+        }
+    }
 
     private final ByteBuffer bytes;
     private final int body;
@@ -66,14 +83,18 @@ final class ArrowBatch {
      * that a reader who skips the row still learns its offset and its kind of change.
      */
     List<Object[]> rows(List<TableField> fields) {
-        List<String> paths = fields.stream().map(TableField::path).toList();
-        if (paths.contains(TableField.VALUE.path()) && !paths.containsAll(columns.keySet())) {
+        List<String> paths = fields.stream().map(each -> each.path).collect(Collectors.toList());
+        if (paths.contains(TableField.VALUE.path) && !paths.containsAll(columns.keySet())) {
             throw new StromException(
                     "The topic's values now have a schema, so it has no column __value. Submit the"
                             + " query again, or give the topic strom.lake.value=bytes.");
         }
         IntFunction<Object[]> reader =
-                struct(fields.stream().map(this::reader).map(ArrowBatch::orError).toList());
+                struct(
+                        fields.stream()
+                                .map(this::reader)
+                                .map(ArrowBatch::orError)
+                                .collect(Collectors.toList()));
         return new AbstractList<>() {
             @Override
             public Object[] get(int row) {
@@ -89,18 +110,16 @@ final class ArrowBatch {
 
     private IntFunction<Object> reader(TableField field) {
         if (!field.isDeclared()) {
-            return reader(columns.get(field.path()), field.column(), field.path());
+            return reader(columns.get(field.path), field.column, field.path);
         }
         IntFunction<Object> values = reader(TableField.VALUE);
         return row -> {
             if (row != parsedRow) {
-                parsed =
-                        values.apply(row) instanceof byte[] value
-                                ? PlainJson.parse(value)
-                                : new Json(null);
+                byte[] value = (byte[]) values.apply(row);
+                parsed = value == null ? new Json(null) : PlainJson.parse(value);
                 parsedRow = row;
             }
-            return PlainJson.read(field.column(), parsed.get(field.name()));
+            return PlainJson.read(field.column, parsed.get(field.name()));
         };
     }
 
@@ -163,22 +182,33 @@ final class ArrowBatch {
 
     /** Reads the union Type of Arrow's Schema.fbs. */
     private Column.Kind kind(int tag, int type) {
-        return switch (tag) {
-            case 2 -> bytes.getInt(field(type, 0)) == 32 ? Column.Kind.INT : Column.Kind.LONG;
-            case 3 -> bytes.getShort(field(type, 0)) == 1 ? Column.Kind.FLOAT : Column.Kind.DOUBLE;
-            case 4 -> Column.Kind.BINARY;
-            case 5 -> Column.Kind.STRING;
-            case 6 -> Column.Kind.BOOLEAN;
-            case 7 -> Column.Kind.DECIMAL;
-            case 8 -> Column.Kind.DATE;
-            case 10 -> field(type, 1) == 0 ? Column.Kind.TIMESTAMP : Column.Kind.TIMESTAMPTZ;
-            case 12 -> Column.Kind.LIST;
-            case 13 -> Column.Kind.STRUCT;
-            case 17 -> Column.Kind.MAP;
-            default ->
-                    throw new StromException(
-                            "This connector does not know Arrow's type " + tag + ". Upgrade it.");
-        };
+        switch (tag) {
+            case 2:
+                return bytes.getInt(field(type, 0)) == 32 ? Column.Kind.INT : Column.Kind.LONG;
+            case 3:
+                return bytes.getShort(field(type, 0)) == 1 ? Column.Kind.FLOAT : Column.Kind.DOUBLE;
+            case 4:
+                return Column.Kind.BINARY;
+            case 5:
+                return Column.Kind.STRING;
+            case 6:
+                return Column.Kind.BOOLEAN;
+            case 7:
+                return Column.Kind.DECIMAL;
+            case 8:
+                return Column.Kind.DATE;
+            case 10:
+                return field(type, 1) == 0 ? Column.Kind.TIMESTAMP : Column.Kind.TIMESTAMPTZ;
+            case 12:
+                return Column.Kind.LIST;
+            case 13:
+                return Column.Kind.STRUCT;
+            case 17:
+                return Column.Kind.MAP;
+            default:
+                throw new StromException(
+                        "This connector does not know Arrow's type " + tag + ". Upgrade it.");
+        }
     }
 
     private boolean bit(int buffer, int index) {
@@ -190,23 +220,23 @@ final class ArrowBatch {
         if (vector == null) {
             return index -> null;
         }
-        if (Conversion.areNumbers(vector.kind, column.kind())
-                && (vector.kind != column.kind() || vector.scale != column.scale())) {
-            Column wider = Column.of(column.name(), vector.kind);
+        if (Conversion.areNumbers(vector.kind, column.kind)
+                && (vector.kind != column.kind || vector.scale != column.scale)) {
+            Column wider = Column.of(column.name, vector.kind);
             return converted(nullable(vector, values(vector, wider, path)), wider, column);
         }
-        if (vector.kind == Column.Kind.LIST && column.equals(TableField.HEADER_MAP.column())) {
-            return reader(vector, TableField.HEADERS.column(), path);
+        if (vector.kind == Column.Kind.LIST && column.equals(TableField.HEADER_MAP.column)) {
+            return reader(vector, TableField.HEADERS.column, path);
         }
         if (vector.kind
-                != (column.kind() == Column.Kind.VARIANT
+                != (column.kind == Column.Kind.VARIANT
                         ? Column.Kind.STRUCT
-                        : column.kind().stored())) {
+                        : column.kind.stored())) {
             throw new StromException(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " has changed from "
-                            + column.kind()
+                            + column.kind
                             + " to "
                             + vector.kind
                             + ". Submit the query again.");
@@ -229,36 +259,46 @@ final class ArrowBatch {
 
     private IntFunction<?> values(Vector vector, Column column, String path) {
         int at = vector.values;
-        return switch (column.kind()) {
-            case BOOLEAN -> index -> bit(at, index);
-            case INT, DATE -> index -> (long) bytes.getInt(at + 4 * index);
-            case FLOAT -> index -> bytes.getFloat(at + 4 * index);
-            case DOUBLE -> index -> bytes.getDouble(at + 8 * index);
-            case DECIMAL -> index -> decimal(at + 16 * index, vector.scale);
-            case STRING, BINARY ->
-                    index ->
-                            Arrays.copyOfRange(
-                                    bytes.array(),
-                                    at + start(vector, index),
-                                    at + start(vector, index + 1));
-            case VARIANT ->
-                    struct(
-                            vector,
-                            List.of(
-                                    Column.of("metadata", Column.Kind.BINARY),
-                                    Column.of("value", Column.Kind.BINARY)),
-                            path);
-            case STRUCT -> struct(vector, column.fields(), path);
-            case LIST ->
-                    list(
-                            vector,
-                            reader(
-                                    vector.children.get("element"),
-                                    column.fields().get(0),
-                                    path + ".element"));
-            case MAP -> list(vector, struct(vector.children.get("entries"), column.fields(), path));
-            default -> index -> bytes.getLong(at + 8 * index);
-        };
+        switch (column.kind) {
+            case BOOLEAN:
+                return index -> bit(at, index);
+            case INT:
+            case DATE:
+                return index -> (long) bytes.getInt(at + 4 * index);
+            case FLOAT:
+                return index -> bytes.getFloat(at + 4 * index);
+            case DOUBLE:
+                return index -> bytes.getDouble(at + 8 * index);
+            case DECIMAL:
+                return index -> decimal(at + 16 * index, vector.scale);
+            case STRING:
+            case BINARY:
+                return index ->
+                        Arrays.copyOfRange(
+                                bytes.array(),
+                                at + start(vector, index),
+                                at + start(vector, index + 1));
+            case VARIANT:
+                return struct(
+                        vector,
+                        List.of(
+                                Column.of("metadata", Column.Kind.BINARY),
+                                Column.of("value", Column.Kind.BINARY)),
+                        path);
+            case STRUCT:
+                return struct(vector, column.fields, path);
+            case LIST:
+                return list(
+                        vector,
+                        reader(
+                                vector.children.get("element"),
+                                column.fields.get(0),
+                                path + ".element"));
+            case MAP:
+                return list(vector, struct(vector.children.get("entries"), column.fields, path));
+            default:
+                return index -> bytes.getLong(at + 8 * index);
+        }
     }
 
     private BigDecimal decimal(int at, int scale) {
@@ -285,11 +325,11 @@ final class ArrowBatch {
     private IntFunction<Object[]> struct(Vector vector, List<Column> fields, String path) {
         Map<String, List<Column>> others = splits.find(path, fields, vector.children.keySet());
         Function<Column, IntFunction<Object>> member =
-                each -> reader(vector.children.get(each.name()), each, path + "." + each.name());
+                each -> reader(vector.children.get(each.name), each, path + "." + each.name);
         List<IntFunction<Object>> readers = new ArrayList<>();
         for (Column field : fields) {
             IntFunction<Object> reader = member.apply(field);
-            for (Column other : others.getOrDefault(field.name(), List.of())) {
+            for (Column other : others.getOrDefault(field.name, List.of())) {
                 reader = either(reader, converted(member.apply(other), other, field));
             }
             readers.add(reader);

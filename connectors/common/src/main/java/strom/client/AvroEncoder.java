@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ final class AvroEncoder {
     }
 
     private static StromException misfit(Column column, String reason) {
-        return new StromException("Cannot write the column " + column.name() + ": " + reason + ".");
+        return new StromException("Cannot write the column " + column.name + ": " + reason + ".");
     }
 
     /** Learns the named types within a schema. */
@@ -51,10 +52,14 @@ final class AvroEncoder {
     }
 
     Writer writer(Json schema, Column column) {
-        boolean isUnion = schema.value() instanceof List;
+        boolean isUnion = schema.value instanceof List;
         List<Json> branches = isUnion ? schema.items() : List.of(schema);
-        List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
-        int nullBranch = branches.indexOf(new Json("null"));
+        List<Json> others =
+                branches.stream()
+                        .filter(each -> !each.text().equals("null"))
+                        .collect(Collectors.toList());
+        int nullBranch =
+                branches.stream().map(Json::text).collect(Collectors.toList()).indexOf("null");
         Writer present =
                 others.size() == 1 ? plain(others.get(0), column) : union(branches, column);
         return (value, out) -> {
@@ -74,18 +79,18 @@ final class AvroEncoder {
      * The column of a union is a struct with a field for each branch, of which one has the value.
      */
     private Writer union(List<Json> branches, Column column) {
-        if (column.kind() != Column.Kind.STRUCT) {
+        if (column.kind != Column.Kind.STRUCT) {
             return refusal(column, "its type is a union of several");
         }
-        Writer[] writers = new Writer[column.fields().size()];
+        Writer[] writers = new Writer[column.fields.size()];
         Arrays.fill(writers, refusal(column, "the schema has no such branch"));
         for (int index = 0; index < branches.size(); index++) {
             Json branch = resolve(branches.get(index));
             String label = simple(branch.has("name") ? branch.get("name").text() : typeOf(branch));
-            int position = Column.find(column.fields(), label);
+            int position = Column.find(column.fields, label);
             if (position >= 0) {
                 int number = index;
-                Writer present = plain(branch, column.fields().get(position));
+                Writer present = plain(branch, column.fields.get(position));
                 writers[position] =
                         (value, out) -> {
                             number(number, out);
@@ -117,40 +122,42 @@ final class AvroEncoder {
             named.put(simple(schema.get("name").text()), schema);
         }
         String type = typeOf(schema);
-        return switch (type + " " + column.kind().stored()) {
-            case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
-            case "int INT",
-                    "long INT",
-                    "int LONG",
-                    "long LONG",
-                    "int DATE",
-                    "long TIMESTAMP",
-                    "long TIMESTAMPTZ" ->
-                    integer(schema, type, column);
-            case "float FLOAT" ->
-                    (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);
-            case "double DOUBLE" ->
-                    (value, out) -> fixed(Double.doubleToLongBits((Double) value), 8, out);
-            case "string STRING",
-                    "bytes BINARY",
-                    "bytes DECIMAL",
-                    "fixed BINARY",
-                    "fixed DECIMAL" ->
-                    bytes(schema, column);
-            case "string TIMESTAMPTZ" -> text(bytes(schema, column), column);
-            case "enum STRING" -> symbol(schema.get("symbols").texts(), column);
-            case "record STRUCT" -> record(schema, column);
-            case "array LIST" -> block(writer(schema.get("items"), column.fields().get(0)));
-            case "map MAP" ->
-                    block(entry(writer(schema.get("values"), column.fields().get(1)), column));
-            default ->
-                    refusal(
-                            column,
-                            "the connector has no mapping from "
-                                    + column.kind()
-                                    + " to Avro's "
-                                    + type);
-        };
+        switch (type + " " + column.kind.stored()) {
+            case "boolean BOOLEAN":
+                return (value, out) -> out.write((Boolean) value ? 1 : 0);
+            case "int INT":
+            case "long INT":
+            case "int LONG":
+            case "long LONG":
+            case "int DATE":
+            case "long TIMESTAMP":
+            case "long TIMESTAMPTZ":
+                return integer(schema, type, column);
+            case "float FLOAT":
+                return (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);
+            case "double DOUBLE":
+                return (value, out) -> fixed(Double.doubleToLongBits((Double) value), 8, out);
+            case "string STRING":
+            case "bytes BINARY":
+            case "bytes DECIMAL":
+            case "fixed BINARY":
+            case "fixed DECIMAL":
+                return bytes(schema, column);
+            case "string TIMESTAMPTZ":
+                return text(bytes(schema, column), column);
+            case "enum STRING":
+                return symbol(schema.get("symbols").texts(), column);
+            case "record STRUCT":
+                return record(schema, column);
+            case "array LIST":
+                return block(writer(schema.get("items"), column.fields.get(0)));
+            case "map MAP":
+                return block(entry(writer(schema.get("values"), column.fields.get(1)), column));
+            default:
+                return refusal(
+                        column,
+                        "the connector has no mapping from " + column.kind + " to Avro's " + type);
+        }
     }
 
     private static String simple(String name) {
@@ -162,9 +169,9 @@ final class AvroEncoder {
         long divisor =
                 schema.get("logicalType").text().endsWith("timestamp-millis")
                                 || connect.equals("Timestamp")
-                        ? column.kind().nanos()
+                        ? column.kind.nanos()
                         : 1;
-        long factor = connect.equals("NanoTimestamp") ? column.kind().nanos() : 1;
+        long factor = connect.equals("NanoTimestamp") ? column.kind.nanos() : 1;
         boolean isShort = type.equals("int");
         return (value, out) -> {
             long number = Math.multiplyExact((Long) value / divisor, factor);
@@ -178,9 +185,9 @@ final class AvroEncoder {
     private static Writer bytes(Json schema, Column column) {
         int size = schema.has("size") ? (int) schema.get("size").number() : -1;
         long precision =
-                schema.has("precision") ? schema.get("precision").number() : column.precision();
+                schema.has("precision") ? schema.get("precision").number() : column.precision;
         return (value, out) -> {
-            BigDecimal decimal = value instanceof BigDecimal number ? number : null;
+            BigDecimal decimal = value instanceof BigDecimal ? (BigDecimal) value : null;
             byte[] bytes = decimal == null ? (byte[]) value : decimal.unscaledValue().toByteArray();
             if (decimal == null
                     ? size >= 0 && bytes.length != size
@@ -214,13 +221,13 @@ final class AvroEncoder {
 
     private Writer record(Json schema, Column column) {
         List<Writer> writers = new ArrayList<>();
-        List<Column> unused = new ArrayList<>(column.fields());
+        List<Column> unused = new ArrayList<>(column.fields);
         for (Json field : schema.get("fields").items()) {
             String name = field.get("name").text();
             // A field whose type has changed has several columns, of which the newest comes last.
             Column source =
                     unused.stream()
-                            .filter(each -> each.sourceNames().contains(name))
+                            .filter(each -> each.sourceNames.contains(name))
                             .reduce((first, later) -> later)
                             .orElseThrow(
                                     () ->
@@ -230,15 +237,15 @@ final class AvroEncoder {
                                                             + name
                                                             + ", so submit the query again"));
             unused.remove(source);
-            int position = column.fields().indexOf(source);
+            int position = column.fields.indexOf(source);
             Writer writer = writer(field.get("type"), source);
             writers.add((value, out) -> writer.accept(((Object[]) value)[position], out));
         }
-        int[] dropped = unused.stream().mapToInt(column.fields()::indexOf).toArray();
+        int[] dropped = unused.stream().mapToInt(column.fields::indexOf).toArray();
         return (value, out) -> {
             for (int position : dropped) {
                 if (((Object[]) value)[position] != null) {
-                    throw misfit(column.fields().get(position), "the schema has no field for it");
+                    throw misfit(column.fields.get(position), "the schema has no field for it");
                 }
             }
             writers.forEach(writer -> writer.accept(value, out));

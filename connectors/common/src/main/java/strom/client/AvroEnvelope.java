@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Writes rows as Debezium's change events in Avro: the row is {@code after}, and {@code op} is
@@ -17,11 +18,11 @@ final class AvroEnvelope {
     static AvroEncoder.Writer compile(Json schema, Column row) {
         if (!schema.get("fields").items().stream()
                 .map(each -> each.get("name").text())
-                .toList()
+                .collect(Collectors.toList())
                 .containsAll(List.of("after", "op"))) {
             throw new StromException(
                     "Cannot write "
-                            + row.name()
+                            + row.name
                             + ", whose newest schema is no change event of Debezium.");
         }
         AvroEnvelope envelope = new AvroEnvelope();
@@ -30,7 +31,7 @@ final class AvroEnvelope {
         List<AvroEncoder.Writer> fields =
                 schema.get("fields").items().stream()
                         .map(field -> envelope.writer(field, row))
-                        .toList();
+                        .collect(Collectors.toList());
         return (value, out) -> fields.forEach(field -> field.accept(value, out));
     }
 
@@ -51,23 +52,31 @@ final class AvroEnvelope {
     }
 
     private void appendNeutral(Json given, ByteArrayOutputStream out) {
-        if (given.value() instanceof List) {
-            int branch = Math.max(0, given.items().indexOf(new Json("null")));
+        if (given.value instanceof List) {
+            int branch = Math.max(0, given.texts().indexOf("null"));
             AvroEncoder.number(branch, out);
             appendNeutral(given.items().get(branch), out);
             return;
         }
         Json schema = encoder.resolve(given);
-        // One byte of zero is false, 0, the first symbol, and an empty text, array or map.
-        int zeros =
-                switch (AvroEncoder.typeOf(schema)) {
-                    case "null", "record" -> 0;
-                    case "float" -> 4;
-                    case "double" -> 8;
-                    case "fixed" -> (int) schema.get("size").number();
-                    default -> 1;
-                };
-        out.writeBytes(new byte[zeros]);
+        out.writeBytes(new byte[zeroCount(schema)]);
         schema.get("fields").items().forEach(field -> appendNeutral(field.get("type"), out));
+    }
+
+    /** One byte of zero is false, 0, the first symbol, and an empty text, array or map. */
+    private static int zeroCount(Json schema) {
+        switch (AvroEncoder.typeOf(schema)) {
+            case "null":
+            case "record":
+                return 0;
+            case "float":
+                return 4;
+            case "double":
+                return 8;
+            case "fixed":
+                return (int) schema.get("size").number();
+            default:
+                return 1;
+        }
     }
 }

@@ -22,20 +22,10 @@ import java.util.stream.IntStream;
  *
  * <p>The connectors pass values between Arrow, Avro and their engines in one form, which {@link
  * Kind} describes.
- *
- * @param fields the fields of a struct, the element of a list, or the key and the value of a map
- * @param sourceNames the names that its field has in schemas
- * @param isJsonText whether its strings are JSON, because its field has no single type
  */
-public record Column(
-        String name,
-        Kind kind,
-        int precision,
-        int scale,
-        List<Column> fields,
-        List<String> sourceNames,
-        boolean isJsonText)
-        implements Serializable {
+public final class Column extends Value implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     /**
      * What a column holds. Integers, dates and times are a Long in their unit, and a decimal is a
      * BigDecimal. Text and bytes are a byte[]. The others are an Object[] of their fields,
@@ -65,20 +55,67 @@ public record Column(
 
         /** The nanoseconds of its unit if it is a time, and otherwise 1. */
         public long nanos() {
-            return switch (this) {
-                case TIME_MILLIS -> 1_000_000;
-                case TIMESTAMP, TIMESTAMPTZ, TIME_MICROS -> 1000;
-                default -> 1;
-            };
+            switch (this) {
+                case TIME_MILLIS:
+                    return 1_000_000;
+                case TIMESTAMP:
+                case TIMESTAMPTZ:
+                case TIME_MICROS:
+                    return 1000;
+                default:
+                    return 1;
+            }
         }
 
         /** The kind that Arrow and the lake have for it. */
         public Kind stored() {
-            return switch (this) {
-                case TIME_MILLIS, TIME_MICROS, TIME_NANOS, TIMESTAMP_NANOS, LOCAL_NANOS -> LONG;
-                default -> this;
-            };
+            switch (this) {
+                case TIME_MILLIS:
+                case TIME_MICROS:
+                case TIME_NANOS:
+                case TIMESTAMP_NANOS:
+                case LOCAL_NANOS:
+                    return LONG;
+                default:
+                    return this;
+            }
         }
+    }
+
+    public final String name;
+    public final Kind kind;
+    public final int precision;
+    public final int scale;
+
+    /** The fields of a struct, the element of a list, or the key and the value of a map. */
+    public final List<Column> fields;
+
+    /** The names that its field has in schemas. */
+    public final List<String> sourceNames;
+
+    /** Whether its strings are JSON, because its field has no single type. */
+    public final boolean isJsonText;
+
+    public Column(
+            String name,
+            Kind kind,
+            int precision,
+            int scale,
+            List<Column> fields,
+            List<String> sourceNames,
+            boolean isJsonText) {
+        this.name = name;
+        this.kind = kind;
+        this.precision = precision;
+        this.scale = scale;
+        this.fields = fields;
+        this.sourceNames = sourceNames;
+        this.isJsonText = isJsonText;
+    }
+
+    @Override
+    protected List<?> parts() {
+        return Arrays.asList(name, kind, precision, scale, fields, sourceNames, isJsonText);
     }
 
     public static Column of(String name, Kind kind, Column... fields) {
@@ -90,7 +127,7 @@ public record Column(
     }
 
     static Column of(Json json) {
-        boolean isLong = json.get("type").text().equals("long") && json.get("kind").value() != null;
+        boolean isLong = json.get("type").text().equals("long") && json.get("kind").value != null;
         String declared = json.get("declaredType").text();
         String word =
                 declared.equals("int")
@@ -193,28 +230,40 @@ public record Column(
         if (value == null) {
             return null;
         }
-        return switch (kind) {
-            case STRING -> text(new String((byte[]) value, UTF_8));
-            case BINARY -> Base64.getEncoder().encodeToString((byte[]) value);
-            case FLOAT, DOUBLE ->
-                    Double.isFinite(((Number) value).doubleValue()) ? value : value.toString();
-            case DATE -> LocalDate.ofEpochDay((Long) value).toString();
-            case TIMESTAMP, TIMESTAMPTZ ->
-                    Instant.EPOCH
-                            .plus((Long) value, ChronoUnit.MICROS)
-                            .toString()
-                            .replace("Z", kind == Kind.TIMESTAMP ? "" : "Z");
-            case LIST -> Arrays.stream((Object[]) value).map(fields.get(0)::json).toList();
-            case STRUCT, MAP -> members((Object[]) value);
-            case VARIANT -> throw new StromException("The Variant " + name + " can only be read.");
-            default -> value;
-        };
+        switch (kind) {
+            case STRING:
+                return text(new String((byte[]) value, UTF_8));
+            case BINARY:
+                return Base64.getEncoder().encodeToString((byte[]) value);
+            case FLOAT:
+            case DOUBLE:
+                return Double.isFinite(((Number) value).doubleValue()) ? value : value.toString();
+            case DATE:
+                return LocalDate.ofEpochDay((Long) value).toString();
+            case TIMESTAMP:
+            case TIMESTAMPTZ:
+                return Instant.EPOCH
+                        .plus((Long) value, ChronoUnit.MICROS)
+                        .toString()
+                        .replace("Z", kind == Kind.TIMESTAMP ? "" : "Z");
+            case LIST:
+                return Arrays.stream((Object[]) value)
+                        .map(fields.get(0)::json)
+                        .collect(Collectors.toList());
+            case STRUCT:
+            case MAP:
+                return members((Object[]) value);
+            case VARIANT:
+                throw new StromException("The Variant " + name + " can only be read.");
+            default:
+                return value;
+        }
     }
 
     /** A text that is not JSON stays a string, also in a column of JSON. */
     private Object text(String text) {
         try {
-            return isJsonText ? Json.parse(text).value() : text;
+            return isJsonText ? Json.parse(text).value : text;
         } catch (StromException invalid) {
             return text;
         }
@@ -265,9 +314,10 @@ public record Column(
             } else if (parts[index] != null) {
                 Column field = fields.get(index);
                 Object member = field.json(parts[index]);
-                if (field.name.equals("__extra")
-                        && Json.parse(member.toString()).value() instanceof Map<?, ?> more) {
-                    more.forEach((key, extra) -> members.put(key.toString(), extra));
+                Object more =
+                        field.name.equals("__extra") ? Json.parse(member.toString()).value : null;
+                if (more instanceof Map) {
+                    ((Map<?, ?>) more).forEach((key, extra) -> members.put(key.toString(), extra));
                 } else {
                     members.put(field.sourceNames.get(field.sourceNames.size() - 1), member);
                 }

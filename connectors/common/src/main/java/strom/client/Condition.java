@@ -3,6 +3,8 @@ package strom.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Serializable;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,19 +16,41 @@ import java.util.stream.Stream;
  *
  * <p>It only has to let all wanted rows pass, because the engines check their filters again. So
  * what cannot be translated becomes {@link #ALWAYS}, and there is no negation.
- *
- * @param partitions null for all
- * @param minTime in milliseconds; no upper bound helps, since a record of any time may come later
  */
-public record Condition(
-        String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime)
-        implements Serializable {
+public final class Condition extends Value implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     public static final Condition ALWAYS = of("");
 
     /** The broker's limits are 4,096 bytes and 32 levels, and the text must fit into a URL. */
     private static final int MAX_BYTES = 3000;
 
     private static final int MAX_GROUPS = 30;
+
+    public final String text;
+
+    /** Null for all. */
+    public final Set<Long> partitions;
+
+    public final long minOffset;
+    public final long maxOffset;
+
+    /** In milliseconds; no upper bound helps, since a record of any time may come later. */
+    public final long minTime;
+
+    public Condition(
+            String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime) {
+        this.text = text;
+        this.partitions = partitions;
+        this.minOffset = minOffset;
+        this.maxOffset = maxOffset;
+        this.minTime = minTime;
+    }
+
+    @Override
+    protected List<?> parts() {
+        return Arrays.asList(text, partitions, minOffset, maxOffset, minTime);
+    }
 
     private static Condition of(String text) {
         return new Condition(fits(text) ? text : "", null, 0, Long.MAX_VALUE, 0);
@@ -38,7 +62,7 @@ public record Condition(
     }
 
     private static String name(TableField field) {
-        return '"' + field.path().replace(".", "\".\"") + '"';
+        return '"' + field.path.replace(".", "\".\"") + '"';
     }
 
     public static Condition isNull(TableField field, boolean wanted) {
@@ -54,15 +78,15 @@ public record Condition(
 
     /** Compares a field with a value of its column, by one of SQL's signs. */
     public static Condition compare(TableField field, String sign, Object value) {
-        String literal =
-                value == null || field.isDeclared() ? null : literal(field.column(), value);
+        String literal = value == null || field.isDeclared() ? null : literal(field.column, value);
         if (literal == null) {
             return ALWAYS;
         }
         String text = name(field) + " " + sign + " " + literal;
-        if (sign.equals("<>") || !(value instanceof Long number)) {
+        if (sign.equals("<>") || !(value instanceof Long)) {
             return of(text);
         }
+        long number = (Long) value;
         long least = sign.contains("<") ? 0 : Math.max(0, number + (sign.equals(">") ? 1 : 0));
         long most =
                 sign.contains(">")
@@ -79,17 +103,19 @@ public record Condition(
 
     /** Returns null for a value that a filter cannot spell. */
     private static String literal(Column column, Object value) {
-        if (value instanceof Object[] || column.kind() == Column.Kind.BINARY) {
+        if (value instanceof Object[] || column.kind == Column.Kind.BINARY) {
             return null;
         }
         // The column may become a double, in which a float has these digits.
         Object json =
-                column.json(value instanceof Float small ? (Object) small.doubleValue() : value);
-        if (!(json instanceof String text)) {
+                column.json(
+                        value instanceof Float ? (Object) ((Float) value).doubleValue() : value);
+        if (!(json instanceof String)) {
             return new Json(json).toString();
         }
+        String text = (String) json;
         boolean isPlain =
-                column.kind() == Column.Kind.STRING
+                column.kind == Column.Kind.STRING
                         ? text.chars().allMatch(letter -> letter >= ' ' && letter != 0xfffd)
                         : text.matches("(?!0000)\\d{4}-.*");
         return isPlain ? "'" + text.replace("'", "''") + "'" : null;

@@ -15,6 +15,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,7 +29,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** How a connector reaches a cluster: the options of its catalog. */
-public record Connection(Map<String, String> options) implements Serializable {
+public final class Connection extends Value implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     /** The names of the options, besides those that begin with {@link #KAFKA_PREFIX}. */
     public static final List<String> OPTIONS =
             List.of(
@@ -45,8 +48,11 @@ public record Connection(Map<String, String> options) implements Serializable {
     /** Options with this prefix are passed to Kafka's producer. */
     public static final String KAFKA_PREFIX = "properties.";
 
-    public Connection {
-        options = Map.copyOf(options);
+    public final Map<String, String> options;
+
+    public Connection(Map<String, String> options) {
+        this.options = Map.copyOf(options);
+
         for (String name : options.keySet()) {
             if (!isOption(name)) {
                 throw new StromException(
@@ -69,6 +75,11 @@ public record Connection(Map<String, String> options) implements Serializable {
             throw new StromException(
                     "The option 'retry.timeout.ms' must be a number of milliseconds.");
         }
+    }
+
+    @Override
+    protected List<?> parts() {
+        return Arrays.asList(options);
     }
 
     public static boolean isOption(String name) {

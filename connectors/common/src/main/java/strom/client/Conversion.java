@@ -27,15 +27,15 @@ final class Conversion {
     /** Returns a value of one column as one of another, and throws unless that holds it exactly. */
     static Object convert(Object value, Column from, Column to) {
         // Arrow has a long for each int of a table.
-        if (from.kind() == Column.Kind.LONG
-                && to.kind() == Column.Kind.INT
+        if (from.kind == Column.Kind.LONG
+                && to.kind == Column.Kind.INT
                 && (Long) value == ((Long) value).intValue()) {
             return value;
         }
         Object converted = null;
-        if (areNumbers(from.kind(), to.kind())) {
+        if (areNumbers(from.kind, to.kind)) {
             converted = number((Number) value, to);
-        } else if (BYTES.contains(from.kind()) && BYTES.contains(to.kind())) {
+        } else if (BYTES.contains(from.kind) && BYTES.contains(to.kind)) {
             byte[] bytes = (byte[]) value;
             converted =
                     Arrays.equals(bytes, new String(bytes, UTF_8).getBytes(UTF_8)) ? bytes : null;
@@ -43,15 +43,15 @@ final class Conversion {
         if (converted == null) {
             throw StromException.badRow(
                     "The type of "
-                            + to.name()
+                            + to.name
                             + " has changed: the column "
-                            + from.name()
+                            + from.name
                             + " has a value of the type "
-                            + from.kind()
+                            + from.kind
                             + ", which does not fit "
-                            + to.kind()
+                            + to.kind
                             + ". Submit the query again, with "
-                            + from.name()
+                            + from.name
                             + " as the topic now has it.");
         }
         return converted;
@@ -59,19 +59,10 @@ final class Conversion {
 
     /** Returns null if the column cannot hold it. */
     private static Object number(Number value, Column to) {
-        Number nearest =
-                switch (to.kind()) {
-                    case FLOAT -> (Number) value.floatValue();
-                    case DOUBLE -> (Number) value.doubleValue();
-                    case INT -> (Number) (long) value.intValue();
-                    case LONG -> (Number) value.longValue();
-                    default ->
-                            isFinite(value)
-                                    ? exact(value).setScale(to.scale(), RoundingMode.DOWN)
-                                    : null;
-                };
+        Number nearest = nearest(value, to);
         if (nearest == null
-                || nearest instanceof BigDecimal decimal && decimal.precision() > to.precision()) {
+                || nearest instanceof BigDecimal
+                        && ((BigDecimal) nearest).precision() > to.precision) {
             return null;
         }
         boolean isSame =
@@ -81,16 +72,31 @@ final class Conversion {
         return isSame ? nearest : null;
     }
 
+    private static Number nearest(Number value, Column to) {
+        switch (to.kind) {
+            case FLOAT:
+                return value.floatValue();
+            case DOUBLE:
+                return value.doubleValue();
+            case INT:
+                return (long) value.intValue();
+            case LONG:
+                return value.longValue();
+            default:
+                return isFinite(value) ? exact(value).setScale(to.scale, RoundingMode.DOWN) : null;
+        }
+    }
+
     private static boolean isFinite(Number value) {
         return Double.isFinite(value.doubleValue());
     }
 
     private static BigDecimal exact(Number value) {
-        if (value instanceof BigDecimal decimal) {
-            return decimal;
+        if (value instanceof BigDecimal) {
+            return (BigDecimal) value;
         }
-        return value instanceof Long whole
-                ? BigDecimal.valueOf(whole)
+        return value instanceof Long
+                ? BigDecimal.valueOf((Long) value)
                 : new BigDecimal(value.doubleValue());
     }
 }

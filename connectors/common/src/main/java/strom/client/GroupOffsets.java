@@ -2,11 +2,24 @@ package strom.client;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The offsets of a consumer group without members. */
-public record GroupOffsets(Api api, String group) {
+public final class GroupOffsets {
     /** The next offset of a partition, and any text that is kept with it. */
-    public record Entry(String topic, int partition, long offset, String note) {
+    public static final class Entry {
+        public final String topic;
+        public final int partition;
+        public final long offset;
+        public final String note;
+
+        public Entry(String topic, int partition, long offset, String note) {
+            this.topic = topic;
+            this.partition = partition;
+            this.offset = offset;
+            this.note = note;
+        }
+
         private static Entry of(Json json) {
             return new Entry(
                     json.get("topic").text(),
@@ -21,15 +34,27 @@ public record GroupOffsets(Api api, String group) {
         }
     }
 
+    public final Api api;
+    public final String group;
+
+    public GroupOffsets(Api api, String group) {
+        this.api = api;
+        this.group = group;
+    }
+
     private Json call(String method, Object body) {
         return api.call(method, "/api/v1/groups/-/offsets?name=" + Api.escape(group), body);
     }
 
     public List<Entry> read() {
-        return call("GET", null).get("offsets").items().stream().map(Entry::of).toList();
+        return call("GET", null).get("offsets").items().stream()
+                .map(Entry::of)
+                .collect(Collectors.toList());
     }
 
     public void commit(List<Entry> entries) {
-        call("POST", Map.of("offsets", entries.stream().map(Entry::json).toList()));
+        call(
+                "POST",
+                Map.of("offsets", entries.stream().map(Entry::json).collect(Collectors.toList())));
     }
 }

@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A value of JSON: null, a Boolean, a Number, a String, a List or a Map. A member that is missing
@@ -17,43 +18,52 @@ import java.util.Map;
  * <p>Flink and Spark bring different versions of Jackson under different names, so the connectors
  * use neither.
  */
-public record Json(Object value) {
+public final class Json {
+    public final Object value;
+
+    public Json(Object value) {
+        this.value = value;
+    }
+
     public static Json parse(String text) {
         return new Json(new Parser(text).whole());
     }
 
     public Json get(String name) {
-        return new Json(value instanceof Map<?, ?> members ? members.get(name) : null);
+        return new Json(value instanceof Map ? ((Map<?, ?>) value).get(name) : null);
     }
 
     public boolean has(String name) {
-        return value instanceof Map<?, ?> members && members.containsKey(name);
+        return value instanceof Map && ((Map<?, ?>) value).containsKey(name);
     }
 
     public List<Json> items() {
-        return value instanceof List<?> items ? items.stream().map(Json::new).toList() : List.of();
+        return value instanceof List
+                ? ((List<?>) value).stream().map(Json::new).collect(Collectors.toList())
+                : List.of();
     }
 
     /** The string, or an empty one for any other value. */
     public String text() {
-        return value instanceof String text ? text : "";
+        return value instanceof String ? (String) value : "";
     }
 
     public List<String> texts() {
-        return items().stream().map(Json::text).toList();
+        return items().stream().map(Json::text).collect(Collectors.toList());
     }
 
     public Map<String, String> textMembers() {
         Map<String, String> found = new HashMap<>();
-        if (value instanceof Map<?, ?> members) {
-            members.forEach((name, member) -> found.put((String) name, new Json(member).text()));
+        if (value instanceof Map) {
+            ((Map<?, ?>) value)
+                    .forEach((name, member) -> found.put((String) name, new Json(member).text()));
         }
         return found;
     }
 
     /** The number, or 0 for any other value. */
     public long number() {
-        return value instanceof Number number ? number.longValue() : 0;
+        return value instanceof Number ? ((Number) value).longValue() : 0;
     }
 
     public boolean isTrue() {
@@ -67,34 +77,35 @@ public record Json(Object value) {
 
     private static StringBuilder write(Object value, StringBuilder out) {
         String separator = "";
-        if (value instanceof Map<?, ?> members) {
+        if (value instanceof Map) {
             out.append('{');
-            for (Map.Entry<?, ?> member : members.entrySet()) {
+            for (Map.Entry<?, ?> member : ((Map<?, ?>) value).entrySet()) {
                 write(member.getValue(), write(member.getKey(), out.append(separator)).append(':'));
                 separator = ",";
             }
             return out.append('}');
         }
-        if (value instanceof Collection<?> items) {
+        if (value instanceof Collection) {
             out.append('[');
-            for (Object item : items) {
+            for (Object item : (Collection<?>) value) {
                 write(item, out.append(separator));
                 separator = ",";
             }
             return out.append(']');
         }
-        if (value instanceof String text) {
+        if (value instanceof String) {
             out.append('"');
-            for (char letter : text.toCharArray()) {
+            for (char letter : ((String) value).toCharArray()) {
                 if (letter < ' ') {
-                    out.append("\\u").append(HexFormat.of().toHexDigits(letter));
+                    out.append(String.format("\\u%04x", (int) letter));
                 } else {
                     out.append(letter == '"' || letter == '\\' ? "\\" : "").append(letter);
                 }
             }
             return out.append('"');
         }
-        return out.append(value instanceof BigDecimal number ? number.toPlainString() : value);
+        return out.append(
+                value instanceof BigDecimal ? ((BigDecimal) value).toPlainString() : value);
     }
 
     private static final class Parser {
@@ -102,6 +113,8 @@ public record Json(Object value) {
         private static final int MAX_DEPTH = 500;
 
         private static final int MAX_EXPONENT = 5000;
+
+        private static final Pattern HEX_DIGITS = Pattern.compile("\\p{XDigit}+");
 
         private final String text;
         private int position;
@@ -169,7 +182,10 @@ public record Json(Object value) {
                 if (letter != '\\') {
                     found.append(letter);
                 } else if (text.charAt(position) == 'u') {
-                    found.append((char) HexFormat.fromHexDigits(text, position + 1, position + 5));
+                    // Java would take a sign too.
+                    String digits = text.substring(position + 1, position + 5);
+                    require(HEX_DIGITS.matcher(digits).matches());
+                    found.append((char) Integer.parseInt(digits, 16));
                     position += 5;
                 } else {
                     found.append(

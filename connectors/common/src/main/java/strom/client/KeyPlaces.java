@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Asks the broker for the places of keys, and remembers them briefly. One thread at a time may use
@@ -28,7 +29,7 @@ final class KeyPlaces {
 
     KeyPlaces(TopicTable table) {
         this.table = table;
-        names = table.key().stream().map(TableField::path).toList();
+        names = table.key().stream().map(each -> each.path).collect(Collectors.toList());
     }
 
     /**
@@ -41,11 +42,14 @@ final class KeyPlaces {
             clearedNanos = System.nanoTime();
         }
         List<List<Object>> missing =
-                keys.stream().filter(key -> !known.containsKey(key)).distinct().toList();
+                keys.stream()
+                        .filter(key -> !known.containsKey(key))
+                        .distinct()
+                        .collect(Collectors.toList());
         if (!missing.isEmpty()) {
             ask(missing);
         }
-        return keys.stream().map(known::get).toList();
+        return keys.stream().map(known::get).collect(Collectors.toList());
     }
 
     private void ask(List<List<Object>> keys) {
@@ -64,7 +68,9 @@ final class KeyPlaces {
         answer.get("warnings").texts().forEach(table::warn);
         List<Json> places = answer.get("places").items();
         for (int index = 0; index < keys.size(); index++) {
-            known.put(keys.get(index), places.get(index).items().stream().map(Place::of).toList());
+            known.put(
+                    keys.get(index),
+                    places.get(index).items().stream().map(Place::of).collect(Collectors.toList()));
         }
     }
 }

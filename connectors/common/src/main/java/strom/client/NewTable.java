@@ -6,25 +6,33 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * A table as a statement has declared it.
- *
- * @param required the names of the columns that are NOT NULL
- */
-public record NewTable(
-        List<Column> columns, Set<String> required, List<String> key, Map<String, String> options)
-        implements Serializable {
-    public NewTable {
-        columns = List.copyOf(columns);
-        required = Set.copyOf(required);
-        key = List.copyOf(key);
-        options = Map.copyOf(options);
+/** A table as a statement has declared it. */
+public final class NewTable implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    public final List<Column> columns;
+
+    /** The names of the columns that are NOT NULL. */
+    public final Set<String> required;
+
+    public final List<String> key;
+    public final Map<String, String> options;
+
+    public NewTable(
+            List<Column> columns,
+            Set<String> required,
+            List<String> key,
+            Map<String, String> options) {
+        this.columns = List.copyOf(columns);
+        this.required = Set.copyOf(required);
+        this.key = List.copyOf(key);
+        this.options = Map.copyOf(options);
     }
 
     /** Some of its columns as the broker takes them. */
     List<Object> declarations(List<Column> chosen) {
         return chosen.stream()
-                .map(each -> each.declaration(required.contains(each.name())))
+                .map(each -> each.declaration(required.contains(each.name)))
                 .collect(Collectors.toList());
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /**
  * Commits a reader's offsets to its group on a thread of its own. They only show its progress, so a
@@ -26,13 +27,13 @@ public final class OffsetCommitter implements AutoCloseable {
                     });
 
     public OffsetCommitter(RowScan scan) {
-        table = scan.table();
-        group = new GroupOffsets(table.api(), scan.options().group());
+        table = scan.table;
+        group = new GroupOffsets(table.api(), scan.options.group);
     }
 
     /** Does nothing for a scan without a group. */
     public void commit(Map<Integer, Long> offsets) {
-        if (!group.group().isEmpty() && !offsets.isEmpty() && waiting.getAndSet(offsets) == null) {
+        if (!group.group.isEmpty() && !offsets.isEmpty() && waiting.getAndSet(offsets) == null) {
             thread.execute(this::send);
         }
     }
@@ -48,11 +49,11 @@ public final class OffsetCommitter implements AutoCloseable {
                                                     each.getKey(),
                                                     each.getValue(),
                                                     ""))
-                            .toList());
+                            .collect(Collectors.toList()));
             succeeded.incrementAndGet();
         } catch (StromException error) {
             failed.incrementAndGet();
-            table.warn("the group " + group.group() + " gets no offsets. " + error.getMessage());
+            table.warn("the group " + group.group + " gets no offsets. " + error.getMessage());
         }
     }
 

@@ -5,21 +5,41 @@ import java.util.function.UnaryOperator;
 
 /** Reads a range of a partition, page by page. One thread at a time may use it. */
 public final class PageReader {
-    /**
-     * Rows with the values of the scan's fields, and what is left to read behind them.
-     *
-     * @param end that of the partition, or 0 if the broker is older than 0.4.0
-     * @param missedOffsets how many it has passed over because they are gone
-     * @param children the ranges to which keys have moved in a rescaling; the reader must take them
-     */
-    public record Page(
-            List<Object[]> rows,
-            RowRange rest,
-            long end,
-            long skippedRows,
-            long missedOffsets,
-            int byteCount,
-            List<RowRange> children) {}
+    /** Rows with the values of the scan's fields, and what is left to read behind them. */
+    public static final class Page {
+        public final List<Object[]> rows;
+        public final RowRange rest;
+
+        /** That of the partition, or 0 if the broker is older than 0.4.0. */
+        public final long end;
+
+        public final long skippedRows;
+
+        /** How many it has passed over because they are gone. */
+        public final long missedOffsets;
+
+        public final int byteCount;
+
+        /** The ranges to which keys have moved in a rescaling; the reader must take them. */
+        public final List<RowRange> children;
+
+        public Page(
+                List<Object[]> rows,
+                RowRange rest,
+                long end,
+                long skippedRows,
+                long missedOffsets,
+                int byteCount,
+                List<RowRange> children) {
+            this.rows = rows;
+            this.rest = rest;
+            this.end = end;
+            this.skippedRows = skippedRows;
+            this.missedOffsets = missedOffsets;
+            this.byteCount = byteCount;
+            this.children = children;
+        }
+    }
 
     private final RowScan scan;
     private final Api api;
@@ -40,8 +60,8 @@ public final class PageReader {
         this.origin = origin;
         this.scan = scan;
         this.range = range;
-        api = scan.table().api();
-        splits = new SplitMembers(scan.table());
+        api = scan.table.api();
+        splits = new SplitMembers(scan.table);
     }
 
     /**
@@ -65,7 +85,7 @@ public final class PageReader {
         Api.Answer answer = api.send("GET", path(maxWaitMs), null, leader);
         UnaryOperator<String> header =
                 name ->
-                        answer.headers()
+                        answer.headers
                                 .firstValue(name)
                                 .orElseThrow(
                                         () ->
@@ -74,42 +94,40 @@ public final class PageReader {
                                                                 + name
                                                                 + ". Does a proxy remove it?"));
         leader = header.apply("Strom-Leader");
-        answer.headers().allValues("Strom-Warning").forEach(scan.table()::warn);
+        answer.headers.allValues("Strom-Warning").forEach(scan.table::warn);
         range =
                 range.at(
                         Long.parseLong(header.apply("Strom-Next-Offset")),
                         header.apply("Strom-Log-Version"));
         return new Page(
-                new ArrowBatch(answer.body(), splits).rows(scan.fields()),
+                new ArrowBatch(answer.body, splits).rows(scan.fields),
                 range,
-                answer.headers().firstValueAsLong("Strom-End-Offset").orElse(0),
+                answer.headers.firstValueAsLong("Strom-End-Offset").orElse(0),
                 Long.parseLong(header.apply("Strom-Skipped-Rows")),
-                answer.headers().firstValueAsLong("Strom-Missed-Offsets").orElse(0),
-                answer.body().length,
+                answer.headers.firstValueAsLong("Strom-Missed-Offsets").orElse(0),
+                answer.body.length,
                 List.of());
     }
 
     private String path(int maxWaitMs) {
         // A small limit needs only a few records, though some offsets are markers.
-        boolean isLimited = !scan.table().isKeyed() && scan.limit() < Integer.MAX_VALUE;
-        long to = isLimited ? Math.min(range.to(), range.from() + scan.limit() + 100) : range.to();
-        boolean wantsChanges = scan.mode() != RowScan.Mode.RECORDS && scan.table().keepsChanges();
-        return Api.topicPath(scan.table().topic())
+        boolean isLimited = !scan.table.isKeyed() && scan.limit < Integer.MAX_VALUE;
+        long to = isLimited ? Math.min(range.to, range.from + scan.limit + 100) : range.to;
+        boolean wantsChanges = scan.mode != RowScan.Mode.RECORDS && scan.table.keepsChanges();
+        return Api.topicPath(scan.table.topic())
                 + "/partitions/"
-                + range.partition()
+                + range.partition
                 + "/rows"
-                + scan.query(scan.fields(), scan.condition(), range.planId())
+                + scan.query(scan.fields, scan.condition, range.planId)
                 + "&to="
                 + to
                 + "&maxWaitMs="
                 + maxWaitMs
-                + (range.from() < 0 ? "" : "&from=" + range.from())
-                + (range.logVersion().isEmpty()
-                        ? ""
-                        : "&logVersion=" + Api.escape(range.logVersion()))
+                + (range.from < 0 ? "" : "&from=" + range.from)
+                + (range.logVersion.isEmpty() ? "" : "&logVersion=" + Api.escape(range.logVersion))
                 + (origin.isEmpty() ? "" : "&origin=" + Api.escape(origin))
-                + (scan.options().skipsLostOffsets() ? "&lostOffsets=skip" : "")
+                + (scan.options.skipsLostOffsets ? "&lostOffsets=skip" : "")
                 + (wantsChanges ? "&changes=true" : "")
-                + (range.snapshot() < 0 ? "" : "&snapshotOffset=" + range.snapshot());
+                + (range.snapshot < 0 ? "" : "&snapshotOffset=" + range.snapshot);
     }
 }

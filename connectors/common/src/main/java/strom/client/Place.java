@@ -9,14 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * Where the records of a key are, and how they spell it.
- *
- * @param partition null if the producer chooses it
- * @param schemaId the value of the header that names the key's schema, or null
- */
-record Place(Integer partition, byte[] key, byte[] schemaId) {
+/** Where the records of a key are, and how they spell it. */
+final class Place {
     private static final String SCHEMA_HEADER = "__key_schema_id";
+
+    /** Null if the producer chooses it. */
+    final Integer partition;
+
+    final byte[] key;
+
+    /** The value of the header that names the key's schema, or null. */
+    final byte[] schemaId;
+
+    Place(Integer partition, byte[] key, byte[] schemaId) {
+        this.partition = partition;
+        this.key = key;
+        this.schemaId = schemaId;
+    }
 
     static Place of(Json json) {
         return new Place(
@@ -59,7 +68,8 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
     static List<Map.Entry<String, byte[]>> headers(Object pairs) {
         List<Map.Entry<String, byte[]>> headers = new ArrayList<>();
         for (Object each : Objects.requireNonNullElse((Object[]) pairs, new Object[0])) {
-            if (!(each instanceof Object[] pair) || pair[0] == null) {
+            Object[] pair = (Object[]) each;
+            if (pair == null || pair[0] == null) {
                 throw new StromException("A header needs a name.");
             }
             headers.add(
@@ -70,6 +80,6 @@ record Place(Integer partition, byte[] key, byte[] schemaId) {
     }
 
     private static byte[] bytes(Json base64) {
-        return base64.value() == null ? null : Base64.getDecoder().decode(base64.text());
+        return base64.value == null ? null : Base64.getDecoder().decode(base64.text());
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Holds the rows of a keyed topic until the broker has placed their keys.
@@ -29,7 +30,15 @@ final class PlacingQueue implements AutoCloseable {
      */
     private static final int MAX_BYTES = 16 << 20;
 
-    private record Row(List<Object> key, byte[] value) {}
+    private static final class Row {
+        final List<Object> key;
+        final byte[] value;
+
+        Row(List<Object> key, byte[] value) {
+            this.key = key;
+            this.value = value;
+        }
+    }
 
     private final KeyPlaces places;
     private final BiConsumer<Place, byte[]> next;
@@ -94,11 +103,12 @@ final class PlacingQueue implements AutoCloseable {
         }
         try {
             Iterator<List<Place>> found =
-                    places.find(rows.stream().map(Row::key).toList()).iterator();
+                    places.find(rows.stream().map(each -> each.key).collect(Collectors.toList()))
+                            .iterator();
             for (Row row : rows) {
                 List<Place> all = found.next();
-                (row.value() == null ? all : all.subList(0, 1))
-                        .forEach(place -> next.accept(place, row.value()));
+                (row.value == null ? all : all.subList(0, 1))
+                        .forEach(place -> next.accept(place, row.value));
             }
         } catch (RuntimeException | Error error) {
             // The executor would swallow it, and the rows would be lost in silence.

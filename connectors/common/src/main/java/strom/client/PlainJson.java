@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes JSON that has no schema, by the columns that a user has declared for it. The
@@ -29,7 +30,7 @@ final class PlainJson {
     static Json parse(byte[] value) {
         try {
             Json json = Json.parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString());
-            if (json.value() instanceof Map) {
+            if (json.value instanceof Map) {
                 return json;
             }
         } catch (CharacterCodingException | StromException invalid) {
@@ -43,76 +44,89 @@ final class PlainJson {
     /** The value of a column; a missing member is null. */
     static Object read(Column column, Json json) {
         try {
-            return json.value() == null ? null : present(column, json);
+            return json.value == null ? null : present(column, json);
         } catch (ClassCastException
                 | IllegalArgumentException
                 | ArithmeticException
                 | DateTimeException misfit) {
             String text = json.toString();
             throw StromException.badRow(
-                    "The member %s is %s, which does not fit its column of the type %s."
-                            .formatted(
-                                    column.name(),
-                                    text.substring(0, Math.min(text.length(), 100)),
-                                    column.kind()));
+                    String.format(
+                            "The member %s is %s, which does not fit its column of the type %s.",
+                            column.name,
+                            text.substring(0, Math.min(text.length(), 100)),
+                            column.kind));
         }
     }
 
     private static Object present(Column column, Json json) {
-        Object value = json.value();
-        List<Column> parts = column.fields();
-        return switch (column.kind()) {
-            case BOOLEAN -> Boolean.class.cast(value);
-            case INT -> (long) number(value).intValueExact();
-            case LONG -> number(value).longValueExact();
-            case FLOAT -> Float.valueOf(value.toString());
-            case DOUBLE -> Double.valueOf(value.toString());
-            case DECIMAL -> decimal(number(value), column);
-            case STRING -> (value instanceof String text ? text : json.toString()).getBytes(UTF_8);
-            case BINARY -> Base64.getDecoder().decode((String) value);
-            case DATE -> Math.floorDiv(TimeText.instant((String) value).getEpochSecond(), 86_400);
-            case TIME_MILLIS, TIME_MICROS, TIME_NANOS ->
-                    LocalTime.parse((String) value).toNanoOfDay() / column.kind().nanos();
-            case TIMESTAMP, TIMESTAMPTZ, TIMESTAMP_NANOS, LOCAL_NANOS ->
-                    count((String) value, column.kind().nanos());
-            case STRUCT -> {
+        Object value = json.value;
+        List<Column> parts = column.fields;
+        switch (column.kind) {
+            case BOOLEAN:
+                return Boolean.class.cast(value);
+            case INT:
+                return (long) number(value).intValueExact();
+            case LONG:
+                return number(value).longValueExact();
+            case FLOAT:
+                return Float.valueOf(value.toString());
+            case DOUBLE:
+                return Double.valueOf(value.toString());
+            case DECIMAL:
+                return decimal(number(value), column);
+            case STRING:
+                return (value instanceof String ? (String) value : json.toString()).getBytes(UTF_8);
+            case BINARY:
+                return Base64.getDecoder().decode((String) value);
+            case DATE:
+                return Math.floorDiv(TimeText.instant((String) value).getEpochSecond(), 86_400);
+            case TIME_MILLIS:
+            case TIME_MICROS:
+            case TIME_NANOS:
+                return LocalTime.parse((String) value).toNanoOfDay() / column.kind.nanos();
+            case TIMESTAMP:
+            case TIMESTAMPTZ:
+            case TIMESTAMP_NANOS:
+            case LOCAL_NANOS:
+                return count((String) value, column.kind.nanos());
+            case STRUCT:
                 Map<?, ?> members = (Map<?, ?>) value;
-                yield parts.stream()
-                        .map(part -> read(part, new Json(members.get(part.name()))))
+                return parts.stream()
+                        .map(part -> read(part, new Json(members.get(part.name))))
                         .toArray();
-            }
-            case LIST ->
-                    ((List<?>) value)
-                            .stream().map(item -> read(parts.get(0), new Json(item))).toArray();
-            case MAP ->
-                    ((Map<?, ?>) value)
-                            .entrySet().stream()
-                                    .map(
-                                            each ->
-                                                    new Object[] {
-                                                        read(parts.get(0), new Json(each.getKey())),
-                                                        read(
-                                                                parts.get(1),
-                                                                new Json(each.getValue()))
-                                                    })
-                                    .toArray();
-            case VARIANT ->
-                    throw new StromException(
-                            "Declare " + column.name() + " as a string, which takes any JSON.");
-        };
+            case LIST:
+                return ((List<?>) value)
+                        .stream().map(item -> read(parts.get(0), new Json(item))).toArray();
+            case MAP:
+                return ((Map<?, ?>) value)
+                        .entrySet().stream()
+                                .map(
+                                        each ->
+                                                new Object[] {
+                                                    read(parts.get(0), new Json(each.getKey())),
+                                                    read(parts.get(1), new Json(each.getValue()))
+                                                })
+                                .toArray();
+            case VARIANT:
+                throw new StromException(
+                        "Declare " + column.name + " as a string, which takes any JSON.");
+            default:
+                throw new AssertionError(column.kind);
+        }
     }
 
     /** Many producers put large numbers into strings. */
     private static BigDecimal number(Object value) {
-        if (value instanceof String text && text.matches("-?\\d{1,99}(\\.\\d{1,99})?")) {
-            return new BigDecimal(text);
+        if (value instanceof String && ((String) value).matches("-?\\d{1,99}(\\.\\d{1,99})?")) {
+            return new BigDecimal((String) value);
         }
         return (BigDecimal) value;
     }
 
     private static BigDecimal decimal(BigDecimal number, Column column) {
-        BigDecimal rounded = number.setScale(column.scale(), RoundingMode.HALF_UP);
-        if (rounded.precision() > column.precision()) {
+        BigDecimal rounded = number.setScale(column.scale, RoundingMode.HALF_UP);
+        if (rounded.precision() > column.precision) {
             throw new ArithmeticException("too many digits");
         }
         return rounded;
@@ -129,33 +143,40 @@ final class PlainJson {
         if (value == null) {
             return null;
         }
-        long unit = column.kind().nanos();
-        return switch (column.kind()) {
-            case TIME_MILLIS, TIME_MICROS, TIME_NANOS ->
-                    DateTimeFormatter.ISO_LOCAL_TIME.format(
-                            LocalTime.ofNanoOfDay((Long) value * unit));
-            case TIMESTAMP_NANOS -> Instant.EPOCH.plusNanos((Long) value).toString();
-            case LOCAL_NANOS -> Instant.EPOCH.plusNanos((Long) value).toString().replace("Z", "");
-            case LIST ->
-                    Arrays.stream((Object[]) value)
-                            .map(item -> write(column.fields().get(0), item))
-                            .toList();
-            case STRUCT, MAP -> members(column, (Object[]) value);
-            default -> column.json(value);
-        };
+        long unit = column.kind.nanos();
+        switch (column.kind) {
+            case TIME_MILLIS:
+            case TIME_MICROS:
+            case TIME_NANOS:
+                return DateTimeFormatter.ISO_LOCAL_TIME.format(
+                        LocalTime.ofNanoOfDay((Long) value * unit));
+            case TIMESTAMP_NANOS:
+                return Instant.EPOCH.plusNanos((Long) value).toString();
+            case LOCAL_NANOS:
+                return Instant.EPOCH.plusNanos((Long) value).toString().replace("Z", "");
+            case LIST:
+                return Arrays.stream((Object[]) value)
+                        .map(item -> write(column.fields.get(0), item))
+                        .collect(Collectors.toList());
+            case STRUCT:
+            case MAP:
+                return members(column, (Object[]) value);
+            default:
+                return column.json(value);
+        }
     }
 
     private static Map<String, Object> members(Column column, Object[] values) {
-        List<Column> parts = column.fields();
+        List<Column> parts = column.fields;
         Map<String, Object> members = new LinkedHashMap<>();
         for (int index = 0; index < values.length; index++) {
-            if (column.kind() == Column.Kind.MAP) {
+            if (column.kind == Column.Kind.MAP) {
                 Object[] pair = (Object[]) values[index];
                 members.put(
                         write(parts.get(0), column.mapKey(pair)).toString(),
                         write(parts.get(1), pair[1]));
             } else {
-                members.put(parts.get(index).name(), write(parts.get(index), values[index]));
+                members.put(parts.get(index).name, write(parts.get(index), values[index]));
             }
         }
         return members;

@@ -51,8 +51,8 @@ public final class RecordEncoder implements Serializable {
         topicId = written.id();
         this.fields = new ArrayList<>(fields);
         List<TableField> key = table.key();
-        List<String> paths = fields.stream().map(TableField::path).toList();
-        ownPositions = OWN.stream().map(TableField::path).mapToInt(paths::lastIndexOf).toArray();
+        List<String> paths = fields.stream().map(each -> each.path).collect(Collectors.toList());
+        ownPositions = OWN.stream().map(each -> each.path).mapToInt(paths::lastIndexOf).toArray();
         keyPositions = key.stream().mapToInt(fields::indexOf).toArray();
         if (table.isKeyed()) {
             table.requireSnapshots("Writing to");
@@ -61,7 +61,7 @@ public final class RecordEncoder implements Serializable {
                         "Rows for "
                                 + table
                                 + " need its whole key, "
-                                + key.stream().map(TableField::name).toList()
+                                + key.stream().map(TableField::name).collect(Collectors.toList())
                                 + ".");
             }
         }
@@ -98,21 +98,21 @@ public final class RecordEncoder implements Serializable {
         return columns.mapToInt(each -> Column.find(known, each.name()))
                 .filter(position -> position >= 0)
                 .mapToObj(known::get)
-                .map(each -> each.sourceNames().stream().reduce(each.name(), (old, name) -> name))
+                .map(each -> each.sourceNames.stream().reduce(each.name, (old, name) -> name))
                 .collect(Collectors.joining(","))
                 .getBytes(UTF_8);
     }
 
     /** Returns a record with the header that names its columns, if it needs one. */
     RecordWriter.Outgoing namingColumns(RecordWriter.Outgoing record) {
-        byte[] names = record.value() == null ? clearedColumns : setColumns;
+        byte[] names = record.value == null ? clearedColumns : setColumns;
         if (names == null) {
             return record;
         }
-        List<Map.Entry<String, byte[]>> headers = new ArrayList<>(record.headers());
+        List<Map.Entry<String, byte[]>> headers = new ArrayList<>(record.headers);
         headers.add(Map.entry("strom.columns", names));
         return new RecordWriter.Outgoing(
-                record.partition(), record.timestamp(), record.key(), record.value(), headers);
+                record.partition, record.timestamp, record.key, record.value, headers);
     }
 
     String topic() {
@@ -130,15 +130,16 @@ public final class RecordEncoder implements Serializable {
     /** The values of a row's key, as the broker takes them in JSON. */
     List<Object> key(Object[] row) {
         return IntStream.of(keyPositions)
-                .mapToObj(at -> fields.get(at).column().json(row[at]))
-                .toList();
+                .mapToObj(at -> fields.get(at).column.json(row[at]))
+                .collect(Collectors.toList());
     }
 
     /** The record of a row for a table without a primary key. */
     RecordWriter.Outgoing record(Object[] row, byte[] value) {
+        Long micros = (Long) own(row, 2);
         return new RecordWriter.Outgoing(
                 null,
-                own(row, 2) instanceof Long micros ? (Long) Math.floorDiv(micros, 1000) : null,
+                micros == null ? null : Math.floorDiv(micros, 1000),
                 (byte[]) own(row, 0),
                 value,
                 Place.headers(own(row, 1)));

@@ -18,12 +18,26 @@ public interface RecordWriter {
     }
 
     /** A record; the producer chooses a partition or a timestamp that is null. */
-    record Outgoing(
-            Integer partition,
-            Long timestamp,
-            byte[] key,
-            byte[] value,
-            List<Map.Entry<String, byte[]>> headers) {}
+    final class Outgoing {
+        public final Integer partition;
+        public final Long timestamp;
+        public final byte[] key;
+        public final byte[] value;
+        public final List<Map.Entry<String, byte[]>> headers;
+
+        public Outgoing(
+                Integer partition,
+                Long timestamp,
+                byte[] key,
+                byte[] value,
+                List<Map.Entry<String, byte[]>> headers) {
+            this.partition = partition;
+            this.timestamp = timestamp;
+            this.key = key;
+            this.value = value;
+            this.headers = headers;
+        }
+    }
 
     /** Learns on any thread what has become of a record. */
     interface Receipt {

@@ -4,12 +4,12 @@ import java.io.Serializable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Carries out REPLACE TABLE so that a query which fails leaves the old rows.
@@ -17,10 +17,21 @@ import java.util.concurrent.locks.LockSupport;
  * <p>A topic cannot be renamed. So the query writes to another one, the stage, and only then is the
  * table's topic made anew and filled from there.
  */
-public record Replacement(TopicTable old, NewTable table, TopicTable stage)
-        implements Serializable {
+public final class Replacement implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     /** The stage gets no lake table, so the value of this setting is only checked. */
     private static final String LAKE = "strom.lake";
+
+    public final TopicTable old;
+    public final NewTable table;
+    public final TopicTable stage;
+
+    public Replacement(TopicTable old, NewTable table, TopicTable stage) {
+        this.old = old;
+        this.table = table;
+        this.stage = stage;
+    }
 
     /**
      * Creates the stage. It returns nothing if the user may not create or read that; the caller
@@ -31,15 +42,15 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
         String name =
                 old.topic().substring(0, Math.min(old.topic().length(), 200))
                         + "__new_"
-                        + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-        Map<String, String> options = new HashMap<>(table.options());
+                        + String.format("%08x", ThreadLocalRandom.current().nextInt());
+        Map<String, String> options = new HashMap<>(table.options);
         // The stage is deleted in the end, so it must not be protected.
         for (String setting : List.of(LAKE, TopicTable.PROTECTION)) {
             options.remove(setting);
             options.remove("topic." + setting);
         }
         // The copy would miss a row that only the leader has yet.
-        Map<String, String> access = new HashMap<>(old.connection().options());
+        Map<String, String> access = new HashMap<>(old.connection().options);
         access.remove(Connection.KAFKA_PREFIX + "acks");
         Connection connection = new Connection(access);
         Replacement replacement = null;
@@ -63,7 +74,7 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
 
     /** Throws now what would otherwise stop the commit when the old rows are gone. */
     private void check() {
-        String lake = table.options().getOrDefault(LAKE, table.options().get("topic." + LAKE));
+        String lake = table.options.getOrDefault(LAKE, table.options.get("topic." + LAKE));
         if (lake != null) {
             stage.api()
                     .call(
@@ -88,20 +99,21 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
     public void commit() {
         TopicTable source = settledStage();
         RowScan scan = scan(source);
-        try (var producer = new RowProducer(new RecordEncoder(recreate(), scan.fields()))) {
+        try (var producer = new RowProducer(new RecordEncoder(recreate(), scan.fields))) {
             for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
                 PageReader reader = new PageReader(scan, range);
                 for (RowRange rest = range; !rest.isDone(); ) {
                     PageReader.Page page = reader.next(500);
-                    page.rows().forEach(row -> producer.send(row, false));
-                    rest = page.rest();
+                    page.rows.forEach(row -> producer.send(row, false));
+                    rest = page.rest;
                 }
             }
             producer.flush();
         } catch (RuntimeException error) {
             throw new StromException(
-                    "Cannot fill %s, whose new rows stay in the topic %s: %s"
-                            .formatted(old, stage, error.getMessage()),
+                    String.format(
+                            "Cannot fill %s, whose new rows stay in the topic %s: %s",
+                            old, stage, error.getMessage()),
                     error);
         }
         dropStage();
@@ -120,19 +132,23 @@ public record Replacement(TopicTable old, NewTable table, TopicTable stage)
                             .stream()
                             .<Object>map(
                                     each ->
-                                            each.get("end").value() == null
+                                            each.get("end").value == null
                                                     ? -1L
                                                     : each.get("end").number())
-                            .toList();
+                            .collect(Collectors.toList());
             TopicTable now = stage.reload(0);
-            if (ends.equals(now.partitions().stream().map(TopicTable.Partition::end).toList())) {
+            if (ends.equals(
+                    now.partitions().stream()
+                            .map(partition -> partition.end)
+                            .collect(Collectors.toList()))) {
                 return now;
             }
             LockSupport.parkNanos(100_000_000);
         }
         throw new StromException(
-                "%s is not replaced, because its new rows in %s cannot all be read."
-                        .formatted(old, stage));
+                String.format(
+                        "%s is not replaced, because its new rows in %s cannot all be read.",
+                        old, stage));
     }
 
     /** Deletes the old rows, and returns the new and empty table. */

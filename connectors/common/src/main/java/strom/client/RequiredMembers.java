@@ -20,7 +20,7 @@ final class RequiredMembers {
     }
 
     private Object addTo(Object value, Json given) {
-        if (given.value() == null || !(value instanceof Map || value instanceof List)) {
+        if (given.value == null || !(value instanceof Map || value instanceof List)) {
             return value;
         }
         Json schema = withoutNull(given);

@@ -122,7 +122,7 @@ public final class RowChanges implements AutoCloseable {
         if (transaction != null) {
             Map<String, Object> body = Map.of("transaction", transaction, "commit", commits);
             Json warning = table.api().call("POST", "/api/v1/imports/end", body).get("warning");
-            if (warning.value() != null) {
+            if (warning.value != null) {
                 table.warn(warning.text());
             }
         }
@@ -135,7 +135,7 @@ public final class RowChanges implements AutoCloseable {
                                 "POST",
                                 path + "/preview?topicId=" + table.id(),
                                 Map.of("rows", batch));
-        if (answer.get("warning").value() != null) {
+        if (answer.get("warning").value != null) {
             table.warn(answer.get("warning").text());
         }
         return answer;
@@ -162,7 +162,7 @@ public final class RowChanges implements AutoCloseable {
                     batch -> {
                         Json records = preview(batch).get("records");
                         // The broker does not show the records of a topic with masks.
-                        if (records.value() == null) {
+                        if (records.value == null) {
                             send(Map.of("rows", batch));
                         }
                         records.items().forEach(record -> producer.send(Place.record(record)));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Finds the current rows that have given values in some fields, by an index on some of those
@@ -33,18 +34,18 @@ public final class RowLookup implements Serializable {
 
     public RowLookup(RowScan scan, List<TableField> compared) {
         this.scan = scan;
-        splits = new SplitMembers(scan.table());
+        splits = new SplitMembers(scan.table);
         this.compared = new ArrayList<>(compared);
         var index =
-                scan.table().indexes().entrySet().stream()
+                scan.table.indexes().entrySet().stream()
                         .filter(each -> compared.containsAll(each.getValue()))
                         .findFirst();
         if (index.isEmpty()) {
             throw new StromException(
                     "The topic "
-                            + scan.table()
+                            + scan.table
                             + " has no index within "
-                            + compared.stream().map(TableField::name).toList()
+                            + compared.stream().map(TableField::name).collect(Collectors.toList())
                             + ". A look-up needs a compacted topic with strom.index, and its whole"
                             + " key or an indexed column.");
         }
@@ -53,7 +54,7 @@ public final class RowLookup implements Serializable {
         fields = new ArrayList<>(scan.fieldsAnd(compared));
         fields.add(TableField.LOOKUP);
         path =
-                Api.topicPath(scan.table().topic())
+                Api.topicPath(scan.table.topic())
                         + "/lookups"
                         + scan.query(fields, Condition.ALWAYS);
     }
@@ -86,7 +87,7 @@ public final class RowLookup implements Serializable {
     private List<Object> key(Object[] values) {
         List<Object> key = new ArrayList<>(indexed.length);
         for (int at : indexed) {
-            key.add(compared.get(at).column().json(values[at]));
+            key.add(compared.get(at).column.json(values[at]));
         }
         return key;
     }
@@ -96,7 +97,7 @@ public final class RowLookup implements Serializable {
         Api.Answer answer;
         try {
             answer =
-                    scan.table()
+                    scan.table
                             .api()
                             .send("POST", path, Map.of("by", indexNames, "values", keys), "");
         } catch (StromException error) {
@@ -108,9 +109,9 @@ public final class RowLookup implements Serializable {
             ask(keys.subList(half, keys.size()), rows.subList(half, keys.size()), skipped);
             return;
         }
-        answer.headers().allValues("Strom-Warning").forEach(scan.table()::warn);
-        answer.headers().firstValueAsLong("Strom-Skipped-Rows").ifPresent(skipped);
-        for (Object[] row : new ArrowBatch(answer.body(), splits).rows(fields)) {
+        answer.headers.allValues("Strom-Warning").forEach(scan.table::warn);
+        answer.headers.firstValueAsLong("Strom-Skipped-Rows").ifPresent(skipped);
+        for (Object[] row : new ArrowBatch(answer.body, splits).rows(fields)) {
             rows.get(((Long) row[row.length - 1]).intValue()).add(row);
         }
     }
@@ -122,7 +123,7 @@ public final class RowLookup implements Serializable {
     private boolean matches(Object[] row, Object[] values) {
         boolean isEqual = true;
         for (int at = 0; at < values.length; at++) {
-            Object own = row[scan.fields().size() + at];
+            Object own = row[scan.fields.size() + at];
             if (own instanceof StromException) {
                 return true;
             }

@@ -148,7 +148,7 @@ public final class RowProducer implements AutoCloseable {
 
     private void produce(RecordWriter.Outgoing record) {
         writer.send(topic, encoder.namingColumns(record), receipt);
-        listener.sent(length(record.key()) + length(record.value()));
+        listener.sent(length(record.key) + length(record.value));
     }
 
     private static int length(byte[] bytes) {

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,19 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * What a query reads of a table.
- *
- * @param limit a reader may end after so many rows
- */
-public record RowScan(
-        TopicTable table,
-        Mode mode,
-        List<TableField> fields,
-        Condition condition,
-        long limit,
-        ScanOptions options)
-        implements Serializable {
+/** What a query reads of a table. */
+public final class RowScan extends Value implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     /** Which rows a scan gives. */
     public enum Mode {
         /** One for each record. */
@@ -50,33 +42,61 @@ public record RowScan(
     /** If the names of columns take more of a URL, all columns of the value are asked for. */
     private static final int MAX_NAMES = 6000;
 
-    public RowScan {
-        if (options.skipsLostOffsets() || !options.group().isEmpty()) {
+    public final TopicTable table;
+    public final Mode mode;
+    public final List<TableField> fields;
+    public final Condition condition;
+
+    /** A reader may end after so many rows. */
+    public final long limit;
+
+    public final ScanOptions options;
+
+    public RowScan(
+            TopicTable table,
+            Mode mode,
+            List<TableField> fields,
+            Condition condition,
+            long limit,
+            ScanOptions options) {
+        this.table = table;
+        this.mode = mode;
+        this.fields = fields;
+        this.condition = condition;
+        this.limit = limit;
+        this.options = options;
+        if (options.skipsLostOffsets || !options.group.isEmpty()) {
             table.requireSnapshots("The option group.id or scan.lost-offsets for");
         }
+    }
+
+    @Override
+    protected List<?> parts() {
+        return Arrays.asList(table, mode, fields, condition, limit, options);
     }
 
     /** Reads the option scan.start. */
     public static long start(String text, String group) {
         try {
-            return switch (text.strip().toLowerCase(Locale.ROOT)) {
-                case "earliest" -> EARLIEST;
-                case "latest" -> LATEST;
-                case "group-offsets" -> {
+            switch (text.strip().toLowerCase(Locale.ROOT)) {
+                case "earliest":
+                    return EARLIEST;
+                case "latest":
+                    return LATEST;
+                case "group-offsets":
                     if (group.isEmpty()) {
                         throw new StromException("A start at group-offsets needs a group.id.");
                     }
-                    yield GROUP;
-                }
-                default ->
-                        Math.max(
-                                EARLIEST,
-                                text.matches("\\d{1,18}")
-                                        ? Long.parseLong(text)
-                                        : OffsetDateTime.parse(text.strip().replace(' ', 'T'))
-                                                .toInstant()
-                                                .toEpochMilli());
-            };
+                    return GROUP;
+                default:
+                    return Math.max(
+                            EARLIEST,
+                            text.matches("\\d{1,18}")
+                                    ? Long.parseLong(text)
+                                    : OffsetDateTime.parse(text.strip().replace(' ', 'T'))
+                                            .toInstant()
+                                            .toEpochMilli());
+            }
         } catch (DateTimeParseException error) {
             throw new StromException(
                     "The option scan.start must be earliest, latest, group-offsets, milliseconds"
@@ -97,7 +117,7 @@ public record RowScan(
      * Describes the table as it is now, with the offsets at which a scan from this start begins.
      */
     public TopicTable locate(long start) {
-        return table.reload(Math.max(start, bounds().minTime()));
+        return table.reload(Math.max(start, bounds().minTime));
     }
 
     /**
@@ -118,23 +138,23 @@ public record RowScan(
         List<RowRange> ranges = new ArrayList<>();
         for (TopicTable.Partition each : located.partitions()) {
             boolean isWhole =
-                    start == EARLIEST || start == GROUP && !committed.containsKey(each.index());
-            long begin = start == LATEST ? each.end() : each.start();
-            long first = Math.max(committed.getOrDefault(each.index(), begin), each.atTime());
+                    start == EARLIEST || start == GROUP && !committed.containsKey(each.index);
+            long begin = start == LATEST ? each.end : each.start;
+            long first = Math.max(committed.getOrDefault(each.index, begin), each.atTime);
             long from =
                     mode == Mode.HISTORY && isWhole
                             ? -1
-                            : Math.max(first, Math.min(bounds.minOffset(), each.end()));
-            long to = isBounded ? Math.min(each.end() - 1, bounds.maxOffset()) + 1 : Long.MAX_VALUE;
-            long snapshot = mode == Mode.CURRENT ? each.end() : -1;
+                            : Math.max(first, Math.min(bounds.minOffset, each.end));
+            long to = isBounded ? Math.min(each.end - 1, bounds.maxOffset) + 1 : Long.MAX_VALUE;
+            long snapshot = mode == Mode.CURRENT ? each.end : -1;
             if (mode == Mode.CHANGES && isWhole) {
-                snapshot = options.needsVersions() ? each.compacted() : each.end();
+                snapshot = options.needsVersions ? each.compacted : each.end;
             }
             ranges.add(
                     new RowRange(
-                            each.index(),
+                            each.index,
                             from,
-                            condition.admits(each.index()) ? to : from,
+                            condition.admits(each.index) ? to : from,
                             snapshot,
                             "",
                             located.planId()));
@@ -150,36 +170,37 @@ public record RowScan(
         TopicTable now = locate(EARLIEST);
         List<Rescaling> steps = now.rescalingsSince(now.id());
         return plan(now, EARLIEST, false).stream()
-                .limit(steps.isEmpty() ? Integer.MAX_VALUE : steps.get(0).from())
+                .limit(steps.isEmpty() ? Integer.MAX_VALUE : steps.get(0).from)
                 .skip(knownCount)
                 .map(
                         each ->
                                 new RowRange(
-                                        each.partition(),
-                                        each.from(),
-                                        each.to(),
-                                        each.snapshot(),
+                                        each.partition,
+                                        each.from,
+                                        each.to,
+                                        each.snapshot,
                                         "",
                                         now.id()))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** Returns what has become of a range in the rescalings since its plan; itself comes first. */
     List<RowRange> follow(RowRange range) {
         List<RowRange> ranges = List.of(range);
-        for (Rescaling step : table.reload(0).rescalingsSince(range.planId())) {
-            ranges = ranges.stream().flatMap(each -> each.split(step).stream()).toList();
+        for (Rescaling step : table.reload(0).rescalingsSince(range.planId)) {
+            ranges =
+                    ranges.stream()
+                            .flatMap(each -> each.split(step).stream())
+                            .collect(Collectors.toList());
         }
         return ranges;
     }
 
     private Map<Integer, Long> committedOffsets() {
-        return new GroupOffsets(table.api(), options.group())
+        return new GroupOffsets(table.api(), options.group)
                 .read().stream()
-                        .filter(each -> each.topic().equals(table.topic()))
-                        .collect(
-                                Collectors.toMap(
-                                        GroupOffsets.Entry::partition, GroupOffsets.Entry::offset));
+                        .filter(each -> each.topic.equals(table.topic()))
+                        .collect(Collectors.toMap(entry -> entry.partition, entry -> entry.offset));
     }
 
     /**
@@ -192,32 +213,37 @@ public record RowScan(
 
     String query(List<TableField> columns, Condition filter, String planId) {
         String names =
-                columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
+                columns.stream()
+                        .map(field -> field.path)
+                        .distinct()
+                        .collect(Collectors.joining(","));
         if (Api.escape(names).length() > MAX_NAMES) {
             Set<String> ofValue =
-                    table.columns("value").stream().map(Column::name).collect(Collectors.toSet());
+                    table.columns("value").stream()
+                            .map(column -> column.name)
+                            .collect(Collectors.toSet());
             names =
                     columns.stream()
-                            .map(each -> ofValue.contains(each.path()) ? "*" : each.path())
+                            .map(each -> ofValue.contains(each.path) ? "*" : each.path)
                             .distinct()
                             .collect(Collectors.joining(","));
         }
         // A value that is decoded has no bytes, so the reader must notice when the topic gets
         // columns.
         names +=
-                columns.stream().anyMatch(each -> each.path().equals(TableField.VALUE.path()))
+                columns.stream().anyMatch(each -> each.path.equals(TableField.VALUE.path))
                         ? ",*"
                         : "";
         String twins = new TableKey(table).twinsAmong(columns);
         return "?topicId="
                 + planId
                 + "&badRecords="
-                + (options.skipsBadRecords() ? "skip" : "fail")
+                + (options.skipsBadRecords ? "skip" : "fail")
                 + (twins.isEmpty() ? "" : "&twins=" + Api.escape(twins))
                 + "&columns="
                 + Api.escape(names).replace("%2C", ",")
                 + "&filter="
-                + Api.escape(filter.text());
+                + Api.escape(filter.text);
     }
 
     /** The same scan with one more field at the end. */
@@ -227,6 +253,6 @@ public record RowScan(
 
     /** The scan's fields, followed by others. */
     List<TableField> fieldsAnd(List<TableField> more) {
-        return Stream.concat(fields.stream(), more.stream()).toList();
+        return Stream.concat(fields.stream(), more.stream()).collect(Collectors.toList());
     }
 }

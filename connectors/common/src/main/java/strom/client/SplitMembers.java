@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the members of structs that hold a job's fields under other names. Any thread may use it.
@@ -29,7 +30,7 @@ final class SplitMembers implements Serializable {
      * a page has. Of several members of one field, the job's last gets them.
      */
     Map<String, List<Column>> find(String path, List<Column> members, Set<String> inPage) {
-        List<String> known = members.stream().map(Column::name).toList();
+        List<String> known = members.stream().map(each -> each.name).collect(Collectors.toList());
         if (known.containsAll(inPage)) {
             return Map.of();
         }

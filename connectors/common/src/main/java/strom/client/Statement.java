@@ -55,7 +55,7 @@ public enum Statement {
         String path = Api.topicPath(table.topic()) + "/barrier";
         Instant deadline = Instant.now().plus(table.connection().retryTimeout());
         Json barrier = table.api().call("POST", path, Map.of());
-        while (barrier.get("waitsFor").value() != null) {
+        while (barrier.get("waitsFor").value != null) {
             if (Instant.now().isAfter(deadline) || Thread.currentThread().isInterrupted()) {
                 throw new StromException(
                         this
@@ -66,7 +66,7 @@ public enum Statement {
                                 + ". The option retry.timeout.ms lets it wait longer.");
             }
             LockSupport.parkNanos(50_000_000);
-            barrier = table.api().call("POST", path, Map.of("ends", barrier.get("ends").value()));
+            barrier = table.api().call("POST", path, Map.of("ends", barrier.get("ends").value));
         }
     }
 

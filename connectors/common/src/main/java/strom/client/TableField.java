@@ -2,14 +2,15 @@ package strom.client;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A column as engines see it. A field of a keyed topic's key is read from the key, since a delete
  * has nothing else.
- *
- * @param path its name in the API, such as {@code __key_decoded.id}
  */
-public record TableField(String path, Column column) implements Serializable {
+public final class TableField extends Value implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     public static final TableField PARTITION = own("__partition", Column.Kind.INT);
     public static final TableField OFFSET = own("__offset", Column.Kind.LONG);
     public static final TableField TIMESTAMP = own("__timestamp", Column.Kind.TIMESTAMPTZ);
@@ -39,6 +40,21 @@ public record TableField(String path, Column column) implements Serializable {
             own("__change_timestamp", Column.Kind.TIMESTAMPTZ);
     static final TableField LOOKUP = own("__lookup", Column.Kind.INT);
 
+    /** Its name in the API, such as {@code __key_decoded.id}. */
+    public final String path;
+
+    public final Column column;
+
+    public TableField(String path, Column column) {
+        this.path = path;
+        this.column = column;
+    }
+
+    @Override
+    protected List<?> parts() {
+        return Arrays.asList(path, column);
+    }
+
     private static TableField own(String name, Column.Kind kind, Column... parts) {
         return new TableField(name, Column.of(name, kind, parts));
     }
@@ -59,6 +75,6 @@ public record TableField(String path, Column column) implements Serializable {
     }
 
     public String name() {
-        return column.name();
+        return column.name;
     }
 }

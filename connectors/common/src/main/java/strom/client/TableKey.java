@@ -11,20 +11,28 @@ import java.util.stream.Stream;
  * <p>The value often repeats a field of the key. If the broker names that column as the field's
  * twin, engines get one column for both. Otherwise the value's column keeps the name.
  */
-record TableKey(TopicTable table) {
+final class TableKey {
     private static final String DECODED = "__key_decoded";
+
+    final TopicTable table;
+
+    TableKey(TopicTable table) {
+        this.table = table;
+    }
 
     List<TableField> fields() {
         List<TableField> choices = new ArrayList<>(List.of(TableField.KEY));
-        table.columns("key").forEach(whole -> choices.add(new TableField(whole.name(), whole)));
+        table.columns("key").forEach(whole -> choices.add(new TableField(whole.name, whole)));
         members().forEach(member -> choices.add(new TableField(path(member), column(member))));
         List<String> paths = table.get("key").texts();
-        return choices.stream().filter(each -> paths.contains(each.path())).toList();
+        return choices.stream()
+                .filter(each -> paths.contains(each.path))
+                .collect(Collectors.toList());
     }
 
     /** The columns of the value in whose place a call for these fields reads the key. */
     String twinsAmong(List<TableField> fields) {
-        List<String> paths = fields.stream().map(TableField::path).toList();
+        List<String> paths = fields.stream().map(field -> field.path).collect(Collectors.toList());
         return members()
                 .filter(each -> hasTwin(each) && paths.contains(path(each)))
                 .map(each -> each.get("twin").text())
@@ -45,9 +53,9 @@ record TableKey(TopicTable table) {
 
     private List<Column.Kind> kindsOfNamesakes(Json member) {
         return table.columns("value").stream()
-                .filter(each -> each.name().equals(member.get("name").text()))
-                .map(Column::kind)
-                .toList();
+                .filter(each -> each.name.equals(member.get("name").text()))
+                .map(column -> column.kind)
+                .collect(Collectors.toList());
     }
 
     /** Brokers before 0.4.0 name no twins, so there the same name and type are enough. */
@@ -58,8 +66,8 @@ record TableKey(TopicTable table) {
         }
         boolean clashes =
                 table.servesSnapshots()
-                        ? Column.find(table.columns("value"), field.name()) >= 0
-                        : kindsOfNamesakes(member).stream().anyMatch(kind -> kind != field.kind());
-        return clashes ? field.named("__key_" + field.name()) : field;
+                        ? Column.find(table.columns("value"), field.name) >= 0
+                        : kindsOfNamesakes(member).stream().anyMatch(kind -> kind != field.kind);
+        return clashes ? field.named("__key_" + field.name) : field;
     }
 }

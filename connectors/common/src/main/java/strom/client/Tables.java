@@ -46,7 +46,7 @@ public final class Tables {
         return Arrays.stream(Objects.requireNonNullElse(list, "").split("[,;]"))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
-                .toList();
+                .collect(Collectors.toList());
     }
 
     static String subjectPath(String topic, String part) {
@@ -57,7 +57,7 @@ public final class Tables {
         return api.call("GET", "/api/v1/topics", null).get("topics").items().stream()
                 .map(each -> each.get("topic").text())
                 .filter(name -> !name.equals("_schemas"))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** Returns false if the topic exists already. */
@@ -86,14 +86,14 @@ public final class Tables {
     }
 
     private boolean put(String topic, NewTable table, boolean isDryRun) {
-        Map<String, String> options = table.options();
+        Map<String, String> options = table.options;
         Map<String, Object> body =
                 new HashMap<>(
                         Map.of(
                                 "columns",
-                                table.declarations(table.columns()),
+                                table.declarations(table.columns),
                                 "key",
-                                table.key(),
+                                table.key,
                                 "index",
                                 names(options.get("index")),
                                 "format",
@@ -143,8 +143,8 @@ public final class Tables {
     public NewTable inheriting(TopicTable old, NewTable table, boolean keepsKey) {
         List<String> oldKey = old.key().stream().map(TableField::name).collect(Collectors.toList());
         List<String> names =
-                table.columns().stream().map(Column::name).collect(Collectors.toList());
-        List<String> key = keepsKey && names.containsAll(oldKey) ? oldKey : table.key();
+                table.columns.stream().map(each -> each.name).collect(Collectors.toList());
+        List<String> key = keepsKey && names.containsAll(oldKey) ? oldKey : table.key;
         if (keepsKey && !key.equals(oldKey)) {
             old.warn(
                     "it loses its primary key "
@@ -152,7 +152,7 @@ public final class Tables {
                             + ", for which the new table has no columns.");
         }
         Json described = api.call("GET", Api.topicPath(old.topic()), null);
-        if (described.get("configs").value() == null) {
+        if (described.get("configs").value == null) {
             old.warn("it loses its settings, because the user may not describe them.");
         }
         Map<String, String> options = new HashMap<>(old.options());
@@ -161,7 +161,7 @@ public final class Tables {
                 "replicas",
                 String.valueOf(
                         described.get("partitions").items().get(0).get("replicas").items().size()));
-        Map<String, String> own = settings(table.options());
+        Map<String, String> own = settings(table.options);
         described
                 .get("configs")
                 .textMembers()
@@ -170,7 +170,7 @@ public final class Tables {
                             boolean isOfKey = name.matches(OF_KEY) && !key.equals(oldKey);
                             boolean isOfIndex =
                                     name.equals("strom.index")
-                                            && table.options().containsKey("index");
+                                            && table.options.containsKey("index");
                             if (!name.matches(OF_RECORDS)
                                     && !isOfKey
                                     && !isOfIndex
@@ -179,8 +179,8 @@ public final class Tables {
                                         name.startsWith("strom.") ? name : "topic." + name, value);
                             }
                         });
-        options.putAll(table.options());
-        return new NewTable(table.columns(), table.required(), key, options);
+        options.putAll(table.options);
+        return new NewTable(table.columns, table.required, key, options);
     }
 
     /**
@@ -190,7 +190,7 @@ public final class Tables {
     public void alter(
             TopicTable table, NewTable changed, List<String> dropped, Map<String, String> before) {
         table.requireWriter("ALTER TABLE");
-        Map<String, String> after = changed.options();
+        Map<String, String> after = changed.options;
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {
                 throw new StromException(
@@ -210,12 +210,12 @@ public final class Tables {
                                 each.getValue() != null
                                         && each.getValue().equals(old.get(each.getKey())));
         List<Column> known =
-                table.fields().stream().map(TableField::column).collect(Collectors.toList());
+                table.fields().stream().map(field -> field.column).collect(Collectors.toList());
         Map<Boolean, List<Column>> columns =
-                changed.columns().stream()
+                changed.columns.stream()
                         .collect(
                                 Collectors.partitioningBy(
-                                        each -> Column.find(known, each.name()) < 0));
+                                        each -> Column.find(known, each.name) < 0));
         Map<String, Object> body =
                 new HashMap<>(
                         Map.of(

@@ -21,11 +21,39 @@ public final class TopicTable implements Serializable {
      * `atTime` is the first that may have the time which was asked for, or 0. A reader that begins
      * now may keep `origin` in the place of a log version; brokers before 0.4.0 leave it empty.
      */
-    public record Partition(
-            int index, long start, long end, long compacted, long atTime, String origin) {}
+    public static final class Partition {
+        public final int index;
+        public final long start;
+        public final long end;
+        public final long compacted;
+        public final long atTime;
+        public final String origin;
+
+        public Partition(
+                int index, long start, long end, long compacted, long atTime, String origin) {
+            this.index = index;
+            this.start = start;
+            this.end = end;
+            this.compacted = compacted;
+            this.atTime = atTime;
+            this.origin = origin;
+        }
+    }
 
     /** Estimates of how many values of a column are null and differ, and of their sizes. */
-    public record Statistics(long nulls, long distinct, long averageBytes, long maxBytes) {}
+    public static final class Statistics {
+        public final long nulls;
+        public final long distinct;
+        public final long averageBytes;
+        public final long maxBytes;
+
+        public Statistics(long nulls, long distinct, long averageBytes, long maxBytes) {
+            this.nulls = nulls;
+            this.distinct = distinct;
+            this.averageBytes = averageBytes;
+            this.maxBytes = maxBytes;
+        }
+    }
 
     /** The setting that protects a topic against deletion. */
     static final String PROTECTION = "strom.deletion.protection";
@@ -42,7 +70,7 @@ public final class TopicTable implements Serializable {
 
     private TopicTable(Connection connection, Json description) {
         this.connection = connection;
-        this.description = (Serializable) description.value();
+        this.description = (Serializable) description.value;
         description.get("warnings").texts().forEach(this::warn);
         api();
     }
@@ -74,10 +102,12 @@ public final class TopicTable implements Serializable {
             return this;
         }
         TopicTable table = new TopicTable(connection, new Json(description));
-        List<Column> key = key().stream().map(TableField::column).toList();
+        List<Column> key = key().stream().map(field -> field.column).collect(Collectors.toList());
         List<Column> members =
-                columns.get().stream().filter(each -> !TableField.isOfRecord(each.name())).toList();
-        if (members.stream().anyMatch(each -> Column.find(key, each.name()) < 0) && !hasSubject()) {
+                columns.get().stream()
+                        .filter(each -> !TableField.isOfRecord(each.name))
+                        .collect(Collectors.toList());
+        if (members.stream().anyMatch(each -> Column.find(key, each.name) < 0) && !hasSubject()) {
             table.declared.addAll(members);
         }
         return table;
@@ -184,7 +214,7 @@ public final class TopicTable implements Serializable {
     public Set<String> required() {
         return get("columns").items().stream()
                 .filter(each -> each.get("required").isTrue())
-                .map(each -> shown(Column.of(each)).name())
+                .map(each -> shown(Column.of(each)).name)
                 .collect(Collectors.toSet());
     }
 
@@ -202,7 +232,7 @@ public final class TopicTable implements Serializable {
 
     /** Whether ALTER TABLE has ever changed its schema through a broker. */
     public boolean wasAltered() {
-        return get("droppedColumns").value() != null;
+        return get("droppedColumns").value != null;
     }
 
     /** The columns that were dropped, whose fields the schema still has. */
@@ -215,7 +245,7 @@ public final class TopicTable implements Serializable {
      * declared with.
      */
     Column shown(Column column) {
-        List<String> names = column.sourceNames();
+        List<String> names = column.sourceNames;
         return format().equals("plain-json") ? column.named(names.get(names.size() - 1)) : column;
     }
 
@@ -268,10 +298,10 @@ public final class TopicTable implements Serializable {
                                         (int) each.get("to").number(),
                                         each.get("endOffsets").items().stream()
                                                 .map(Json::number)
-                                                .toList(),
+                                                .collect(Collectors.toList()),
                                         id() + "." + each.get("to").number()))
-                .filter(step -> step.to() > count)
-                .toList();
+                .filter(step -> step.to > count)
+                .collect(Collectors.toList());
     }
 
     /** The engine of strom.merge without its arguments; empty unless it is a merged table. */
@@ -310,8 +340,9 @@ public final class TopicTable implements Serializable {
     void checkReplaceable() {
         if (get("protected").isTrue()) {
             throw new StromException(
-                    "%s cannot be replaced, because its topic has %s=true."
-                            .formatted(this, PROTECTION));
+                    String.format(
+                            "%s cannot be replaced, because its topic has %s=true.",
+                            this, PROTECTION));
         }
     }
 
@@ -339,7 +370,7 @@ public final class TopicTable implements Serializable {
                                         each.get("compactedOffset").number(),
                                         each.get("offsetAtTime").number(),
                                         each.get("origin").text()))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** The columns that are decoded from the "key" or the "value". */
@@ -364,7 +395,7 @@ public final class TopicTable implements Serializable {
                     level.stream()
                             .filter(each -> each.get("name").text().equals(step))
                             .flatMap(each -> each.get("fields").items().stream())
-                            .toList();
+                            .collect(Collectors.toList());
         }
         return level;
     }
@@ -377,8 +408,7 @@ public final class TopicTable implements Serializable {
         for (Column each : values) {
             fields.add(
                     new TableField(
-                            decoded.isEmpty() ? TableField.VALUE.path() : each.name(),
-                            shown(each)));
+                            decoded.isEmpty() ? TableField.VALUE.path : each.name, shown(each)));
         }
         List<TableField> front = new ArrayList<>();
         for (TableField part : key()) {
@@ -402,7 +432,7 @@ public final class TopicTable implements Serializable {
     /** The fields that an engine calls by these names. */
     public List<TableField> fields(List<String> names) {
         List<TableField> all = fields();
-        List<Column> columns = all.stream().map(TableField::column).toList();
+        List<Column> columns = all.stream().map(each -> each.column).collect(Collectors.toList());
         List<TableField> found = new ArrayList<>();
         for (String name : names) {
             int position = Column.find(columns, name);
@@ -413,7 +443,9 @@ public final class TopicTable implements Serializable {
                                 + " has no column "
                                 + name
                                 + ". It has "
-                                + columns.stream().map(Column::name).toList()
+                                + columns.stream()
+                                        .map(each -> each.name)
+                                        .collect(Collectors.toList())
                                 + (definition().isEmpty()
                                         ? "."
                                         : ". Its table gets these when you delete the topic's"
@@ -438,10 +470,10 @@ public final class TopicTable implements Serializable {
                                             all.stream()
                                                     .filter(
                                                             each ->
-                                                                    each.path().equals(path)
+                                                                    each.path.equals(path)
                                                                             || each.name()
                                                                                     .equals(path)))
-                            .toList();
+                            .collect(Collectors.toList());
             if (found.size() == index.items().size() && !indexes.containsValue(found)) {
                 indexes.put(index.texts(), found);
             }

@@ -5,16 +5,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The two phases of committing the transactions of {@link RowProducer}, which need no producer. */
 public final class Transactions {
     /** A record of a transaction, by which the log tells its fate when the coordinator cannot. */
-    public record Witness(String topic, String topicId, int partition, long offset)
-            implements Serializable {}
+    public static final class Witness implements Serializable {
+        private static final long serialVersionUID = 1L;
+
+        public final String topic;
+        public final String topicId;
+        public final int partition;
+        public final long offset;
+
+        public Witness(String topic, String topicId, int partition, long offset) {
+            this.topic = topic;
+            this.topicId = topicId;
+            this.partition = partition;
+            this.offset = offset;
+        }
+    }
 
     /** A transaction with the producer that has begun it; its witness may be null. */
-    public record Transaction(String id, long producerId, long producerEpoch, Witness witness)
-            implements Serializable {
+    public static final class Transaction implements Serializable {
+        private static final long serialVersionUID = 1L;
+
+        public final String id;
+        public final long producerId;
+        public final long producerEpoch;
+        public final Witness witness;
+
+        public Transaction(String id, long producerId, long producerEpoch, Witness witness) {
+            this.id = id;
+            this.producerId = producerId;
+            this.producerEpoch = producerEpoch;
+            this.witness = witness;
+        }
+
         private Object producer() {
             return Map.of("producer", producerId, "producerEpoch", producerEpoch);
         }
@@ -62,9 +89,9 @@ public final class Transactions {
 
     /** Lets a transaction whose rows are flushed wait for its commit, however long that takes. */
     public Transaction prepare(Transaction transaction, Witness witness) {
-        call(transaction.id(), "prepare", transaction.producer());
+        call(transaction.id, "prepare", transaction.producer());
         return new Transaction(
-                transaction.id(), transaction.producerId(), transaction.producerEpoch(), witness);
+                transaction.id, transaction.producerId, transaction.producerEpoch, witness);
     }
 
     /**
@@ -72,7 +99,7 @@ public final class Transactions {
      * status 410.
      */
     public void commit(Transaction transaction) {
-        call(transaction.id(), "commit", transaction.producer());
+        call(transaction.id, "commit", transaction.producer());
     }
 
     /** Whether the last transaction of an id has ended with a commit. */
@@ -84,28 +111,29 @@ public final class Transactions {
 
     /** Finds out about a transaction whose commit got the status 410. */
     public Fate fate(Transaction transaction) {
-        Witness witness = transaction.witness();
+        Witness witness = transaction.witness;
         if (witness == null) {
             return Fate.LOST;
         }
-        String path = Api.topicPath(witness.topic());
+        String path = Api.topicPath(witness.topic);
         Json table = api.find("GET", path + "/table").orElse(new Json(null));
-        if (!TopicTable.topicIdOf(table.get("topicId").text()).equals(witness.topicId())) {
+        if (!TopicTable.topicIdOf(table.get("topicId").text()).equals(witness.topicId)) {
             return Fate.LOST;
         }
-        Json partition = table.get("partitions").items().get(witness.partition());
-        if (witness.offset() < partition.get("logStartOffset").number()) {
+        Json partition = table.get("partitions").items().get(witness.partition);
+        if (witness.offset < partition.get("logStartOffset").number()) {
             return Fate.FORGOTTEN;
         }
         String query =
-                "/records?limit=1&fields=offset&partitions=%d&from=%d"
-                        .formatted(witness.partition(), witness.offset());
+                String.format(
+                        "/records?limit=1&fields=offset&partitions=%d&from=%d",
+                        witness.partition, witness.offset);
         for (Json record : api.call("GET", path + query, null).get("records").items()) {
-            if (record.get("offset").number() == witness.offset()) {
+            if (record.get("offset").number() == witness.offset) {
                 return record.has("transaction") ? Fate.LOST : Fate.COMMITTED;
             }
         }
-        return witness.offset() < partition.get("compactedOffset").number()
+        return witness.offset < partition.get("compactedOffset").number()
                 ? Fate.FORGOTTEN
                 : Fate.LOST;
     }
@@ -126,6 +154,6 @@ public final class Transactions {
         return answer.get("transactions").items().stream()
                 .map(each -> each.get("transactionalId").text())
                 .filter(id -> task(prefix, id) >= 0)
-                .toList();
+                .collect(Collectors.toList());
     }
 }

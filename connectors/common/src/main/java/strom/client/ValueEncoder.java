@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Turns rows into the values of a topic's records, with the newest schema of its subject. */
 final class ValueEncoder implements Serializable {
@@ -33,24 +34,27 @@ final class ValueEncoder implements Serializable {
     /** Reads the schema for rows that have these fields, and throws if it cannot be written. */
     ValueEncoder(TopicTable table, List<TableField> fields) {
         List<Column> decoded = table.columns("value");
-        columns = new ArrayList<>(decoded.isEmpty() ? List.of(TableField.VALUE.column()) : decoded);
+        columns = new ArrayList<>(decoded.isEmpty() ? List.of(TableField.VALUE.column) : decoded);
         columns.addAll(table.declared());
         columns.addAll(table.dropped());
-        List<String> given = fields.stream().map(TableField::name).toList();
+        List<String> given = fields.stream().map(TableField::name).collect(Collectors.toList());
         positions =
                 columns.stream()
-                        .map(each -> table.shown(each).name())
+                        .map(each -> table.shown(each).name)
                         .mapToInt(given::indexOf)
                         .toArray();
         // It throws for a field that the topic has lost, whose values would not be written.
-        table.fields(given.stream().filter(name -> !TableField.isOfRecord(name)).toList());
+        table.fields(
+                given.stream()
+                        .filter(name -> !TableField.isOfRecord(name))
+                        .collect(Collectors.toList()));
         String mode = table.get("valueMode").text();
         hasEnvelope = mode.equals("debezium");
         hasFrame = !mode.equals("latest");
         boolean isPlain =
                 decoded.isEmpty() && !hasEnvelope
                         || mode.matches("string|json") && decoded.size() == 1;
-        version = isPlain ? null : (Serializable) newestVersion(table, mode).value();
+        version = isPlain ? null : (Serializable) newestVersion(table, mode).value;
         compile();
     }
 
@@ -63,7 +67,7 @@ final class ValueEncoder implements Serializable {
                                         + "/versions/latest?format=resolved")
                         .orElse(new Json(null));
         String format = version.get("schemaType").text();
-        boolean isAvro = version.value() != null && format.matches("|AVRO");
+        boolean isAvro = version.value != null && format.matches("|AVRO");
         boolean unwraps = mode.equals("debezium");
         boolean usesSchema =
                 unwraps
@@ -91,7 +95,7 @@ final class ValueEncoder implements Serializable {
                 schema.has("fields")
                         || schema.has("properties")
                         || columns.size() > 1
-                        || !columns.get(0).name().equals("value");
+                        || !columns.get(0).name.equals("value");
         Column root =
                 isStruct
                         ? Column.of(
@@ -124,17 +128,17 @@ final class ValueEncoder implements Serializable {
             return (byte[]) own[0];
         }
         Json given = own[0] == null ? new Json(Map.of()) : PlainJson.parse((byte[]) own[0]);
-        Map<Object, Object> members = new LinkedHashMap<>((Map<?, ?>) given.value());
+        Map<Object, Object> members = new LinkedHashMap<>((Map<?, ?>) given.value);
         for (int index = 1; index < own.length; index++) {
             Column column = columns.get(index);
             if (own[0] == null
                     || own[index] != null
                             && !Objects.deepEquals(
-                                    own[index], PlainJson.read(column, given.get(column.name())))) {
-                members.put(column.name(), PlainJson.write(column, own[index]));
+                                    own[index], PlainJson.read(column, given.get(column.name)))) {
+                members.put(column.name, PlainJson.write(column, own[index]));
             }
         }
-        return members.equals(given.value())
+        return members.equals(given.value)
                 ? (byte[]) own[0]
                 : new Json(members).toString().getBytes(UTF_8);
     }
@@ -149,7 +153,7 @@ final class ValueEncoder implements Serializable {
         if (schema.toString().contains("\"connect.")) {
             throw new StromException(
                     "Cannot write "
-                            + root.name()
+                            + root.name
                             + ", whose JSON Schema has types of Kafka Connect.");
         }
         RequiredMembers required = new RequiredMembers(schema);
@@ -160,10 +164,10 @@ final class ValueEncoder implements Serializable {
     }
 
     private static void requireFinite(Object value) {
-        if (value instanceof Object[] parts) {
-            Arrays.stream(parts).forEach(ValueEncoder::requireFinite);
-        } else if (value instanceof Double number && !Double.isFinite(number)) {
-            throw new StromException("JSON has no number for " + number + ". Use the format avro.");
+        if (value instanceof Object[]) {
+            Arrays.stream((Object[]) value).forEach(ValueEncoder::requireFinite);
+        } else if (value instanceof Double && !Double.isFinite((Double) value)) {
+            throw new StromException("JSON has no number for " + value + ". Use the format avro.");
         }
     }
 }

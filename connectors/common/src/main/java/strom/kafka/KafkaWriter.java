@@ -41,8 +41,8 @@ final class KafkaWriter implements RecordWriter {
     public void send(String topic, Outgoing given, Receipt receipt) {
         var record =
                 new ProducerRecord<>(
-                        topic, given.partition(), given.timestamp(), given.key(), given.value());
-        given.headers().forEach(each -> record.headers().add(each.getKey(), each.getValue()));
+                        topic, given.partition, given.timestamp, given.key, given.value);
+        given.headers.forEach(each -> record.headers().add(each.getKey(), each.getValue()));
         producer.send(
                 record,
                 (place, error) -> {

@@ -59,10 +59,12 @@ public final class Producers implements RecordWriter.Factory {
             Map<String, ?> values = config.values();
             PLUG_INS.forEach(
                     (name, type) -> {
-                        if (values.get(name) instanceof List<?> names) {
-                            names.forEach(each -> requirePlugIn(name, each.toString(), type));
-                        } else if (values.get(name) instanceof Class<?> given) {
-                            requirePlugIn(name, given.getName(), type);
+                        Object given = values.get(name);
+                        if (given instanceof List) {
+                            ((List<?>) given)
+                                    .forEach(each -> requirePlugIn(name, each.toString(), type));
+                        } else if (given instanceof Class) {
+                            requirePlugIn(name, ((Class<?>) given).getName(), type);
                         }
                     });
             requireCodec(config.getString("compression.type"));
@@ -101,8 +103,9 @@ public final class Producers implements RecordWriter.Factory {
             Class.forName(name, false, Utils.getContextOrKafkaClassLoader()).asSubclass(type);
         } catch (ClassNotFoundException | ClassCastException error) {
             throw refusal(
-                    "%s names %s, but the job's jars have no such %s."
-                            .formatted(setting, name, type.getName()));
+                    String.format(
+                            "%s names %s, but the job's jars have no such %s.",
+                            setting, name, type.getName()));
         }
     }
 
@@ -114,8 +117,9 @@ public final class Producers implements RecordWriter.Factory {
             }
         } catch (ClassNotFoundException error) {
             throw refusal(
-                    "compression.type=%s needs the jar of %s beside the connector's."
-                            .formatted(compression, library.get(0)));
+                    String.format(
+                            "compression.type=%s needs the jar of %s beside the connector's.",
+                            compression, library.get(0)));
         }
     }
 }

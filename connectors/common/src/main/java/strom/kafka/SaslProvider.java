@@ -30,7 +30,13 @@ final class SaslProvider extends Provider {
     private static final SaslProvider OWN = new SaslProvider();
     private static int producerCount;
 
-    private record OnlyForOwn(SaslClientFactory factory) implements SaslClientFactory {
+    private static final class OnlyForOwn implements SaslClientFactory {
+        final SaslClientFactory factory;
+
+        OnlyForOwn(SaslClientFactory factory) {
+            this.factory = factory;
+        }
+
         /** After a null, the JVM asks the next provider. */
         @Override
         public SaslClient createSaslClient(

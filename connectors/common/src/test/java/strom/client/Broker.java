@@ -14,21 +14,20 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** Stands in for the broker of one keyed topic, whose key and value both have the field id. */
 final class Broker extends ExternalResource {
     /** A stream of Arrow with one row: __key_decoded.id is 1, n is 10, and __lookup is 0. */
     private static final String ROW =
-            """
-            //////AAAAAQAAAAAAAKAAwABgAFAAgACgAAAAABBAAMAAAACAAIAAAABAAIAAAABAAAAAMAAAB8AAAAPAAAAAQA
-            AACg////AAABAhAAAAAcAAAABAAAAAAAAAAIAAAAX19sb29rdXAAAAAAiP///wAAAAEgAAAA1P///wAAAQIQAAAA
-            FAAAAAQAAAAAAAAAAQAAAG4AAAC0////AAAAAUAAAAAQABQACAAGAAcADAAAABAAEAAAAAAAAQIQAAAALAAAAAQA
-            AAAAAAAAEAAAAF9fa2V5X2RlY29kZWQuaWQAAAAACAAMAAgABwAIAAAAAAAAAUAAAAD/////6AAAABQAAAAAAAAA
-            DAAWAAYABQAIAAwADAAAAAADBAAYAAAAGAAAAAAAAAAAAAoAGAAMAAQACAAKAAAAfAAAABAAAAABAAAAAAAAAAAA
-            AAAGAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAACAAAAAAAAAAIAAAAAAAAAAAAAAAAAAAACAAAAAAAAAAIAAAA
-            AAAAABAAAAAAAAAAAAAAAAAAAAAQAAAAAAAAAAQAAAAAAAAAAAAAAAMAAAABAAAAAAAAAAAAAAAAAAAAAQAAAAAA
-            AAAAAAAAAAAAAAEAAAAAAAAAAAAAAAAAAAABAAAAAAAAAAoAAAAAAAAAAAAAAAAAAAD/////AAAAAA==
-            """;
+            "//////AAAAAQAAAAAAAKAAwABgAFAAgACgAAAAABBAAMAAAACAAIAAAABAAIAAAABAAAAAMAAAB8AAAAPAAAAAQA"
+                + "AACg////AAABAhAAAAAcAAAABAAAAAAAAAAIAAAAX19sb29rdXAAAAAAiP///wAAAAEgAAAA1P///wAAAQIQAAAA"
+                + "FAAAAAQAAAAAAAAAAQAAAG4AAAC0////AAAAAUAAAAAQABQACAAGAAcADAAAABAAEAAAAAAAAQIQAAAALAAAAAQA"
+                + "AAAAAAAAEAAAAF9fa2V5X2RlY29kZWQuaWQAAAAACAAMAAgABwAIAAAAAAAAAUAAAAD/////6AAAABQAAAAAAAAA"
+                + "DAAWAAYABQAIAAwADAAAAAADBAAYAAAAGAAAAAAAAAAAAAoAGAAMAAQACAAKAAAAfAAAABAAAAABAAAAAAAAAAAA"
+                + "AAAGAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAACAAAAAAAAAAIAAAAAAAAAAAAAAAAAAAACAAAAAAAAAAIAAAA"
+                + "AAAAABAAAAAAAAAAAAAAAAAAAAAQAAAAAAAAAAQAAAAAAAAAAAAAAAMAAAABAAAAAAAAAAAAAAAAAAAAAQAAAAAA"
+                + "AAAAAAAAAAAAAAEAAAAAAAAAAAAAAAAAAAABAAAAAAAAAAoAAAAAAAAAAAAAAAAAAAD/////AAAAAA==";
 
     /** The keys of each look-up that it has begun to answer, in JSON. */
     final List<String> lookups = new CopyOnWriteArrayList<>();
@@ -58,14 +57,14 @@ final class Broker extends ExternalResource {
     /** Describes the topic as version 0.3.0 does, unless it serves snapshots. */
     TopicTable table(boolean servesSnapshots, String twin) {
         description =
-                """
-                {"topic": "t", "topicId": "x", "key": ["__key_decoded.id"], "snapshots": %s,
-                 "indexes": [["__key_decoded.id"]], "columns": [
-                 {"name": "id", "type": "long", "part": "value"},
-                 {"name": "__key_decoded", "type": "struct", "part": "key",
-                  "fields": [{"name": "id", "type": "long", "twin": %s}]}]}
-                """
-                        .formatted(servesSnapshots, new Json(twin));
+                String.format(
+                        "{\"topic\": \"t\", \"topicId\": \"x\", \"key\": [\"__key_decoded.id\"],"
+                                + " \"snapshots\": %s,\"indexes\": [[\"__key_decoded.id\"]],"
+                                + " \"columns\": [{\"name\": \"id\", \"type\": \"long\", \"part\":"
+                                + " \"value\"},{\"name\": \"__key_decoded\", \"type\": \"struct\","
+                                + " \"part\": \"key\",\"fields\": [{\"name\": \"id\", \"type\":"
+                                + " \"long\", \"twin\": %s}]}]}",
+                        servesSnapshots, new Json(twin));
         String url = "127.0.0.1:" + server.getAddress().getPort();
         return TopicTable.find(new Connection(Map.of("url", url)), "t").orElseThrow();
     }
@@ -112,7 +111,7 @@ final class Broker extends ExternalResource {
                                         List.of(
                                                 Map.of("partition", id, "key", "AA=="),
                                                 Map.of("partition", id + 1, "key", "AQ==")))
-                        .toList();
+                        .collect(Collectors.toList());
         answer(call, 200, new Json(Map.of("places", places)).toString());
     }
 

@@ -25,19 +25,19 @@ public class ConditionTest {
     }
 
     private static List<Long> offsets(Condition condition) {
-        return List.of(condition.minOffset(), condition.maxOffset());
+        return List.of(condition.minOffset, condition.maxOffset);
     }
 
     @Test
     public void namesAndTextsAreQuoted() {
-        assertEquals("\"to\".\"name\" = 'it''s'", name("it's").text());
+        assertEquals("\"to\".\"name\" = 'it''s'", name("it's").text);
     }
 
     @Test
     public void anAlternativeIsGroupedInsideAConjunction() {
         assertEquals(
                 "(\"__partition\" = 1 or \"__partition\" = 2) and \"__offset\" > 3",
-                partition(1).or(partition(2)).and(offset(">", 3)).text());
+                partition(1).or(partition(2)).and(offset(">", 3)).text);
     }
 
     @Test
@@ -64,14 +64,14 @@ public class ConditionTest {
     @Test
     public void partitionsAreUnitedAndIntersected() {
         Condition either = partition(1).or(partition(2));
-        assertEquals(Set.of(1L, 2L), either.partitions());
-        assertEquals(Set.of(2L), either.and(partition(2).or(partition(3))).partitions());
-        assertNull(either.or(offset("=", 3)).partitions());
+        assertEquals(Set.of(1L, 2L), either.partitions);
+        assertEquals(Set.of(2L), either.and(partition(2).or(partition(3))).partitions);
+        assertNull(either.or(offset("=", 3)).partitions);
     }
 
     @Test
     public void onlyALowerBoundOfTheTimeLimitsTheScan() {
-        assertEquals(5, Condition.compare(TableField.TIMESTAMP, ">=", 5000L).minTime());
-        assertEquals(0, Condition.compare(TableField.TIMESTAMP, "<=", 5000L).minTime());
+        assertEquals(5, Condition.compare(TableField.TIMESTAMP, ">=", 5000L).minTime);
+        assertEquals(0, Condition.compare(TableField.TIMESTAMP, "<=", 5000L).minTime);
     }
 }

@@ -21,7 +21,7 @@ public class ConversionTest {
         String message =
                 assertThrows(StromException.class, () -> Conversion.convert(value, from, to))
                         .getMessage();
-        assertTrue(message, message.contains("the column " + from.name()));
+        assertTrue(message, message.contains("the column " + from.name));
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 public class PlacingQueueTest {
@@ -29,7 +30,7 @@ public class PlacingQueueTest {
         queue =
                 new PlacingQueue(
                         new KeyPlaces(broker.table(true, "id")),
-                        (place, value) -> partitions.add(place.partition()),
+                        (place, value) -> partitions.add(place.partition),
                         failures::add);
     }
 
@@ -56,7 +57,7 @@ public class PlacingQueueTest {
 
     @Test
     public void rowsKeepTheirOrderAndShareCalls() {
-        List<Integer> ids = IntStream.range(0, 5000).boxed().toList();
+        List<Integer> ids = IntStream.range(0, 5000).boxed().collect(Collectors.toList());
         ids.forEach(id -> queue.add(List.of(id), ROW));
         queue.flush();
         assertEquals(ids, List.copyOf(partitions));
@@ -66,7 +67,7 @@ public class PlacingQueueTest {
     @Test
     public void aCallThatIsTooLargeIsHalved() {
         broker.maxKeys = 2;
-        List<Integer> ids = IntStream.range(0, 9).boxed().toList();
+        List<Integer> ids = IntStream.range(0, 9).boxed().collect(Collectors.toList());
         ids.forEach(id -> queue.add(List.of(id), ROW));
         queue.flush();
         assertEquals(ids, List.copyOf(partitions));

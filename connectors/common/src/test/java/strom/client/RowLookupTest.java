@@ -6,6 +6,7 @@ import org.junit.Rule;
 import org.junit.Test;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 public class RowLookupTest {
     @Rule public final Broker broker = new Broker();
@@ -25,7 +26,9 @@ public class RowLookupTest {
                         Long.MAX_VALUE,
                         options);
         return new RowLookup(scan, fields)
-                .find(List.of(wanted), skipped -> {}).stream().map(List::size).toList();
+                .find(List.of(wanted), skipped -> {}).stream()
+                        .map(List::size)
+                        .collect(Collectors.toList());
     }
 
     private static Object[] pair(Long id, Long n) {

@@ -10,12 +10,15 @@ import org.junit.Test;
 import org.junit.function.ThrowingRunnable;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 public class TopicTableTest {
     @Rule public final Broker broker = new Broker();
 
     private static List<String> fields(TopicTable table) {
-        return table.fields().stream().map(each -> each.name() + "=" + each.path()).toList();
+        return table.fields().stream()
+                .map(each -> each.name() + "=" + each.path)
+                .collect(Collectors.toList());
     }
 
     private static RowScan scan(TopicTable table) {

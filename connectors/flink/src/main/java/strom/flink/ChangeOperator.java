@@ -44,11 +44,10 @@ final class ChangeOperator extends AbstractStreamOperator<Void>
         Object[] row = converter.values(element.getValue());
         Map<String, Object> values = new LinkedHashMap<>();
         for (int index = 0; index < row.length; index++) {
-            values.put(
-                    fields.get(index).path(), fields.get(index).column().change(row[index], null));
+            values.put(fields.get(index).path, fields.get(index).column.change(row[index], null));
         }
-        Long offset = (Long) values.remove(TableField.OFFSET.path());
-        Long partition = (Long) values.remove(TableField.PARTITION.path());
+        Long offset = (Long) values.remove(TableField.OFFSET.path);
+        Long partition = (Long) values.remove(TableField.PARTITION.path);
         if (offset == null) {
             changes.add(values);
         } else {

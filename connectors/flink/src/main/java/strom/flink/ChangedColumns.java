@@ -68,7 +68,7 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
 
     private static Column metadata(TableField field) {
         String key = field.name().substring("__".length());
-        return Column.metadata("__place_" + key, FlinkTypes.of(field.column()), key, true);
+        return Column.metadata("__place_" + key, FlinkTypes.of(field.column), key, true);
     }
 
     /**

@@ -16,7 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * broker reads a sample for them, so they are kept until their table has grown or shrunk.
  */
 final class ColumnStatistics {
-    private record Entry(String topicId, long rowCount, CatalogColumnStatistics statistics) {}
+    private static final class Entry {
+        final String topicId;
+        final long rowCount;
+        final CatalogColumnStatistics statistics;
+
+        Entry(String topicId, long rowCount, CatalogColumnStatistics statistics) {
+            this.topicId = topicId;
+            this.rowCount = rowCount;
+            this.statistics = statistics;
+        }
+    }
 
     private final Map<String, Entry> known = new ConcurrentHashMap<>();
 
@@ -39,15 +49,15 @@ final class ColumnStatistics {
         Map<String, TopicTable.Statistics> found = table.statistics();
         Map<String, CatalogColumnStatisticsDataBase> columns = new HashMap<>();
         for (TableField field : table.fields()) {
-            TopicTable.Statistics own = found.get(field.path());
+            TopicTable.Statistics own = found.get(field.path);
             if (own != null) {
                 columns.put(
                         field.name(),
                         new CatalogColumnStatisticsDataString(
-                                own.maxBytes(),
-                                (double) own.averageBytes(),
-                                Math.max(1, own.distinct()),
-                                own.nulls()));
+                                own.maxBytes,
+                                (double) own.averageBytes,
+                                Math.max(1, own.distinct),
+                                own.nulls));
             }
         }
         return new CatalogColumnStatistics(columns);

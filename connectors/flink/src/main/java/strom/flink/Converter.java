@@ -51,9 +51,10 @@ final class Converter implements Serializable {
         this(
                 type,
                 column,
-                type instanceof RowType row
-                        ? row.getFieldNames().stream()
-                                .mapToInt(name -> Column.find(column.fields(), name))
+                type instanceof RowType
+                        ? ((RowType) type)
+                                .getFieldNames().stream()
+                                        .mapToInt(name -> Column.find(column.fields, name))
                         : IntStream.range(0, type.getChildren().size()));
     }
 
@@ -62,10 +63,10 @@ final class Converter implements Serializable {
         this.column = column;
         positions = order.toArray();
         if (Arrays.stream(positions).anyMatch(position -> position < 0)
-                || !column.name().isEmpty() && !FlinkTypes.fits(type, column)) {
+                || !column.name.isEmpty() && !FlinkTypes.fits(type, column)) {
             throw new ValidationException(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " is "
                             + FlinkTypes.of(column)
                             + " in its topic, and cannot be used as "
@@ -77,7 +78,7 @@ final class Converter implements Serializable {
         getters = new RowData.FieldGetter[positions.length];
         Arrays.setAll(
                 parts,
-                index -> new Converter(types.get(index), column.fields().get(positions[index])));
+                index -> new Converter(types.get(index), column.fields.get(positions[index])));
         Arrays.setAll(
                 getters, index -> RowData.createFieldGetter(types.get(index).copy(true), index));
     }
@@ -88,7 +89,7 @@ final class Converter implements Serializable {
                 Column.of(
                         "",
                         Column.Kind.STRUCT,
-                        fields.stream().map(TableField::column).toArray(Column[]::new));
+                        fields.stream().map(each -> each.column).toArray(Column[]::new));
         return new Converter(
                 RowType.of(types.toArray(LogicalType[]::new)),
                 whole,
@@ -97,15 +98,16 @@ final class Converter implements Serializable {
 
     /** The fields with only those members of structs that these types declare. */
     static List<TableField> declared(List<LogicalType> types, List<TableField> fields) {
-        List<Column> columns = ofRows(types, fields).declared().fields();
+        List<Column> columns = ofRows(types, fields).declared().fields;
         return IntStream.range(0, fields.size())
-                .mapToObj(index -> new TableField(fields.get(index).path(), columns.get(index)))
+                .mapToObj(index -> new TableField(fields.get(index).path, columns.get(index)))
                 .collect(Collectors.toList());
     }
 
     /** The column without the fields of structs that the type leaves out. */
     private Column declared() {
-        return column.with(Arrays.stream(parts).map(Converter::declared).toList());
+        return column.with(
+                Arrays.stream(parts).map(Converter::declared).collect(Collectors.toList()));
     }
 
     /** Throws a bad row if a value does not fit. */
@@ -124,7 +126,7 @@ final class Converter implements Serializable {
     }
 
     Object[] values(RowData row) {
-        Object[] values = new Object[column.fields().size()];
+        Object[] values = new Object[column.fields.size()];
         for (int index = 0; index < parts.length; index++) {
             values[positions[index]] = parts[index].toStrom(getters[index].getFieldOrNull(row));
         }
@@ -132,18 +134,18 @@ final class Converter implements Serializable {
     }
 
     private Object toFlink(Object value) {
-        if (value instanceof StromException unreadable) {
-            throw unreadable;
+        if (value instanceof StromException) {
+            throw (StromException) value;
         }
         Object converted = value == null ? null : present(value);
         boolean isCut =
-                value instanceof Long whole
-                        && converted instanceof Number number
-                        && number.longValue() != whole;
+                value instanceof Long
+                        && converted instanceof Number
+                        && ((Number) converted).longValue() != (Long) value;
         if (isCut || converted == null && (value != null || !type.isNullable())) {
             throw StromException.badRow(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " has the value "
                             + value
                             + ", which does not fit "
@@ -154,40 +156,49 @@ final class Converter implements Serializable {
     }
 
     private Object present(Object value) {
-        if (column.kind() == Column.Kind.VARIANT) {
+        if (column.kind == Column.Kind.VARIANT) {
             Object[] both = (Object[]) value;
             return FlinkLine.RUNNING.variant((byte[]) both[0], (byte[]) both[1]);
         }
-        return switch (type.getTypeRoot()) {
-            case TINYINT -> ((Long) value).byteValue();
-            case SMALLINT -> ((Long) value).shortValue();
-            case INTEGER, DATE, TIME_WITHOUT_TIME_ZONE -> ((Long) value).intValue();
-            case DECIMAL ->
-                    DecimalData.fromBigDecimal(
-                            (BigDecimal) value,
-                            ((DecimalType) type).getPrecision(),
-                            column.scale());
-            case CHAR, VARCHAR -> StringData.fromBytes((byte[]) value);
-            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                    timestamp((Long) value);
-            case ROW -> row((Object[]) value);
-            case ARRAY ->
-                    new GenericArrayData(
-                            Arrays.stream((Object[]) value).map(parts[0]::toFlink).toArray());
-            case MAP -> map((Object[]) value);
-            default -> value;
-        };
+        switch (type.getTypeRoot()) {
+            case TINYINT:
+                return ((Long) value).byteValue();
+            case SMALLINT:
+                return ((Long) value).shortValue();
+            case INTEGER:
+            case DATE:
+            case TIME_WITHOUT_TIME_ZONE:
+                return ((Long) value).intValue();
+            case DECIMAL:
+                return DecimalData.fromBigDecimal(
+                        (BigDecimal) value, ((DecimalType) type).getPrecision(), column.scale);
+            case CHAR:
+            case VARCHAR:
+                return StringData.fromBytes((byte[]) value);
+            case TIMESTAMP_WITHOUT_TIME_ZONE:
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE:
+                return timestamp((Long) value);
+            case ROW:
+                return row((Object[]) value);
+            case ARRAY:
+                return new GenericArrayData(
+                        Arrays.stream((Object[]) value).map(parts[0]::toFlink).toArray());
+            case MAP:
+                return map((Object[]) value);
+            default:
+                return value;
+        }
     }
 
     private long unitsInMillisecond() {
-        return 1_000_000 / column.kind().nanos();
+        return 1_000_000 / column.kind.nanos();
     }
 
     /** Flink's timestamps of up to three digits must be whole milliseconds. */
     private TimestampData timestamp(long count) {
         boolean isCompact = TimestampData.isCompact(LogicalTypeChecks.getPrecision(type));
         long nanos =
-                isCompact ? 0 : Math.floorMod(count, unitsInMillisecond()) * column.kind().nanos();
+                isCompact ? 0 : Math.floorMod(count, unitsInMillisecond()) * column.kind.nanos();
         return TimestampData.fromEpochMillis(
                 Math.floorDiv(count, unitsInMillisecond()), (int) nanos);
     }
@@ -204,34 +215,45 @@ final class Converter implements Serializable {
         if (value == null) {
             return null;
         }
-        return switch (type.getTypeRoot()) {
-            case TINYINT, SMALLINT, INTEGER, DATE, TIME_WITHOUT_TIME_ZONE ->
-                    ((Number) value).longValue();
-            case DECIMAL -> ((DecimalData) value).toBigDecimal();
-            case CHAR, VARCHAR -> ((StringData) value).toBytes();
-            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                    count((TimestampData) value);
-            case ROW -> values((RowData) value);
-            case ARRAY -> parts[0].elements((ArrayData) value);
-            case MAP ->
-                    pairs(
-                            parts[0].elements(((MapData) value).keyArray()),
-                            parts[1].elements(((MapData) value).valueArray()));
-            default -> value;
-        };
+        switch (type.getTypeRoot()) {
+            case TINYINT:
+            case SMALLINT:
+            case INTEGER:
+            case DATE:
+            case TIME_WITHOUT_TIME_ZONE:
+                return ((Number) value).longValue();
+            case DECIMAL:
+                return ((DecimalData) value).toBigDecimal();
+            case CHAR:
+            case VARCHAR:
+                return ((StringData) value).toBytes();
+            case TIMESTAMP_WITHOUT_TIME_ZONE:
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE:
+                return count((TimestampData) value);
+            case ROW:
+                return values((RowData) value);
+            case ARRAY:
+                return parts[0].elements((ArrayData) value);
+            case MAP:
+                return pairs(
+                        parts[0].elements(((MapData) value).keyArray()),
+                        parts[1].elements(((MapData) value).valueArray()));
+            default:
+                return value;
+        }
     }
 
     private long count(TimestampData time) {
         if (Math.abs(time.getMillisecond()) >= Long.MAX_VALUE / unitsInMillisecond()) {
             throw new StromException(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " cannot hold "
                             + time
                             + "; nanoseconds reach from 1678 to 2261.");
         }
         return time.getMillisecond() * unitsInMillisecond()
-                + time.getNanoOfMillisecond() / column.kind().nanos();
+                + time.getNanoOfMillisecond() / column.kind.nanos();
     }
 
     private Object[] elements(ArrayData array) {

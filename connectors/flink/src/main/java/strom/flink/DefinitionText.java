@@ -42,8 +42,11 @@ final class DefinitionText {
         String packed = new Json(Map.of(PACKED, pack(properties))).toString();
         if (packed.length() > MAX_BYTES) {
             throw new ValidationException(
-                    "The table's definition takes %d bytes when it is compressed, and a topic keeps %d. Shorten the names or the comments of its columns."
-                            .formatted(packed.length(), MAX_BYTES));
+                    String.format(
+                            "The table's definition takes %d bytes when it is compressed, and a"
+                                    + " topic keeps %d. Shorten the names or the comments of its"
+                                    + " columns.",
+                            packed.length(), MAX_BYTES));
         }
         return packed;
     }
@@ -93,8 +96,8 @@ final class DefinitionText {
         for (String kind : both.get(1).textMembers().keySet()) {
             List<Json> list = both.get(1).get(kind).items();
             for (int position = 0; position < list.size(); position++) {
-                if (list.get(position).value() instanceof String value) {
-                    properties.put("schema." + position + "." + kind, value);
+                if (list.get(position).value instanceof String) {
+                    properties.put("schema." + position + "." + kind, list.get(position).text());
                 }
             }
         }

@@ -52,7 +52,10 @@ final class Definitions {
         if (!Set.copyOf(table.fields(key(schema))).equals(Set.copyOf(table.key()))) {
             String own =
                     table.isKeyed()
-                            ? "has the key " + table.key().stream().map(TableField::name).toList()
+                            ? "has the key "
+                                    + table.key().stream()
+                                            .map(TableField::name)
+                                            .collect(Collectors.toList())
                             : "is not compacted";
             throw new ValidationException(
                     "The table's primary key is "
@@ -67,7 +70,9 @@ final class Definitions {
 
     static String write(ResolvedCatalogBaseTable<?> table) {
         Map<String, String> text = new HashMap<>();
-        if (table instanceof ResolvedCatalogMaterializedTable materialized) {
+        if (table instanceof ResolvedCatalogMaterializedTable) {
+            ResolvedCatalogMaterializedTable materialized =
+                    (ResolvedCatalogMaterializedTable) table;
             if (materialized.getRefreshMode() != CatalogMaterializedTable.RefreshMode.CONTINUOUS) {
                 throw new ValidationException(
                         "A topic cannot be overwritten, so a materialized table needs REFRESH_MODE"
@@ -75,8 +80,8 @@ final class Definitions {
             }
             text.putAll(FlinkLine.RUNNING.serialize(materialized));
             text.put(MATERIALIZED, "true");
-        } else if (table instanceof ResolvedCatalogTable plain) {
-            text.putAll(FlinkLine.RUNNING.serialize(plain));
+        } else if (table instanceof ResolvedCatalogTable) {
+            text.putAll(FlinkLine.RUNNING.serialize((ResolvedCatalogTable) table));
         } else {
             throw new ValidationException(
                     "A Strom catalog has only topics. Use CREATE TEMPORARY VIEW.");
@@ -185,7 +190,7 @@ final class Definitions {
                 table.format().isEmpty()
                         ? List.of()
                         : table.fields().stream()
-                                .map(TableField::column)
+                                .map(field -> field.column)
                                 .collect(Collectors.toList());
         List<Column> missing = new ArrayList<>(stored);
         Set<String> required = required(table);
@@ -200,12 +205,12 @@ final class Definitions {
                         column(
                                 name,
                                 isSame ? type : FlinkTypes.of(own).getLogicalType(),
-                                required.contains(own.name())));
+                                required.contains(own.name)));
                 missing.remove(own);
             }
         }
         missing.forEach(
-                own -> columns.add(column(own.name(), FlinkTypes.of(own).getLogicalType(), false)));
+                own -> columns.add(column(own.name, FlinkTypes.of(own).getLogicalType(), false)));
         putColumns(columns, text);
     }
 
@@ -219,7 +224,7 @@ final class Definitions {
                                 field ->
                                         column(
                                                 field.name(),
-                                                FlinkTypes.of(field.column()).getLogicalType(),
+                                                FlinkTypes.of(field.column).getLogicalType(),
                                                 required.contains(field.name())))
                         .collect(Collectors.toList()),
                 text);
@@ -235,7 +240,8 @@ final class Definitions {
 
     /** Declares what the planner needs for a delta join; older lines ignore what they lack. */
     private static void declareIndexes(Map<String, String> text, TopicTable table) {
-        List<Column> columns = table.fields().stream().map(TableField::column).toList();
+        List<Column> columns =
+                table.fields().stream().map(each -> each.column).collect(Collectors.toList());
         Map<Column, String> names = new HashMap<>();
         for (Map<String, String> column : takeColumns(new HashMap<>(text))) {
             String name = column.get("name");
@@ -246,7 +252,11 @@ final class Definitions {
         }
         int count = 0;
         for (List<TableField> index : table.indexes().values()) {
-            List<String> own = index.stream().map(TableField::column).map(names::get).toList();
+            List<String> own =
+                    index.stream()
+                            .map(each -> each.column)
+                            .map(names::get)
+                            .collect(Collectors.toList());
             if (!own.contains(null)) {
                 declare(text, "index." + count++, "INDEX", own);
             }

@@ -24,12 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Translates Flink's filters into conditions for the broker.
- *
- * @param fields those that a condition may name, by the names of their columns in Flink
- */
-record FlinkFilters(Map<String, TableField> fields) {
+/** Translates Flink's filters into conditions for the broker. */
+final class FlinkFilters {
     private static final Map<FunctionDefinition, String> SIGNS =
             Map.of(
                     BuiltInFunctionDefinitions.EQUALS,
@@ -45,12 +41,20 @@ record FlinkFilters(Map<String, TableField> fields) {
                     BuiltInFunctionDefinitions.GREATER_THAN_OR_EQUAL,
                     ">=");
 
+    /** Those that a condition may name, by the names of their columns in Flink. */
+    final Map<String, TableField> fields;
+
+    FlinkFilters(Map<String, TableField> fields) {
+        this.fields = fields;
+    }
+
     Condition translate(ResolvedExpression filter) {
-        if (!(filter instanceof CallExpression call) || call.getChildren().isEmpty()) {
+        if (!(filter instanceof CallExpression) || filter.getChildren().isEmpty()) {
             return field(filter) == null
                     ? Condition.ALWAYS
                     : Condition.compare(field(filter), "=", true);
         }
+        CallExpression call = (CallExpression) filter;
         FunctionDefinition function = call.getFunctionDefinition();
         List<ResolvedExpression> parts = call.getResolvedChildren();
         if (function == BuiltInFunctionDefinitions.AND
@@ -81,23 +85,24 @@ record FlinkFilters(Map<String, TableField> fields) {
     }
 
     private TableField field(ResolvedExpression expression) {
-        return expression instanceof FieldReferenceExpression reference
-                ? fields.get(reference.getName())
+        return expression instanceof FieldReferenceExpression
+                ? fields.get(((FieldReferenceExpression) expression).getName())
                 : null;
     }
 
     private Condition compare(ResolvedExpression reference, String sign, ResolvedExpression other) {
         TableField field = field(reference);
         if (field == null
-                || !(other instanceof ValueLiteralExpression literal)
-                || literal.isNull()) {
+                || !(other instanceof ValueLiteralExpression)
+                || ((ValueLiteralExpression) other).isNull()) {
             return Condition.ALWAYS;
         }
+        ValueLiteralExpression literal = (ValueLiteralExpression) other;
         LogicalType type = reference.getOutputDataType().getLogicalType();
         LogicalType given = literal.getOutputDataType().getLogicalType();
         if (type.is(LogicalTypeFamily.TIMESTAMP)
                 && given.is(type.getTypeRoot())
-                && field.column().kind().nanos() == 1000) {
+                && field.column.kind.nanos() == 1000) {
             Instant time =
                     type.is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE)
                             ? literal.getValueAs(LocalDateTime.class)
@@ -114,23 +119,35 @@ record FlinkFilters(Map<String, TableField> fields) {
                     ? from
                     : from.and(Condition.compare(field, "<", 1000 * time.toEpochMilli() + 1000));
         }
-        Optional<?> value =
-                switch (type.getTypeRoot()) {
-                    case TINYINT, SMALLINT, INTEGER, BIGINT, DECIMAL ->
-                            literal.getValueAs(Number.class)
-                                    .filter(number -> given.is(LogicalTypeFamily.EXACT_NUMERIC))
-                                    .map(
-                                            number ->
-                                                    number instanceof BigDecimal
-                                                            ? number
-                                                            : (Object) number.longValue());
-                    case DOUBLE -> literal.getValueAs(Number.class).map(Number::doubleValue);
-                    case BOOLEAN -> literal.getValueAs(Boolean.class);
-                    case VARCHAR ->
-                            literal.getValueAs(String.class).map(text -> text.getBytes(UTF_8));
-                    case DATE -> literal.getValueAs(LocalDate.class).map(LocalDate::toEpochDay);
-                    default -> Optional.empty();
-                };
-        return Condition.compare(field, sign, value.orElse(null));
+        return Condition.compare(field, sign, value(literal, type).orElse(null));
+    }
+
+    /** The literal as a value of a column with this type. */
+    private static Optional<?> value(ValueLiteralExpression literal, LogicalType type) {
+        LogicalType given = literal.getOutputDataType().getLogicalType();
+        switch (type.getTypeRoot()) {
+            case TINYINT:
+            case SMALLINT:
+            case INTEGER:
+            case BIGINT:
+            case DECIMAL:
+                return literal.getValueAs(Number.class)
+                        .filter(number -> given.is(LogicalTypeFamily.EXACT_NUMERIC))
+                        .map(
+                                number ->
+                                        number instanceof BigDecimal
+                                                ? number
+                                                : (Object) number.longValue());
+            case DOUBLE:
+                return literal.getValueAs(Number.class).map(Number::doubleValue);
+            case BOOLEAN:
+                return literal.getValueAs(Boolean.class);
+            case VARCHAR:
+                return literal.getValueAs(String.class).map(text -> text.getBytes(UTF_8));
+            case DATE:
+                return literal.getValueAs(LocalDate.class).map(LocalDate::toEpochDay);
+            default:
+                return Optional.empty();
+        }
     }
 }

@@ -12,6 +12,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import strom.client.Column;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Maps Flink's types to those of Strom's columns, and back. */
@@ -22,91 +23,132 @@ final class FlinkTypes {
      * The type for a column. Flink's TIME ends at milliseconds, so finer times of day stay numbers.
      */
     static DataType of(Column column) {
-        List<Column> parts = column.fields();
-        return switch (column.kind()) {
-            case BOOLEAN -> DataTypes.BOOLEAN();
-            case INT -> DataTypes.INT();
-            case LONG, TIME_MICROS, TIME_NANOS -> DataTypes.BIGINT();
-            case FLOAT -> DataTypes.FLOAT();
-            case DOUBLE -> DataTypes.DOUBLE();
-            case DECIMAL -> DataTypes.DECIMAL(column.precision(), column.scale());
-            case STRING -> DataTypes.STRING();
-            case BINARY -> DataTypes.BYTES();
-            case DATE -> DataTypes.DATE();
-            case TIME_MILLIS -> DataTypes.TIME(3);
-            case TIMESTAMP -> DataTypes.TIMESTAMP(6);
-            case TIMESTAMPTZ -> DataTypes.TIMESTAMP_LTZ(6);
-            case LOCAL_NANOS -> DataTypes.TIMESTAMP(9);
-            case TIMESTAMP_NANOS -> DataTypes.TIMESTAMP_LTZ(9);
-            case VARIANT -> FlinkLine.RUNNING.variantType();
-            case STRUCT ->
-                    DataTypes.ROW(
-                            parts.stream()
-                                    .map(part -> DataTypes.FIELD(part.name(), of(part)))
-                                    .toList());
-            case LIST -> DataTypes.ARRAY(of(parts.get(0)));
-            case MAP -> DataTypes.MAP(of(parts.get(0)), of(parts.get(1)));
-        };
+        List<Column> parts = column.fields;
+        switch (column.kind) {
+            case BOOLEAN:
+                return DataTypes.BOOLEAN();
+            case INT:
+                return DataTypes.INT();
+            case LONG:
+            case TIME_MICROS:
+            case TIME_NANOS:
+                return DataTypes.BIGINT();
+            case FLOAT:
+                return DataTypes.FLOAT();
+            case DOUBLE:
+                return DataTypes.DOUBLE();
+            case DECIMAL:
+                return DataTypes.DECIMAL(column.precision, column.scale);
+            case STRING:
+                return DataTypes.STRING();
+            case BINARY:
+                return DataTypes.BYTES();
+            case DATE:
+                return DataTypes.DATE();
+            case TIME_MILLIS:
+                return DataTypes.TIME(3);
+            case TIMESTAMP:
+                return DataTypes.TIMESTAMP(6);
+            case TIMESTAMPTZ:
+                return DataTypes.TIMESTAMP_LTZ(6);
+            case LOCAL_NANOS:
+                return DataTypes.TIMESTAMP(9);
+            case TIMESTAMP_NANOS:
+                return DataTypes.TIMESTAMP_LTZ(9);
+            case VARIANT:
+                return FlinkLine.RUNNING.variantType();
+            case STRUCT:
+                return DataTypes.ROW(
+                        parts.stream()
+                                .map(part -> DataTypes.FIELD(part.name, of(part)))
+                                .collect(Collectors.toList()));
+            case LIST:
+                return DataTypes.ARRAY(of(parts.get(0)));
+            case MAP:
+                return DataTypes.MAP(of(parts.get(0)), of(parts.get(1)));
+            default:
+                throw new AssertionError(column.kind);
+        }
     }
 
     /** The columns of a row as a new table gets them. */
     static List<Column> columns(RowType row) {
         return row.getFields().stream()
                 .map(field -> column(field.getName(), field.getType()))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** The column that a new table gets for a type. */
     static Column column(String name, LogicalType type) {
-        if (type instanceof DecimalType decimal) {
+        if (type instanceof DecimalType) {
+            DecimalType decimal = (DecimalType) type;
             return Column.decimal(name, decimal.getPrecision(), decimal.getScale());
         }
         // The constant is missing before Flink 2.1.
         if (type.getTypeRoot().name().equals("VARIANT")) {
             return Column.of(name, Column.Kind.VARIANT);
         }
-        Column.Kind kind =
-                switch (type.getTypeRoot()) {
-                    case BOOLEAN -> Column.Kind.BOOLEAN;
-                    case TINYINT, SMALLINT, INTEGER -> Column.Kind.INT;
-                    case BIGINT -> Column.Kind.LONG;
-                    case FLOAT -> Column.Kind.FLOAT;
-                    case DOUBLE -> Column.Kind.DOUBLE;
-                    case CHAR, VARCHAR -> Column.Kind.STRING;
-                    case BINARY, VARBINARY -> Column.Kind.BINARY;
-                    case DATE -> Column.Kind.DATE;
-                    case TIME_WITHOUT_TIME_ZONE -> Column.Kind.TIME_MILLIS;
-                    case TIMESTAMP_WITHOUT_TIME_ZONE ->
-                            LogicalTypeChecks.getPrecision(type) > 6
-                                    ? Column.Kind.LOCAL_NANOS
-                                    : Column.Kind.TIMESTAMP;
-                    case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                            LogicalTypeChecks.getPrecision(type) > 6
-                                    ? Column.Kind.TIMESTAMP_NANOS
-                                    : Column.Kind.TIMESTAMPTZ;
-                    case ROW -> Column.Kind.STRUCT;
-                    case ARRAY -> Column.Kind.LIST;
-                    case MAP -> Column.Kind.MAP;
-                    default ->
-                            throw new ValidationException(
-                                    "The column "
-                                            + name
-                                            + " cannot be stored: Strom has no type for "
-                                            + type
-                                            + ".");
-                };
         Stream<Column> parts =
-                type instanceof RowType row
-                        ? columns(row).stream()
+                type instanceof RowType
+                        ? columns((RowType) type).stream()
                         : type.getChildren().stream().map(part -> column(name, part));
-        return Column.of(name, kind, parts.toArray(Column[]::new));
+        return Column.of(name, kind(name, type), parts.toArray(Column[]::new));
+    }
+
+    private static Column.Kind kind(String name, LogicalType type) {
+        switch (type.getTypeRoot()) {
+            case BOOLEAN:
+                return Column.Kind.BOOLEAN;
+            case TINYINT:
+            case SMALLINT:
+            case INTEGER:
+                return Column.Kind.INT;
+            case BIGINT:
+                return Column.Kind.LONG;
+            case FLOAT:
+                return Column.Kind.FLOAT;
+            case DOUBLE:
+                return Column.Kind.DOUBLE;
+            case CHAR:
+            case VARCHAR:
+                return Column.Kind.STRING;
+            case BINARY:
+            case VARBINARY:
+                return Column.Kind.BINARY;
+            case DATE:
+                return Column.Kind.DATE;
+            case TIME_WITHOUT_TIME_ZONE:
+                return Column.Kind.TIME_MILLIS;
+            case TIMESTAMP_WITHOUT_TIME_ZONE:
+                return LogicalTypeChecks.getPrecision(type) > 6
+                        ? Column.Kind.LOCAL_NANOS
+                        : Column.Kind.TIMESTAMP;
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE:
+                return LogicalTypeChecks.getPrecision(type) > 6
+                        ? Column.Kind.TIMESTAMP_NANOS
+                        : Column.Kind.TIMESTAMPTZ;
+            case ROW:
+                return Column.Kind.STRUCT;
+            case ARRAY:
+                return Column.Kind.LIST;
+            case MAP:
+                return Column.Kind.MAP;
+            default:
+                throw new ValidationException(
+                        "The column "
+                                + name
+                                + " cannot be stored: Strom has no type for "
+                                + type
+                                + ".");
+        }
     }
 
     /** Whether a column can be declared with a type; the parts of both are not compared. */
     static boolean fits(LogicalType type, Column column) {
         LogicalType own = of(column).getLogicalType();
-        if (type instanceof DecimalType decimal) {
-            return column.kind() == Column.Kind.DECIMAL && decimal.getScale() == column.scale();
+        if (type instanceof DecimalType) {
+            return column.kind == Column.Kind.DECIMAL
+                    && ((DecimalType) type).getScale() == column.scale;
         }
         return type.is(own.getTypeRoot())
                 || Stream.of(

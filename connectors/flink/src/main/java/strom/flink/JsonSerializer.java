@@ -10,8 +10,15 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /** Stores state in checkpoints as JSON, which later versions of the connector can extend. */
-record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read)
-        implements SimpleVersionedSerializer<T> {
+final class JsonSerializer<T> implements SimpleVersionedSerializer<T> {
+    final Function<T, Object> write;
+    final Function<Json, T> read;
+
+    JsonSerializer(Function<T, Object> write, Function<Json, T> read) {
+        this.write = write;
+        this.read = read;
+    }
+
     @Override
     public int getVersion() {
         return 1;

@@ -13,10 +13,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The parts of a record that a table with this schema can have as metadata columns. */
-record MetadataColumns(ResolvedSchema schema) {
+final class MetadataColumns {
     static final List<String> READABLE =
             List.of("headers", "key", "offset", "partition", "timestamp");
     static final List<String> WRITABLE = List.of("headers", "key", "timestamp");
+
+    final ResolvedSchema schema;
+
+    MetadataColumns(ResolvedSchema schema) {
+        this.schema = schema;
+    }
 
     static String key(Column.MetadataColumn column) {
         return column.getMetadataKey().orElse(column.getName());
@@ -24,29 +30,35 @@ record MetadataColumns(ResolvedSchema schema) {
 
     /** Returns null for an unknown key, which the planner then refuses. */
     TableField field(String key) {
-        return switch (key) {
-            case "headers" -> hasHeaderMap() ? TableField.HEADER_MAP : TableField.HEADERS;
-            case "key" -> TableField.KEY;
-            case "offset" -> TableField.OFFSET;
-            case "partition" -> TableField.PARTITION;
-            case "timestamp" -> TableField.TIMESTAMP;
-            default -> null;
-        };
+        switch (key) {
+            case "headers":
+                return hasHeaderMap() ? TableField.HEADER_MAP : TableField.HEADERS;
+            case "key":
+                return TableField.KEY;
+            case "offset":
+                return TableField.OFFSET;
+            case "partition":
+                return TableField.PARTITION;
+            case "timestamp":
+                return TableField.TIMESTAMP;
+            default:
+                return null;
+        }
     }
 
     private boolean hasHeaderMap() {
         return schema.getColumns().stream()
                 .anyMatch(
                         each ->
-                                each instanceof Column.MetadataColumn metadata
-                                        && key(metadata).equals("headers")
+                                each instanceof Column.MetadataColumn
+                                        && key((Column.MetadataColumn) each).equals("headers")
                                         && each.getDataType().getLogicalType() instanceof MapType);
     }
 
     DataType type(String key) {
         return key.equals("timestamp")
                 ? DataTypes.TIMESTAMP_LTZ(3)
-                : FlinkTypes.of(field(key).column());
+                : FlinkTypes.of(field(key).column);
     }
 
     Map<String, DataType> types(List<String> keys) {

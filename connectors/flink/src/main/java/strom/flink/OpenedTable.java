@@ -6,16 +6,31 @@ import org.apache.flink.table.catalog.ResolvedSchema;
 import strom.client.Replacement;
 import strom.client.TopicTable;
 
-/**
- * A table of a query, with its checked options.
- *
- * @param loader it has the job's jars
- * @param replacement null unless the table is the stage of REPLACE TABLE
- */
-record OpenedTable(
-        TopicTable table,
-        TableView view,
-        ResolvedSchema schema,
-        Configuration options,
-        ClassLoader loader,
-        Replacement replacement) {}
+/** A table of a query, with its checked options. */
+final class OpenedTable {
+    final TopicTable table;
+    final TableView view;
+    final ResolvedSchema schema;
+    final Configuration options;
+
+    /** It has the job's jars. */
+    final ClassLoader loader;
+
+    /** Null unless the table is the stage of REPLACE TABLE. */
+    final Replacement replacement;
+
+    OpenedTable(
+            TopicTable table,
+            TableView view,
+            ResolvedSchema schema,
+            Configuration options,
+            ClassLoader loader,
+            Replacement replacement) {
+        this.table = table;
+        this.view = view;
+        this.schema = schema;
+        this.options = options;
+        this.loader = loader;
+        this.replacement = replacement;
+    }
+}

@@ -8,26 +8,38 @@ import strom.client.RowRange;
 import java.util.Map;
 
 /** What is left to read of a partition. */
-record PartitionSplit(RowRange range) implements SourceSplit {
+final class PartitionSplit implements SourceSplit {
+    final RowRange range;
+
+    PartitionSplit(RowRange range) {
+        this.range = range;
+    }
+
     @Override
     public String splitId() {
-        return Integer.toString(range.partition());
+        return Integer.toString(range.partition);
+    }
+
+    /** Flink logs the splits that it assigns. */
+    @Override
+    public String toString() {
+        return json().toString();
     }
 
     Object json() {
         return Map.of(
                 "topicId",
-                range.planId(),
+                range.planId,
                 "partition",
-                range.partition(),
+                range.partition,
                 "from",
-                range.from(),
+                range.from,
                 "to",
-                range.to(),
+                range.to,
                 "snapshot",
-                range.snapshot(),
+                range.snapshot,
                 "logVersion",
-                range.logVersion());
+                range.logVersion);
     }
 
     static PartitionSplit of(Json json) {

@@ -29,7 +29,7 @@ final class ReplacingOperator extends AbstractStreamOperator<Void>
 
     static DataStream<Void> behind(DataStream<Void> written, Replacement replacement) {
         return written.transform(
-                        "Replace " + replacement.old(),
+                        "Replace " + replacement.old,
                         Types.VOID,
                         new ReplacingOperator(replacement))
                 .forceNonParallel();
@@ -39,19 +39,23 @@ final class ReplacingOperator extends AbstractStreamOperator<Void>
         return query.getTransformation().getTransitivePredecessors().stream()
                 .noneMatch(
                         each ->
-                                each instanceof WithBoundedness source
-                                        && source.getBoundedness() != Boundedness.BOUNDED);
+                                each instanceof WithBoundedness
+                                        && ((WithBoundedness) each).getBoundedness()
+                                                != Boundedness.BOUNDED);
     }
 
     /** Replaces a table before its query runs, because that has no end at which to do it. */
     static TopicTable replaceAtOnce(Replacement replacement, DataStream<?> query) {
         replacement.dropStage();
-        TopicTable old = replacement.old();
+        TopicTable old = replacement.old;
         List<Transformation<?>> steps = query.getTransformation().getTransitivePredecessors();
         for (Transformation<?> step : steps) {
-            if (step instanceof SourceTransformation<?, ?, ?> scan
-                    && scan.getSource() instanceof StromSource source
-                    && source.scan().table().id().equals(old.id())) {
+            Object source =
+                    step instanceof SourceTransformation
+                            ? ((SourceTransformation<?, ?, ?>) step).getSource()
+                            : null;
+            if (source instanceof StromSource
+                    && ((StromSource) source).scan().table.id().equals(old.id())) {
                 throw new ValidationException(
                         "A stream cannot replace " + old + ", which it reads. Use batch mode.");
             }

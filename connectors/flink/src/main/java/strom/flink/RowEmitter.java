@@ -18,22 +18,37 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
-/**
- * Emits the rows that one record has caused, in the shape of a view.
- *
- * @param scan its fields are those of the converter, followed by {@link #FIELDS}
- * @param kinds the kinds of change that the planner was promised
- * @param immutable the positions of the fields that it was promised to stay the same
- */
-record RowEmitter(
-        RowScan scan,
-        TableView view,
-        Converter converter,
-        Set<RowKind> kinds,
-        List<Integer> immutable)
-        implements Serializable {
+/** Emits the rows that one record has caused, in the shape of a view. */
+final class RowEmitter implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     static final List<TableField> FIELDS =
             List.of(TableField.CHANGE, TableField.CHANGE_TIMESTAMP, TableField.CHANGE_OFFSET);
+
+    /** Its fields are those of the converter, followed by {@link #FIELDS}. */
+    final RowScan scan;
+
+    final TableView view;
+    final Converter converter;
+
+    /** The kinds of change that the planner was promised. */
+    final Set<RowKind> kinds;
+
+    /** The positions of the fields that it was promised to stay the same. */
+    final List<Integer> immutable;
+
+    RowEmitter(
+            RowScan scan,
+            TableView view,
+            Converter converter,
+            Set<RowKind> kinds,
+            List<Integer> immutable) {
+        this.scan = scan;
+        this.view = view;
+        this.converter = converter;
+        this.kinds = kinds;
+        this.immutable = immutable;
+    }
 
     static long offset(Object[] row) {
         return (Long) row[row.length - 1];
@@ -41,7 +56,8 @@ record RowEmitter(
 
     /** The milliseconds of the record's timestamp, or null. */
     static Long time(Object[] row) {
-        return row[row.length - 2] instanceof Long micros ? (Long) (micros / 1000) : null;
+        Object micros = row[row.length - 2];
+        return micros instanceof Long ? (Long) micros / 1000 : null;
     }
 
     static RowKind kind(Object[] row) {
@@ -87,16 +103,18 @@ record RowEmitter(
             return row == null
                     ? null
                     : converter.row(
-                            row,
-                            scan.mode() == RowScan.Mode.RECORDS && kind(row) == RowKind.DELETE);
+                            row, scan.mode == RowScan.Mode.RECORDS && kind(row) == RowKind.DELETE);
         } catch (StromException error) {
             if (!error.isBadRow()) {
                 throw error;
             }
-            if (!scan.options().skipsBadRecords()) {
+            if (!scan.options.skipsBadRecords) {
                 throw new StromException(
-                        "A record at offset %d of %s does not fit the table. %s With the option scan.bad-records=skip, such records are left out and counted."
-                                .formatted(offset(row), scan.table(), error.getMessage()));
+                        String.format(
+                                "A record at offset %d of %s does not fit the table. %s With the"
+                                    + " option scan.bad-records=skip, such records are left out and"
+                                    + " counted.",
+                                offset(row), scan.table, error.getMessage()));
             }
             metrics.skippedRows.inc();
             return null;
@@ -107,10 +125,11 @@ record RowEmitter(
         for (int position : immutable) {
             if (!Objects.deepEquals(before[position], after[position])) {
                 metrics.immutableChanges.inc();
-                scan.table()
-                        .warn(
-                                "the column %s has changed, although the table calls it immutable. Joins that rely on that keep rows of its old values."
-                                        .formatted(scan.fields().get(position).name()));
+                scan.table.warn(
+                        String.format(
+                                "the column %s has changed, although the table calls it immutable."
+                                        + " Joins that rely on that keep rows of its old values.",
+                                scan.fields.get(position).name()));
             }
         }
     }
@@ -118,7 +137,7 @@ record RowEmitter(
     private void emit(RowData data, RowKind kind, Object[] row, SourceOutput<RowData> output) {
         if (view == TableView.CHANGELOG) {
             output.collect(history(kind.name(), row, data));
-        } else if (scan.mode() == RowScan.Mode.CURRENT) {
+        } else if (scan.mode == RowScan.Mode.CURRENT) {
             output.collect(data);
         } else if (kinds.contains(kind)) {
             data.setRowKind(kind);

@@ -11,9 +11,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The columns that a sink gets from an INSERT, and their fields. */
-record SinkColumns(List<Column> columns, List<TableField> fields) {
+final class SinkColumns {
+    final List<Column> columns;
+    final List<TableField> fields;
+
+    SinkColumns(List<Column> columns, List<TableField> fields) {
+        this.columns = columns;
+        this.fields = fields;
+    }
+
     static SinkColumns of(TopicTable table, ResolvedSchema schema) {
-        List<Column> physical = schema.getColumns().stream().filter(Column::isPhysical).toList();
+        List<Column> physical =
+                schema.getColumns().stream()
+                        .filter(Column::isPhysical)
+                        .collect(Collectors.toList());
         return new SinkColumns(
                 physical,
                 table.fields(physical.stream().map(Column::getName).collect(Collectors.toList())));
@@ -32,6 +43,9 @@ record SinkColumns(List<Column> columns, List<TableField> fields) {
 
     Converter converter() {
         return Converter.ofRows(
-                columns.stream().map(each -> each.getDataType().getLogicalType()).toList(), fields);
+                columns.stream()
+                        .map(each -> each.getDataType().getLogicalType())
+                        .collect(Collectors.toList()),
+                fields);
     }
 }

@@ -44,14 +44,14 @@ final class SourceMetrics {
     }
 
     void end(PageReader.Page page) {
-        notePending(page, page.rest());
-        bytes.inc(page.byteCount());
-        skippedRows.inc(page.skippedRows());
-        missedOffsets.inc(page.missedOffsets());
+        notePending(page, page.rest);
+        bytes.inc(page.byteCount);
+        skippedRows.inc(page.skippedRows);
+        missedOffsets.inc(page.missedOffsets);
     }
 
     private void notePending(PageReader.Page page, RowRange range) {
-        long end = Math.min(page.end(), range.to());
-        pending.put(range.partition(), Math.max(0, end - Math.max(0, range.from())));
+        long end = Math.min(page.end, range.to);
+        pending.put(range.partition, Math.max(0, end - Math.max(0, range.from)));
     }
 }

@@ -26,7 +26,6 @@ import strom.client.Column;
 import strom.client.Connection;
 import strom.client.NewTable;
 import strom.client.Replacement;
-import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
 
@@ -118,7 +117,7 @@ final class StromCatalog extends TablesOnlyCatalog {
                 .flatMap(name -> TopicTable.find(connection, name).stream())
                 .filter(table -> Definitions.read(table) instanceof CatalogMaterializedTable)
                 .map(TopicTable::topic)
-                .toList();
+                .collect(Collectors.toList());
     }
 
     @Override
@@ -130,8 +129,8 @@ final class StromCatalog extends TablesOnlyCatalog {
     public CatalogBaseTable getTable(ObjectPath path) throws TableNotExistException {
         Replacement replacement = begun.get();
         begun.remove();
-        if (replacement != null && replacement.old().topic().equals(path.getObjectName())) {
-            TopicTable stage = replacement.stage();
+        if (replacement != null && replacement.old.topic().equals(path.getObjectName())) {
+            TopicTable stage = replacement.stage;
             return Definitions.read(stage, Map.of(StromOptions.TOPIC.key(), stage.topic()));
         }
         CatalogBaseTable table = Definitions.read(load(path));
@@ -171,7 +170,8 @@ final class StromCatalog extends TablesOnlyCatalog {
                             + " connector.");
         }
         StromOptions.checked(options);
-        if (table instanceof ResolvedCatalogTable plain && plain.getDistribution().isPresent()) {
+        if (table instanceof ResolvedCatalogTable
+                && ((ResolvedCatalogTable) table).getDistribution().isPresent()) {
             throw new ValidationException(
                     "A topic is distributed by its key. Give it the option 'partitions' in the"
                             + " place of DISTRIBUTED.");
@@ -205,7 +205,7 @@ final class StromCatalog extends TablesOnlyCatalog {
         Optional<TopicTable> old = isReplacing() ? find(path) : Optional.empty();
         Replacement replacement = old.flatMap(each -> Replacement.begin(each, wanted)).orElse(null);
         if (replacement != null) {
-            replacements.put(replacement.stage().topic(), replacement);
+            replacements.put(replacement.stage.topic(), replacement);
             begun.set(replacement);
             return;
         }
@@ -246,10 +246,11 @@ final class StromCatalog extends TablesOnlyCatalog {
         ResolvedCatalogBaseTable<?> resolved = (ResolvedCatalogBaseTable<?>) changed;
         NewTable wanted = checked(resolved);
         TopicTable described = load(path);
-        TopicTable table = described.declaring(wanted::columns);
+        TopicTable table = described.declaring(() -> wanted.columns);
         ResolvedSchema schema = resolved.getResolvedSchema();
         Definitions.checkKey(schema, table);
-        List<Column> stored = table.fields().stream().map(TableField::column).toList();
+        List<Column> stored =
+                table.fields().stream().map(each -> each.column).collect(Collectors.toList());
         Map<String, LogicalType> before = Definitions.physicalColumns(described);
         List<Column> columns = new ArrayList<>();
         for (RowType.RowField field : Definitions.physicalType(schema).getFields()) {
@@ -269,7 +270,7 @@ final class StromCatalog extends TablesOnlyCatalog {
                         .collect(Collectors.toList());
         tables.alter(
                 table,
-                new NewTable(columns, wanted.required(), wanted.key(), wanted.options()),
+                new NewTable(columns, wanted.required, wanted.key, wanted.options),
                 dropped,
                 Definitions.read(described).getOptions());
     }
@@ -285,8 +286,8 @@ final class StromCatalog extends TablesOnlyCatalog {
         }
         if (!table.format().isEmpty()) {
             boolean isRequired =
-                    table.required().contains(stored.name())
-                            || table.key().stream().anyMatch(each -> each.column().equals(stored));
+                    table.required().contains(stored.name)
+                            || table.key().stream().anyMatch(each -> each.column.equals(stored));
             return !FlinkTypes.column(field.getName(), field.getType()).hasTypeOf(stored)
                     || field.getType().isNullable() == isRequired;
         }

@@ -21,6 +21,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 
 /**
  * Looks rows up for a join. A thread of its own makes one call at a time, for all keys that wait.
@@ -38,7 +39,15 @@ public final class StromLookupFunction extends AsyncLookupFunction {
     private static final Map<MetricGroup, Lock> TURNS =
             Collections.synchronizedMap(new WeakHashMap<>());
 
-    private record Request(Object[] values, CompletableFuture<Collection<RowData>> result) {}
+    private static final class Request {
+        final Object[] values;
+        final CompletableFuture<Collection<RowData>> result;
+
+        Request(Object[] values, CompletableFuture<Collection<RowData>> result) {
+            this.values = values;
+            this.result = result;
+        }
+    }
 
     private final RowLookup lookup;
     private final Converter keys;
@@ -61,7 +70,7 @@ public final class StromLookupFunction extends AsyncLookupFunction {
         waiting = new BatchQueue<>(RowLookup.MAX_BATCH, MAX_WAIT, turn);
         skippedRows =
                 context.getMetricGroup()
-                        .addGroup("topic", lookup.scan().table().topic())
+                        .addGroup("topic", lookup.scan().table.topic())
                         .counter("numRecordsInErrors", new ThreadSafeSimpleCounter());
         thread = new ExecutorThreadFactory("strom-lookup").newThread(this::run);
         thread.start();
@@ -71,7 +80,7 @@ public final class StromLookupFunction extends AsyncLookupFunction {
     public CompletableFuture<Collection<RowData>> asyncLookup(RowData key) {
         Request request = new Request(keys.values(key), new CompletableFuture<>());
         waiting.add(request);
-        return request.result();
+        return request.result;
     }
 
     private void run() {
@@ -89,15 +98,19 @@ public final class StromLookupFunction extends AsyncLookupFunction {
             // The first result wakes the task, which should then find the others ready.
             List<List<RowData>> found =
                     lookup
-                            .find(batch.stream().map(Request::values).toList(), skippedRows::inc)
+                            .find(
+                                    batch.stream()
+                                            .map(each -> each.values)
+                                            .collect(Collectors.toList()),
+                                    skippedRows::inc)
                             .stream()
                             .map(this::converted)
-                            .toList();
+                            .collect(Collectors.toList());
             for (int position = 0; position < batch.size(); position++) {
-                batch.get(position).result().complete(found.get(position));
+                batch.get(position).result.complete(found.get(position));
             }
         } catch (RuntimeException | Error error) {
-            batch.forEach(request -> request.result().completeExceptionally(error));
+            batch.forEach(request -> request.result.completeExceptionally(error));
         }
     }
 
@@ -107,7 +120,7 @@ public final class StromLookupFunction extends AsyncLookupFunction {
             try {
                 converted.add(rows.row(row));
             } catch (StromException error) {
-                if (!error.isBadRow() || !lookup.scan().options().skipsBadRecords()) {
+                if (!error.isBadRow() || !lookup.scan().options.skipsBadRecords) {
                     throw error;
                 }
                 skippedRows.inc();

@@ -130,7 +130,10 @@ class StromScanSource
                 view,
                 converter(),
                 Set.copyOf(getChangelogMode().getContainedKinds()),
-                immutable.stream().map(fields::indexOf).filter(index -> index >= 0).toList());
+                immutable.stream()
+                        .map(fields::indexOf)
+                        .filter(index -> index >= 0)
+                        .collect(Collectors.toList()));
     }
 
     @Override

@@ -14,15 +14,30 @@ import java.time.Duration;
 import java.util.List;
 
 /** Reads a scan, with one split for each partition; `start` is that of {@link RowScan#plan}. */
-record StromSource(
-        RowEmitter emitter,
-        long start,
-        boolean isBounded,
-        Duration discovery,
-        boolean hasCheckpoints)
-        implements Source<RowData, PartitionSplit, PartitionEnumerator.State> {
+final class StromSource implements Source<RowData, PartitionSplit, PartitionEnumerator.State> {
+    private static final long serialVersionUID = 1L;
+
+    final RowEmitter emitter;
+    final long start;
+    final boolean isBounded;
+    final Duration discovery;
+    final boolean hasCheckpoints;
+
+    StromSource(
+            RowEmitter emitter,
+            long start,
+            boolean isBounded,
+            Duration discovery,
+            boolean hasCheckpoints) {
+        this.emitter = emitter;
+        this.start = start;
+        this.isBounded = isBounded;
+        this.discovery = discovery;
+        this.hasCheckpoints = hasCheckpoints;
+    }
+
     RowScan scan() {
-        return emitter.scan();
+        return emitter.scan;
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Reads the splits of one subtask. They take turns in fetching pages on other threads, and in
@@ -61,7 +62,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         boolean isPaused;
 
         String id() {
-            return Integer.toString(range.partition());
+            return Integer.toString(range.partition);
         }
     }
 
@@ -95,16 +96,16 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     private boolean isLast;
 
     StromSourceReader(StromSource source, SourceReaderContext context) {
-        emitter = source.emitter();
-        scan = emitter.scan();
-        hasCheckpoints = source.hasCheckpoints();
+        emitter = source.emitter;
+        scan = emitter.scan;
+        hasCheckpoints = source.hasCheckpoints;
         committer = new OffsetCommitter(scan);
         metrics = new SourceMetrics(context.metricGroup(), committer);
     }
 
     @Override
     public InputStatus pollNext(ReaderOutput<RowData> output) {
-        if (rowCount >= scan.limit() || isLast && splits.isEmpty()) {
+        if (rowCount >= scan.limit || isLast && splits.isEmpty()) {
             return InputStatus.END_OF_INPUT;
         }
         if (emitting == null || emitting.isPaused) {
@@ -117,7 +118,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
             return InputStatus.NOTHING_AVAILABLE;
         }
         PageReader.Page page = emitting.page.join();
-        if (emitting.nextRow < page.rows().size()) {
+        if (emitting.nextRow < page.rows.size()) {
             emitRecord(emitting, page);
         } else {
             endPage(emitting, page, output);
@@ -158,7 +159,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     }
 
     private void emitRecord(Progress split, PageReader.Page page) {
-        Object[] row = page.rows().get(split.nextRow++);
+        Object[] row = page.rows.get(split.nextRow++);
         if (split.nextRow == 1) {
             metrics.begin(page, split.range, RowEmitter.time(row));
         }
@@ -166,8 +167,8 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         long skipped = metrics.skippedRows.getCount();
         RowKind kind = RowEmitter.kind(row);
         Object[] following =
-                kind == RowKind.UPDATE_BEFORE && split.nextRow < page.rows().size()
-                        ? page.rows().get(split.nextRow)
+                kind == RowKind.UPDATE_BEFORE && split.nextRow < page.rows.size()
+                        ? page.rows.get(split.nextRow)
                         : null;
         if (following != null && RowEmitter.offset(following) == offset) {
             split.nextRow++;
@@ -176,17 +177,17 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
             boolean isOld = kind == RowKind.UPDATE_BEFORE || kind == RowKind.DELETE;
             emitter.emit(isOld ? row : null, isOld ? null : row, split.output, metrics);
         }
-        split.range = split.range.at(offset + 1, page.rest().logVersion());
+        split.range = split.range.at(offset + 1, page.rest.logVersion);
         metrics.records.inc();
         rowCount += metrics.skippedRows.getCount() == skipped ? 1 : 0;
     }
 
     private void endPage(Progress split, PageReader.Page page, ReaderOutput<RowData> output) {
-        if (split.nextRow > 0 || page.rest().from() > split.range.from()) {
+        if (split.nextRow > 0 || page.rest.from > split.range.from) {
             split.rest.complete(null);
         }
         metrics.end(page);
-        split.range = page.rest();
+        split.range = page.rest;
         note(split.range);
         if (!hasCheckpoints && System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
             committedNanos = System.nanoTime();
@@ -197,7 +198,7 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         emitting = null;
         splits.remove(split);
         // In this task, the later changes of a key that has moved stay behind its earlier ones.
-        page.children().stream().filter(child -> !child.isDone()).forEach(this::add);
+        page.children.stream().filter(child -> !child.isDone()).forEach(this::add);
         if (split.range.isDone()) {
             output.releaseOutputForSplit(split.id());
         } else {
@@ -207,8 +208,8 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     /** A job that began at an offset within a snapshot would get changes of rows that it lacks. */
     private void note(RowRange range) {
-        if (range.from() >= Math.max(0, range.snapshot())) {
-            offsets.put(range.partition(), range.from());
+        if (range.from >= Math.max(0, range.snapshot)) {
+            offsets.put(range.partition, range.from);
         }
     }
 
@@ -224,8 +225,8 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     @Override
     public void addSplits(List<PartitionSplit> added) {
         for (PartitionSplit each : added) {
-            scan.table().requireId(each.range().planId());
-            add(each.range());
+            scan.table.requireId(each.range.planId);
+            add(each.range);
         }
         wake();
     }
@@ -263,7 +264,9 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     public List<PartitionSplit> snapshotState(long checkpoint) {
         splits.forEach(split -> note(split.range));
         uncommitted.put(checkpoint, Map.copyOf(offsets));
-        return splits.stream().map(split -> new PartitionSplit(split.range)).toList();
+        return splits.stream()
+                .map(split -> new PartitionSplit(split.range))
+                .collect(Collectors.toList());
     }
 
     @Override

@@ -97,21 +97,19 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         OpenedTable opened = open(context);
         if (context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE)
                 == RuntimeExecutionMode.BATCH) {
-            opened.options().set(StromOptions.BOUNDED, true);
+            opened.options.set(StromOptions.BOUNDED, true);
         }
-        if (opened.view() == TableView.ROWS) {
-            return new StromTableSource(opened.table(), opened.schema(), opened.options());
+        if (opened.view == TableView.ROWS) {
+            return new StromTableSource(opened.table, opened.schema, opened.options);
         }
-        return new StromScanSource(
-                opened.table(), opened.view(), opened.schema(), opened.options());
+        return new StromScanSource(opened.table, opened.view, opened.schema, opened.options);
     }
 
     @Override
     public DynamicTableSink createDynamicTableSink(Context context) {
         OpenedTable opened = open(context);
-        if (opened.view() != TableView.ROWS) {
-            throw new ValidationException(
-                    "The history of " + opened.table() + " can only be read.");
+        if (opened.view != TableView.ROWS) {
+            throw new ValidationException("The history of " + opened.table + " can only be read.");
         }
         return new StromTableSink(opened);
     }

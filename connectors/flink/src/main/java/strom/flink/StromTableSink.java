@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
@@ -72,9 +73,9 @@ final class StromTableSink
 
     StromTableSink(OpenedTable opened) {
         this.opened = opened;
-        table = opened.table();
-        schema = opened.schema();
-        options = opened.options();
+        table = opened.table;
+        schema = opened.schema;
+        options = opened.options;
         columns = SinkColumns.of(table, schema);
     }
 
@@ -161,7 +162,7 @@ final class StromTableSink
                 }
             };
         }
-        RowProducer.check(table, prefix() != null, opened.loader());
+        RowProducer.check(table, prefix() != null, opened.loader);
         context.getTargetColumns().ifPresent(this::noteNamedColumns);
         if (table.mergeEngine().equals("aggregate") && prefix() == null) {
             LOG.warn(
@@ -195,12 +196,17 @@ final class StromTableSink
     private void noteNamedColumns(int[][] paths) {
         List<String> physical = Definitions.physicalType(schema).getFieldNames();
         List<String> given =
-                Arrays.stream(paths).map(path -> schema.getColumnNames().get(path[0])).toList();
-        List<String> others = physical.stream().filter(name -> !given.contains(name)).toList();
+                Arrays.stream(paths)
+                        .map(path -> schema.getColumnNames().get(path[0]))
+                        .collect(Collectors.toList());
+        List<String> others =
+                physical.stream()
+                        .filter(name -> !given.contains(name))
+                        .collect(Collectors.toList());
         if (given.isEmpty() || others.isEmpty()) {
             return;
         }
-        named = physical.stream().filter(given::contains).toList();
+        named = physical.stream().filter(given::contains).collect(Collectors.toList());
         if (table.isKeyed() && !table.mergesColumns()) {
             LOG.warn(
                     "The INSERT into {} names only some columns. It replaces whole rows, so {}"
@@ -257,7 +263,7 @@ final class StromTableSink
     private DataStreamSink<Void> write(DataStream<RowData> input, ProviderContext ids) {
         String prefix = prefix();
         int sink = prefix == null ? 0 : sinkNumber(prefix, input);
-        Replacement replacement = opened.replacement();
+        Replacement replacement = opened.replacement;
         // The last transactions are committed only after the job's operators have finished.
         boolean isStaged = replacement != null && prefix == null && ReplacingOperator.ends(input);
         TopicTable target =
@@ -266,9 +272,9 @@ final class StromTableSink
                         : ReplacingOperator.replaceAtOnce(replacement, input);
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(target, columns.fields())
+                        new RecordEncoder(target, columns.fields)
                                 .changing(
-                                        named == null ? columns.fields() : target.fields(named),
+                                        named == null ? columns.fields : target.fields(named),
                                         named != null,
                                         options.get(StromOptions.NULLS)),
                         columns.converter(),
@@ -298,7 +304,7 @@ final class StromTableSink
      */
     private DataStream<RowData> inOrder(DataStream<RowData> input) {
         Converter converter = columns.converter();
-        int[] key = table.key().stream().mapToInt(columns.fields()::indexOf).toArray();
+        int[] key = table.key().stream().mapToInt(columns.fields::indexOf).toArray();
         if (key.length == 0) {
             return input;
         }

@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,8 +52,10 @@ final class StromTableSource extends StromScanSource
         metadata = new MetadataColumns(schema);
         Iterator<TableField> physical = fields.iterator();
         for (Column column : schema.getColumns()) {
-            if (column instanceof Column.MetadataColumn part) {
-                named.put(column.getName(), metadata.field(MetadataColumns.key(part)));
+            if (column instanceof Column.MetadataColumn) {
+                named.put(
+                        column.getName(),
+                        metadata.field(MetadataColumns.key((Column.MetadataColumn) column)));
             } else if (column.isPhysical()) {
                 named.put(column.getName(), physical.next());
             }
@@ -69,7 +72,11 @@ final class StromTableSource extends StromScanSource
     public void applyProjection(int[][] projection, DataType produced) {
         RowType row = (RowType) produced.getLogicalType();
         physicalCount = projection.length;
-        fields = row.getFieldNames().stream().limit(physicalCount).map(named::get).toList();
+        fields =
+                row.getFieldNames().stream()
+                        .limit(physicalCount)
+                        .map(named::get)
+                        .collect(Collectors.toList());
         types = row.getChildren().subList(0, physicalCount);
     }
 
@@ -84,12 +91,12 @@ final class StromTableSource extends StromScanSource
                 Stream.concat(
                                 fields.stream().limit(physicalCount),
                                 keys.stream().map(metadata::field))
-                        .toList();
+                        .collect(Collectors.toList());
         types =
                 Stream.concat(
                                 types.stream().limit(physicalCount),
                                 keys.stream().map(key -> metadata.type(key).getLogicalType()))
-                        .toList();
+                        .collect(Collectors.toList());
     }
 
     /**
@@ -123,10 +130,14 @@ final class StromTableSource extends StromScanSource
                     "A look-up in " + table + " cannot use a field inside a row.");
         }
         List<TableField> compared =
-                Arrays.stream(context.getKeys()).map(path -> fields.get(path[0])).toList();
+                Arrays.stream(context.getKeys())
+                        .map(path -> fields.get(path[0]))
+                        .collect(Collectors.toList());
         Converter keys =
                 Converter.ofRows(
-                        Arrays.stream(context.getKeys()).map(path -> types.get(path[0])).toList(),
+                        Arrays.stream(context.getKeys())
+                                .map(path -> types.get(path[0]))
+                                .collect(Collectors.toList()),
                         compared);
         var function =
                 new StromLookupFunction(

@@ -6,6 +6,7 @@ import org.apache.flink.table.types.AbstractDataType;
 import org.apache.flink.table.types.logical.RowType;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +51,7 @@ enum TableView {
         List<Schema.UnresolvedColumn> stored =
                 table.getColumns().stream()
                         .filter(Schema.UnresolvedPhysicalColumn.class::isInstance)
-                        .toList();
+                        .collect(Collectors.toList());
         if (this == CHANGELOG) {
             return schema.fromColumns(stored).build();
         }
@@ -69,11 +70,13 @@ enum TableView {
 
     /** The type of the topic's rows within the physical type of this view. */
     RowType rowType(RowType whole) {
-        return switch (this) {
-            case ROWS -> whole;
-            case CHANGELOG ->
-                    new RowType(whole.getFields().subList(OWN_COLUMNS, whole.getFieldCount()));
-            case BINLOG -> (RowType) whole.getTypeAt(OWN_COLUMNS);
-        };
+        switch (this) {
+            case ROWS:
+                return whole;
+            case CHANGELOG:
+                return new RowType(whole.getFields().subList(OWN_COLUMNS, whole.getFieldCount()));
+            default:
+                return (RowType) whole.getTypeAt(OWN_COLUMNS);
+        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -74,7 +75,7 @@ final class TransactionPool {
         for (String text : state) {
             Transactions.Transaction each = parse(Json.parse(text));
             try {
-                if (owns(each.id())) {
+                if (owns(each.id)) {
                     commit(each);
                 }
             } catch (StromException error) {
@@ -93,7 +94,7 @@ final class TransactionPool {
         if (fate == Transactions.Fate.LOST && !ignoresLost) {
             throw new StromException(
                     "The rows of the transaction "
-                            + gone.id()
+                            + gone.id
                             + " may be lost: its topic does not show that it was committed. The"
                             + " option '"
                             + StromOptions.IGNORES_LOST.key()
@@ -101,12 +102,12 @@ final class TransactionPool {
                     cause);
         }
         if (fate == Transactions.Fate.LOST) {
-            LOG.warn("The transaction {} is gone, and its rows may be lost.", gone.id());
+            LOG.warn("The transaction {} is gone, and its rows may be lost.", gone.id);
         } else if (fate == Transactions.Fate.FORGOTTEN) {
             LOG.warn(
                     "Retention or compaction has passed the transaction {}, so nothing shows"
                             + " whether it was committed.",
-                    gone.id());
+                    gone.id);
         }
     }
 
@@ -127,15 +128,15 @@ final class TransactionPool {
 
     private static String text(Transactions.Transaction transaction) {
         Map<String, Object> members = new HashMap<>();
-        members.put("id", transaction.id());
-        members.put("producerId", transaction.producerId());
-        members.put("producerEpoch", transaction.producerEpoch());
-        Transactions.Witness witness = transaction.witness();
+        members.put("id", transaction.id);
+        members.put("producerId", transaction.producerId);
+        members.put("producerEpoch", transaction.producerEpoch);
+        Transactions.Witness witness = transaction.witness;
         if (witness != null) {
-            members.put("topic", witness.topic());
-            members.put("topicId", witness.topicId());
-            members.put("partition", witness.partition());
-            members.put("offset", witness.offset());
+            members.put("topic", witness.topic);
+            members.put("topicId", witness.topicId);
+            members.put("partition", witness.partition);
+            members.put("offset", witness.offset);
         }
         return new Json(members).toString();
     }
@@ -143,7 +144,7 @@ final class TransactionPool {
     /** Returns a producer that has begun a transaction with a free id. */
     RowProducer begin(Function<String, RowProducer> producerWithId) {
         Set<String> used = new HashSet<>(committed.keySet());
-        prepared.keySet().forEach(each -> used.add(each.id()));
+        prepared.keySet().forEach(each -> used.add(each.id));
         String free =
                 IntStream.rangeClosed(0, used.size())
                         .mapToObj(
@@ -171,20 +172,20 @@ final class TransactionPool {
     List<String> snapshot(long checkpoint) {
         prepared.replaceAll((each, first) -> Math.min(first, checkpoint));
         committed.replaceAll((id, first) -> Math.min(first, checkpoint));
-        return prepared.keySet().stream().map(TransactionPool::text).toList();
+        return prepared.keySet().stream().map(TransactionPool::text).collect(Collectors.toList());
     }
 
     void complete(long checkpoint) {
         committed.values().removeIf(first -> first <= checkpoint);
         prepared.keySet().stream()
                 .filter(each -> prepared.get(each) <= checkpoint)
-                .toList()
+                .collect(Collectors.toList())
                 .forEach(this::commit);
     }
 
     private void commit(Transactions.Transaction transaction) {
         transactions.commit(transaction);
         prepared.remove(transaction);
-        committed.put(transaction.id(), NEXT_CHECKPOINT);
+        committed.put(transaction.id, NEXT_CHECKPOINT);
     }
 }

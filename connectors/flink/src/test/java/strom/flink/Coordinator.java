@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** Stands in for the broker's HTTP calls about transactions, and notes how each one has ended. */
 final class Coordinator extends ExternalResource {
@@ -65,22 +66,32 @@ final class Coordinator extends ExternalResource {
         int status = 200;
         Object answer = Map.of();
         switch (path.substring(path.lastIndexOf('/') + 1)) {
-            case "-" -> answer = Map.of("producer", PRODUCER, "producerEpoch", epochs.get(id));
-            case "prepare" -> prepared.add(id);
-            case "commit" -> status = refusesCommits ? 403 : commit(id, Json.parse(body));
-            case "abort" -> {
+            case "-":
+                answer = Map.of("producer", PRODUCER, "producerEpoch", epochs.get(id));
+                break;
+            case "prepare":
+                prepared.add(id);
+                break;
+            case "commit":
+                status = refusesCommits ? 403 : commit(id, Json.parse(body));
+                break;
+            case "abort":
                 prepared.remove(id);
                 open.remove(id);
                 aborted.add(id);
-            }
-            default -> {
-                Object rows = open.stream().map(each -> Map.of("transactionalId", each)).toList();
+                break;
+            default:
+                Object rows =
+                        open.stream()
+                                .map(each -> Map.of("transactionalId", each))
+                                .collect(Collectors.toList());
                 answer = Map.of("transactions", rows);
-            }
         }
-        try (call) {
+        try {
             call.sendResponseHeaders(status, 0);
             call.getResponseBody().write(new Json(answer).toString().getBytes(UTF_8));
+        } finally {
+            call.close();
         }
     }
 

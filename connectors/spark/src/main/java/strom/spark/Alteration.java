@@ -75,7 +75,7 @@ final class Alteration {
                     name,
                     SparkTypes.column(name, ((TableChange.UpdateColumnType) change).newDataType()));
         } else if (change instanceof TableChange.UpdateColumnNullability) {
-            columns.putIfAbsent(name, table.fields(List.of(name)).get(0).column());
+            columns.putIfAbsent(name, table.fields(List.of(name)).get(0).column);
             require(name, !((TableChange.UpdateColumnNullability) change).nullable());
         } else if (change instanceof TableChange.DeleteColumn) {
             dropped.add(name);

@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Writes the rows of a {@link RowChange} in one task, whose transaction the driver commits. */
-record ChangeWrite(TopicTable table, Statement statement, StructType type)
+final class ChangeWrite
         implements DeltaWriteBuilder,
                 DeltaWrite,
                 RequiresDistributionAndOrdering,
                 DeltaBatchWrite,
                 DeltaWriterFactory {
+    private static final long serialVersionUID = 1L;
+
     private static final class Written implements WriterCommitMessage {
         private static final long serialVersionUID = 1L;
 
@@ -69,7 +71,7 @@ record ChangeWrite(TopicTable table, Statement statement, StructType type)
                 if (key.contains(field)) {
                     throw Statement.changedKey(table, field.name());
                 }
-                changed.put(field.path(), field.column().change(values[index], old[index]));
+                changed.put(field.path, field.column.change(values[index], old[index]));
             }
             if (!changed.isEmpty()) {
                 changes.add(id.getInt(0), id.getLong(1), changed);
@@ -93,6 +95,16 @@ record ChangeWrite(TopicTable table, Statement statement, StructType type)
         public void close() throws IOException {
             changes.close();
         }
+    }
+
+    final TopicTable table;
+    final Statement statement;
+    final StructType type;
+
+    ChangeWrite(TopicTable table, Statement statement, StructType type) {
+        this.table = table;
+        this.statement = statement;
+        this.type = type;
     }
 
     @Override

@@ -9,12 +9,20 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What a driver has decided to commit.
- *
- * @param pending the ids of the transactions that may not be committed yet
- */
-record Decision(String query, long epoch, List<String> pending) {
+/** What a driver has decided to commit. */
+final class Decision {
+    final String query;
+    final long epoch;
+
+    /** The ids of the transactions that may not be committed yet. */
+    final List<String> pending;
+
+    Decision(String query, long epoch, List<String> pending) {
+        this.query = query;
+        this.epoch = epoch;
+        this.pending = pending;
+    }
+
     /** An offset keeps 4 KiB of text, so the first attempts of tasks take one bit each. */
     String text(String prefix) {
         BitSet tasks = new BitSet();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -36,8 +37,8 @@ final class Position extends Offset {
         List<TopicTable.Partition> partitions = table.partitions();
         return new Position(
                 table.planId(),
-                partitions.stream().map(TopicTable.Partition::end).toList(),
-                partitions.stream().map(TopicTable.Partition::origin).toList());
+                partitions.stream().map(each -> each.end).collect(Collectors.toList()),
+                partitions.stream().map(each -> each.origin).collect(Collectors.toList()));
     }
 
     static Position parse(String text, TopicTable table) {
@@ -45,7 +46,7 @@ final class Position extends Offset {
         table.requireId(json.get("topicId").text());
         return new Position(
                 json.get("topicId").text(),
-                json.get("offsets").items().stream().map(Json::number).toList(),
+                json.get("offsets").items().stream().map(Json::number).collect(Collectors.toList()),
                 json.get("origins").texts());
     }
 
@@ -56,7 +57,7 @@ final class Position extends Offset {
                 next,
                 IntStream.range(0, next.size())
                         .mapToObj(index -> (index < partitionCount() ? this : newer).origin(index))
-                        .toList());
+                        .collect(Collectors.toList()));
     }
 
     /** The same position in the partitions of a newer one, if the topic was rescaled in between. */
@@ -66,7 +67,7 @@ final class Position extends Offset {
         }
         Position moved = this;
         for (Rescaling step : table.reload(0).rescalingsSince(planId)) {
-            if (step.to() <= newer.partitionCount()) {
+            if (step.to <= newer.partitionCount()) {
                 moved = moved.after(step);
             }
         }
@@ -75,11 +76,11 @@ final class Position extends Offset {
 
     private Position after(Rescaling step) {
         List<Long> next = new ArrayList<>();
-        for (int index = 0; index < step.to(); index++) {
-            int parent = index % step.from();
-            next.add(index == parent ? of(index) : Math.min(of(parent), step.ends().get(parent)));
+        for (int index = 0; index < step.to; index++) {
+            int parent = index % step.from;
+            next.add(index == parent ? of(index) : Math.min(of(parent), step.ends.get(parent)));
         }
-        return new Position(step.planId(), next, origins);
+        return new Position(step.planId, next, origins);
     }
 
     String planId() {

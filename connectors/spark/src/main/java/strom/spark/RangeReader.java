@@ -23,16 +23,52 @@ import java.util.stream.Stream;
 /** Reads one range of a partition in a task. */
 final class RangeReader implements PartitionReader<InternalRow> {
     /** The origin is empty in a batch. */
-    record Input(RowRange range, String origin) implements InputPartition {}
+    static final class Input implements InputPartition {
+        private static final long serialVersionUID = 1L;
 
-    record Factory(RowScan scan) implements PartitionReaderFactory {
+        final RowRange range;
+        final String origin;
+
+        Input(RowRange range, String origin) {
+            this.range = range;
+            this.origin = origin;
+        }
+    }
+
+    static final class Factory implements PartitionReaderFactory {
+        private static final long serialVersionUID = 1L;
+
+        final RowScan scan;
+
+        Factory(RowScan scan) {
+            this.scan = scan;
+        }
+
         @Override
         public PartitionReader<InternalRow> createReader(InputPartition partition) {
             return new RangeReader(scan, (Input) partition);
         }
     }
 
-    private record Count(String name, long value) implements CustomTaskMetric {}
+    private static final class Count implements CustomTaskMetric {
+        private final String name;
+        private final long value;
+
+        Count(String name, long value) {
+            this.name = name;
+            this.value = value;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public long value() {
+            return value;
+        }
+    }
 
     private final RowScan scan;
 
@@ -55,19 +91,19 @@ final class RangeReader implements PartitionReader<InternalRow> {
     private long missedOffsets;
 
     private RangeReader(RowScan scan, Input input) {
-        table = scan.table();
-        skipsBadRecords = scan.options().skipsBadRecords();
+        table = scan.table;
+        skipsBadRecords = scan.options.skipsBadRecords;
         failsAtDelete =
                 table.isKeyed()
-                        && scan.mode() == RowScan.Mode.RECORDS
-                        && !scan.fields().contains(TableField.CHANGE);
+                        && scan.mode == RowScan.Mode.RECORDS
+                        && !scan.fields.contains(TableField.CHANGE);
         this.scan = failsAtDelete ? scan.and(TableField.CHANGE) : scan;
-        readers.add(new PageReader(this.scan, input.range(), input.origin()));
-        type = SparkTypes.row(scan.fields());
+        readers.add(new PageReader(this.scan, input.range, input.origin));
+        type = SparkTypes.row(scan.fields);
     }
 
     static InputPartition[] partitions(Stream<Input> inputs) {
-        return inputs.filter(input -> !input.range().isDone()).toArray(InputPartition[]::new);
+        return inputs.filter(input -> !input.range.isDone()).toArray(InputPartition[]::new);
     }
 
     @Override
@@ -79,15 +115,15 @@ final class RangeReader implements PartitionReader<InternalRow> {
                 continue;
             }
             PageReader.Page page = readers.getFirst().next(500);
-            rows = page.rows().iterator();
-            if (page.rest().isDone()) {
+            rows = page.rows.iterator();
+            if (page.rest.isDone()) {
                 readers.removeFirst();
             }
-            page.children().stream()
+            page.children.stream()
                     .filter(child -> !child.isDone())
                     .forEach(child -> readers.add(new PageReader(scan, child)));
-            skippedRows += page.skippedRows();
-            missedOffsets += page.missedOffsets();
+            skippedRows += page.skippedRows;
+            missedOffsets += page.missedOffsets;
         }
         return current != null;
     }

@@ -14,25 +14,38 @@ import strom.client.TableField;
 import strom.client.TopicTable;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plans an UPDATE or a DELETE, which reads the current rows with their partitions and offsets. */
-record RowChange(TopicTable table, Command command) implements SupportsDelta {
+final class RowChange implements SupportsDelta {
     /** Spark requires that these are never null. */
     static final List<TableField> ROW_ID = List.of(TableField.PARTITION, TableField.OFFSET);
 
-    RowChange {
+    final TopicTable table;
+    private final Command command;
+
+    RowChange(TopicTable table, Command command) {
+        this.table = table;
+        this.command = command;
         statement(command).check(table);
     }
 
+    @Override
+    public Command command() {
+        return command;
+    }
+
     private static Statement statement(Command command) {
-        return switch (command) {
-            case UPDATE -> Statement.UPDATE;
-            case DELETE -> Statement.DELETE;
-            default ->
-                    throw new StromException(
-                            "Strom has no MERGE INTO. An INSERT replaces the row of its key.");
-        };
+        switch (command) {
+            case UPDATE:
+                return Statement.UPDATE;
+            case DELETE:
+                return Statement.DELETE;
+            default:
+                throw new StromException(
+                        "Strom has no MERGE INTO. An INSERT replaces the row of its key.");
+        }
     }
 
     /**
@@ -41,11 +54,8 @@ record RowChange(TopicTable table, Command command) implements SupportsDelta {
      */
     static List<TableField> oldRow(TopicTable table) {
         return table.fields().stream()
-                .map(
-                        each ->
-                                new TableField(
-                                        each.path(), each.column().named("__old_" + each.name())))
-                .toList();
+                .map(each -> new TableField(each.path, each.column.named("__old_" + each.name())))
+                .collect(Collectors.toList());
     }
 
     private static NamedReference[] references(Stream<TableField> fields) {

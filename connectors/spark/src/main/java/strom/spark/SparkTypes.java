@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /** Maps Spark's types and internal values to those of Strom's columns, and back. */
 final class SparkTypes {
@@ -59,22 +60,24 @@ final class SparkTypes {
 
     /** The type that Spark also has for the column in the topic's lake table. */
     static DataType of(Column column) {
-        List<Column> parts = column.fields();
-        return switch (column.kind()) {
-            case DECIMAL -> DataTypes.createDecimalType(column.precision(), column.scale());
-            case VARIANT -> DataTypes.VariantType;
-            case STRUCT ->
-                    DataTypes.createStructType(
-                            parts.stream()
-                                    .map(
-                                            part ->
-                                                    DataTypes.createStructField(
-                                                            part.name(), of(part), true))
-                                    .toList());
-            case LIST -> DataTypes.createArrayType(of(parts.get(0)));
-            case MAP -> DataTypes.createMapType(of(parts.get(0)), of(parts.get(1)));
-            default -> PLAIN.get(column.kind().stored());
-        };
+        List<Column> parts = column.fields;
+        switch (column.kind) {
+            case DECIMAL:
+                return DataTypes.createDecimalType(column.precision, column.scale);
+            case VARIANT:
+                return DataTypes.VariantType;
+            case STRUCT:
+                return DataTypes.createStructType(
+                        parts.stream()
+                                .map(part -> DataTypes.createStructField(part.name, of(part), true))
+                                .collect(Collectors.toList()));
+            case LIST:
+                return DataTypes.createArrayType(of(parts.get(0)));
+            case MAP:
+                return DataTypes.createMapType(of(parts.get(0)), of(parts.get(1)));
+            default:
+                return PLAIN.get(column.kind.stored());
+        }
     }
 
     /** The struct of a row with these fields. */
@@ -82,27 +85,30 @@ final class SparkTypes {
         return Column.of(
                 "",
                 Column.Kind.STRUCT,
-                fields.stream().map(TableField::column).toArray(Column[]::new));
+                fields.stream().map(each -> each.column).toArray(Column[]::new));
     }
 
     static List<Column> columns(StructType row) {
         return Arrays.stream(row.fields())
                 .map(each -> column(each.name(), each.dataType()))
-                .toList();
+                .collect(Collectors.toList());
     }
 
     /** The column that a new table gets for a type. */
     static Column column(String name, DataType type) {
-        if (type instanceof DecimalType decimal) {
+        if (type instanceof DecimalType) {
+            DecimalType decimal = (DecimalType) type;
             return Column.decimal(name, decimal.precision(), decimal.scale());
         }
-        if (type instanceof StructType struct) {
-            return Column.of(name, Column.Kind.STRUCT).with(columns(struct));
+        if (type instanceof StructType) {
+            return Column.of(name, Column.Kind.STRUCT).with(columns((StructType) type));
         }
-        if (type instanceof ArrayType array) {
-            return Column.of(name, Column.Kind.LIST, column(name, array.elementType()));
+        if (type instanceof ArrayType) {
+            return Column.of(
+                    name, Column.Kind.LIST, column(name, ((ArrayType) type).elementType()));
         }
-        if (type instanceof MapType map) {
+        if (type instanceof MapType) {
+            MapType map = (MapType) type;
             return Column.of(
                     name,
                     Column.Kind.MAP,
@@ -131,58 +137,73 @@ final class SparkTypes {
         if (value == null) {
             return null;
         }
-        if (value instanceof StromException unreadable) {
-            throw unreadable;
+        if (value instanceof StromException) {
+            throw (StromException) value;
         }
-        List<Column> parts = column.fields();
-        Object[] items = value instanceof Object[] nested ? nested : null;
-        return switch (column.kind()) {
-            case INT, DATE -> ((Long) value).intValue();
-            case DECIMAL -> decimal(column, (BigDecimal) value);
-            case STRING -> UTF8String.fromBytes((byte[]) value);
-            case VARIANT -> new VariantVal((byte[]) items[1], (byte[]) items[0]);
-            case STRUCT ->
-                    new GenericInternalRow(
-                            array(parts.size(), index -> toSpark(parts.get(index), items[index])));
-            case LIST ->
-                    new GenericArrayData(
-                            array(items.length, index -> toSpark(parts.get(0), items[index])));
-            case MAP -> new ArrayBasedMapData(half(column, items, 0), half(column, items, 1));
-            default -> value;
-        };
+        List<Column> parts = column.fields;
+        Object[] items = value instanceof Object[] ? (Object[]) value : null;
+        switch (column.kind) {
+            case INT:
+            case DATE:
+                return ((Long) value).intValue();
+            case DECIMAL:
+                return decimal(column, (BigDecimal) value);
+            case STRING:
+                return UTF8String.fromBytes((byte[]) value);
+            case VARIANT:
+                return new VariantVal((byte[]) items[1], (byte[]) items[0]);
+            case STRUCT:
+                return new GenericInternalRow(
+                        array(parts.size(), index -> toSpark(parts.get(index), items[index])));
+            case LIST:
+                return new GenericArrayData(
+                        array(items.length, index -> toSpark(parts.get(0), items[index])));
+            case MAP:
+                return new ArrayBasedMapData(half(column, items, 0), half(column, items, 1));
+            default:
+                return value;
+        }
     }
 
     /** The column may have grown wider since the query was planned. */
     private static Decimal decimal(Column column, BigDecimal value) {
-        if (value.precision() > column.precision()) {
+        if (value.precision() > column.precision) {
             throw StromException.badRow(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " has the value "
                             + value
                             + ", which does not fit "
                             + of(column).sql()
                             + ". Submit the query again.");
         }
-        return Decimal.apply(value, column.precision(), column.scale());
+        return Decimal.apply(value, column.precision, column.scale);
     }
 
     private static ArrayData half(Column map, Object[] pairs, int side) {
         return new GenericArrayData(
                 array(
                         pairs.length,
-                        index -> toSpark(map.fields().get(side), ((Object[]) pairs[index])[side])));
+                        index -> toSpark(map.fields.get(side), ((Object[]) pairs[index])[side])));
     }
 
     static Object toStrom(DataType type, Object value) {
-        if (value instanceof InternalRow row && type instanceof StructType struct) {
+        if (value instanceof InternalRow && type instanceof StructType) {
+            StructType struct = (StructType) type;
             return array(
-                    struct.size(), index -> toStrom(struct.fields()[index].dataType(), row, index));
+                    struct.size(),
+                    index ->
+                            toStrom(struct.fields()[index].dataType(), (InternalRow) value, index));
         }
-        if (value instanceof ArrayData items && type instanceof ArrayType list) {
-            return array(items.numElements(), index -> toStrom(list.elementType(), items, index));
+        if (value instanceof ArrayData && type instanceof ArrayType) {
+            ArrayData items = (ArrayData) value;
+            return array(
+                    items.numElements(),
+                    index -> toStrom(((ArrayType) type).elementType(), items, index));
         }
-        if (value instanceof MapData pairs && type instanceof MapType map) {
+        if (value instanceof MapData && type instanceof MapType) {
+            MapData pairs = (MapData) value;
+            MapType map = (MapType) type;
             return array(
                     pairs.numElements(),
                     index ->
@@ -191,13 +212,13 @@ final class SparkTypes {
                                 toStrom(map.valueType(), pairs.valueArray(), index)
                             });
         }
-        if (value instanceof Decimal number && type instanceof DecimalType decimal) {
-            return number.toJavaBigDecimal().setScale(decimal.scale());
+        if (value instanceof Decimal && type instanceof DecimalType) {
+            return ((Decimal) value).toJavaBigDecimal().setScale(((DecimalType) type).scale());
         }
-        if (value instanceof Integer number) {
-            return number.longValue();
+        if (value instanceof Integer) {
+            return ((Integer) value).longValue();
         }
-        return value instanceof UTF8String text ? text.getBytes() : value;
+        return value instanceof UTF8String ? ((UTF8String) value).getBytes() : value;
     }
 
     private static Object toStrom(DataType type, SpecializedGetters holder, int index) {

@@ -132,8 +132,7 @@ public final class StromCatalog implements StagingTableCatalog {
                         .orElse(declared);
         Replacement replacement = old.flatMap(each -> Replacement.begin(each, table)).orElse(null);
         if (replacement != null) {
-            return new StagedTopic(
-                    replacement.stage(), replacement::commit, replacement::dropStage);
+            return new StagedTopic(replacement.stage, replacement::commit, replacement::dropStage);
         }
         tables.replace(identifier.name(), table);
         return created(identifier);
@@ -172,7 +171,7 @@ public final class StromCatalog implements StagingTableCatalog {
         var mapped =
                 Arrays.stream(columns)
                         .map(column -> SparkTypes.column(column.name(), column.dataType()))
-                        .toList();
+                        .collect(Collectors.toList());
         mapped.forEach(each -> checkNames(each, properties.getOrDefault("format", "")));
         Set<String> required =
                 Arrays.stream(columns)
@@ -210,22 +209,22 @@ public final class StromCatalog implements StagingTableCatalog {
     static void checkNames(strom.client.Column column, String format) {
         if (!format.equalsIgnoreCase("plain-json")) {
             checkNames(column);
-        } else if (column.kind() == strom.client.Column.Kind.STRUCT) {
-            column.fields().forEach(StromCatalog::checkNames);
+        } else if (column.kind == strom.client.Column.Kind.STRUCT) {
+            column.fields.forEach(StromCatalog::checkNames);
         } else {
-            column.fields().forEach(part -> checkNames(part, format));
+            column.fields.forEach(part -> checkNames(part, format));
         }
     }
 
     private static void checkNames(strom.client.Column column) {
-        if (!column.name().matches("[A-Za-z_]\\w*")) {
+        if (!column.name.matches("[A-Za-z_]\\w*")) {
             throw new StromException(
                     "The column "
-                            + column.name()
+                            + column.name
                             + " needs a name of ASCII letters, digits and underscores, as fields of"
                             + " Avro have.");
         }
-        column.fields().forEach(StromCatalog::checkNames);
+        column.fields.forEach(StromCatalog::checkNames);
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects what Spark pushes down. Spark checks all filters and the limit again. */
@@ -69,7 +70,7 @@ final class StromScanBuilder
 
     @Override
     public void pruneColumns(StructType required) {
-        fields = Arrays.stream(required.fieldNames()).map(named::get).toList();
+        fields = Arrays.stream(required.fieldNames()).map(named::get).collect(Collectors.toList());
     }
 
     @Override
@@ -85,45 +86,55 @@ final class StromScanBuilder
     }
 
     private Condition translate(Expression expression) {
-        if (!(expression instanceof Predicate predicate)) {
+        if (!(expression instanceof Predicate)) {
             return Condition.ALWAYS;
         }
-        Expression[] parts = predicate.children();
-        String sign = predicate.name();
-        return switch (sign) {
-            case "AND" -> translate(parts[0]).and(translate(parts[1]));
-            case "OR" -> translate(parts[0]).or(translate(parts[1]));
-            case "IS_NULL", "IS_NOT_NULL" ->
-                    field(parts[0])
-                            .map(field -> Condition.isNull(field, sign.equals("IS_NULL")))
-                            .orElse(Condition.ALWAYS);
-            case "=", "<>", "<", "<=", ">", ">=" ->
-                    compare(parts[0], sign, parts[1])
-                            .and(compare(parts[1], Condition.swapped(sign), parts[0]));
-            case "IN" ->
-                    Arrays.stream(parts)
-                            .skip(1)
-                            .map(each -> compare(parts[0], "=", each))
-                            .reduce(Condition::or)
-                            .orElse(Condition.ALWAYS);
-            default -> Condition.ALWAYS;
-        };
+        Expression[] parts = expression.children();
+        String sign = ((Predicate) expression).name();
+        switch (sign) {
+            case "AND":
+                return translate(parts[0]).and(translate(parts[1]));
+            case "OR":
+                return translate(parts[0]).or(translate(parts[1]));
+            case "IS_NULL":
+            case "IS_NOT_NULL":
+                return field(parts[0])
+                        .map(field -> Condition.isNull(field, sign.equals("IS_NULL")))
+                        .orElse(Condition.ALWAYS);
+            case "=":
+            case "<>":
+            case "<":
+            case "<=":
+            case ">":
+            case ">=":
+                return compare(parts[0], sign, parts[1])
+                        .and(compare(parts[1], Condition.swapped(sign), parts[0]));
+            case "IN":
+                return Arrays.stream(parts)
+                        .skip(1)
+                        .map(each -> compare(parts[0], "=", each))
+                        .reduce(Condition::or)
+                        .orElse(Condition.ALWAYS);
+            default:
+                return Condition.ALWAYS;
+        }
     }
 
     private Optional<TableField> field(Expression expression) {
         boolean isColumn =
-                expression instanceof NamedReference reference
-                        && reference.fieldNames().length == 1;
+                expression instanceof NamedReference
+                        && ((NamedReference) expression).fieldNames().length == 1;
         return Optional.ofNullable(
                 isColumn ? named.get(((NamedReference) expression).fieldNames()[0]) : null);
     }
 
     private Condition compare(Expression reference, String sign, Expression other) {
-        if (!(other instanceof Literal<?> literal)) {
+        if (!(other instanceof Literal)) {
             return Condition.ALWAYS;
         }
+        Literal<?> literal = (Literal<?>) other;
         return field(reference)
-                .filter(field -> SparkTypes.of(field.column()).equals(literal.dataType()))
+                .filter(field -> SparkTypes.of(field.column).equals(literal.dataType()))
                 .map(
                         field ->
                                 Condition.compare(

@@ -65,7 +65,9 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
                 Position end = Position.endOf(now);
                 Position first =
                         end.at(
-                                scan.plan(now, start, true).stream().map(RowRange::from).toList(),
+                                scan.plan(now, start, true).stream()
+                                        .map(each -> each.from)
+                                        .collect(Collectors.toList()),
                                 end);
                 try (OutputStream out = files.create(file.suffix(".new"))) {
                     out.write(first.json().getBytes(UTF_8));
@@ -82,7 +84,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
 
     @Override
     public Offset deserializeOffset(String text) {
-        return Position.parse(text, scan.table());
+        return Position.parse(text, scan.table);
     }
 
     @Override
@@ -94,7 +96,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     @Override
     public Offset latestOffset() {
         if (!areEndsFixed) {
-            ends = Position.endOf(scan.table().reload(0));
+            ends = Position.endOf(scan.table.reload(0));
         }
         return ends;
     }
@@ -114,7 +116,7 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     public Offset latestOffset(Offset after, ReadLimit limit) {
         commitToGroup((Position) after);
         Position end = (Position) latestOffset();
-        Position from = ((Position) after).like(end, scan.table());
+        Position from = ((Position) after).like(end, scan.table);
         if (!from.planId().equals(end.planId())) {
             // The broker that has told the ends has not seen the rescaling yet.
             return after;
@@ -125,8 +127,8 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
                         .mapToLong(index -> Math.max(0, end.of(index) - from.of(index)))
                         .sum();
         double share =
-                limit instanceof ReadMaxRows most
-                        ? (double) most.maxRows() / Math.max(1, total)
+                limit instanceof ReadMaxRows
+                        ? (double) ((ReadMaxRows) limit).maxRows() / Math.max(1, total)
                         : 1;
         List<Long> next = new ArrayList<>();
         for (int index = 0; index < count; index++) {
@@ -160,13 +162,13 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     private long beyondEnd(int partition, Position from) {
         long offset = from.of(partition);
         RowRange none = new RowRange(partition, offset, offset, -1, "", from.planId());
-        return new PageReader(scan, none, from.origin(partition)).next(0).rest().from();
+        return new PageReader(scan, none, from.origin(partition)).next(0).rest.from;
     }
 
     @Override
     public InputPartition[] planInputPartitions(Offset from, Offset to) {
         Position end = (Position) to;
-        Position begin = ((Position) from).like(end, scan.table());
+        Position begin = ((Position) from).like(end, scan.table);
         return RangeReader.partitions(
                 IntStream.range(0, end.partitionCount())
                         .mapToObj(index -> input(index, begin, end)));

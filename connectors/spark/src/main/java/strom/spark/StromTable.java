@@ -46,8 +46,32 @@ class StromTable
                     TableField.HEADERS,
                     TableField.CHANGE);
 
-    private record Metadata(String name, DataType dataType, boolean isNullable)
-            implements MetadataColumn {}
+    private static final class Metadata implements MetadataColumn {
+        private final String name;
+        private final DataType dataType;
+        private final boolean isNullable;
+
+        Metadata(String name, DataType dataType, boolean isNullable) {
+            this.name = name;
+            this.dataType = dataType;
+            this.isNullable = isNullable;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public DataType dataType() {
+            return dataType;
+        }
+
+        @Override
+        public boolean isNullable() {
+            return isNullable;
+        }
+    }
 
     private final TopicTable table;
 
@@ -69,10 +93,13 @@ class StromTable
         List<String> names = List.of(row.fieldNames());
         Map<String, TableField> found = new HashMap<>();
         metadata.forEach(field -> found.put(field.name(), field));
-        List<String> others = names.stream().filter(name -> !found.containsKey(name)).toList();
+        List<String> others =
+                names.stream()
+                        .filter(name -> !found.containsKey(name))
+                        .collect(Collectors.toList());
         Iterator<TableField> physical = table.fields(others).iterator();
         others.forEach(name -> found.put(name, physical.next()));
-        return names.stream().map(found::get).toList();
+        return names.stream().map(found::get).collect(Collectors.toList());
     }
 
     /** The columns that a query gets only by their names. */
@@ -129,7 +156,7 @@ class StromTable
                         field ->
                                 new Metadata(
                                         field.name(),
-                                        SparkTypes.of(field.column()),
+                                        SparkTypes.of(field.column),
                                         !RowChange.ROW_ID.contains(field)))
                 .toArray(MetadataColumn[]::new);
     }
@@ -164,7 +191,7 @@ class StromTable
         for (int index = 0; index < fields.size(); index++) {
             // Spark casts the rows of a batch to the table's types, but not those of a stream.
             DataType given = info.schema().fields()[index].dataType();
-            DataType own = SparkTypes.of(fields.get(index).column());
+            DataType own = SparkTypes.of(fields.get(index).column);
             if (!DataType.equalsIgnoreNullability(given, own)
                     && !(given instanceof IntegerType && own instanceof LongType)) {
                 throw new StromException(

@@ -22,6 +22,7 @@ import strom.client.Transactions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * Writes batches and streams. By default that is at least once: a task's rows are in the topic when
@@ -34,7 +35,15 @@ final class StromWrite
                 BatchWrite,
                 StreamingWrite {
     /** The transaction that a task has prepared, or null. */
-    record Done(Transactions.Transaction transaction) implements WriterCommitMessage {}
+    static final class Done implements WriterCommitMessage {
+        private static final long serialVersionUID = 1L;
+
+        final Transactions.Transaction transaction;
+
+        Done(Transactions.Transaction transaction) {
+            this.transaction = transaction;
+        }
+    }
 
     private static final String GUARANTEE = "sink.delivery-guarantee";
     private static final String PREFIX = "sink.transactional-id-prefix";
@@ -75,8 +84,10 @@ final class StromWrite
         if (!guarantee.equalsIgnoreCase("exactly-once")
                 || options.getOrDefault(PREFIX, "").isBlank()) {
             throw new StromException(
-                    "The option '%s' must be at-least-once, or exactly-once together with a '%s' that no other job has."
-                            .formatted(GUARANTEE, PREFIX));
+                    String.format(
+                            "The option '%s' must be at-least-once, or exactly-once together with a"
+                                    + " '%s' that no other job has.",
+                            GUARANTEE, PREFIX));
         }
         return options.get(PREFIX);
     }
@@ -84,7 +95,7 @@ final class StromWrite
     /** REPLACE TABLE overwrites the topic that it has just made. */
     @Override
     public WriteBuilder truncate() {
-        if (encoder.table().reload(0).partitions().stream().anyMatch(each -> each.end() > 0)) {
+        if (encoder.table().reload(0).partitions().stream().anyMatch(each -> each.end > 0)) {
             throw new StromException(
                     "The topic " + encoder.table() + " has records, and cannot be overwritten.");
         }
@@ -136,7 +147,7 @@ final class StromWrite
                     Arrays.stream(messages)
                             .map(message -> ((Done) message).transaction)
                             .filter(Objects::nonNull)
-                            .toList());
+                            .collect(Collectors.toList()));
         }
     }
 

@@ -15,14 +15,34 @@ import strom.client.Transactions;
 
 /** Writes the rows of one task; with a prefix, in a transaction that it leaves prepared. */
 final class TaskWriter implements DataWriter<InternalRow> {
-    /**
-     * @param change the position of __change in rows for a keyed topic, or -1
-     * @param prefix that of the transactional ids, or null
-     * @param writtenEpoch a micro-batch whose rows are in the topic already
-     */
-    record Factory(
-            RecordEncoder encoder, StructType type, int change, String prefix, long writtenEpoch)
-            implements DataWriterFactory, StreamingDataWriterFactory {
+    static final class Factory implements DataWriterFactory, StreamingDataWriterFactory {
+        private static final long serialVersionUID = 1L;
+
+        final RecordEncoder encoder;
+        final StructType type;
+
+        /** The position of __change in rows for a keyed topic, or -1. */
+        final int change;
+
+        /** That of the transactional ids, or null. */
+        final String prefix;
+
+        /** A micro-batch whose rows are in the topic already. */
+        final long writtenEpoch;
+
+        Factory(
+                RecordEncoder encoder,
+                StructType type,
+                int change,
+                String prefix,
+                long writtenEpoch) {
+            this.encoder = encoder;
+            this.type = type;
+            this.change = change;
+            this.prefix = prefix;
+            this.writtenEpoch = writtenEpoch;
+        }
+
         @Override
         public DataWriter<InternalRow> createWriter(int partition, long task) {
             return new TaskWriter(this, partition, false);

@@ -10,6 +10,7 @@ import strom.client.Transactions;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The driver's part in writing exactly once. Each task prepares a transaction, and the driver
@@ -51,19 +52,26 @@ final class TwoPhaseCommit {
         if (entries.isEmpty()) {
             if (!open.isEmpty()) {
                 throw new StromException(
-                        "The transactions %1$s of an earlier write are open, but the decision about them in the group %2$s-commits has expired or was deleted. The other transactions of that write may be committed, so look at its topic. Then commit these with POST /api/v1/transactions/ID/commit, or discard their rows with `strom txn abort --prefix %2$s`. In both cases, a stream writes its last micro-batch again."
-                                .formatted(open, prefix));
+                        String.format(
+                                "The transactions %1$s of an earlier write are open, but the"
+                                    + " decision about them in the group %2$s-commits has expired"
+                                    + " or was deleted. The other transactions of that write may be"
+                                    + " committed, so look at its topic. Then commit these with"
+                                    + " POST /api/v1/transactions/ID/commit, or discard their rows"
+                                    + " with `strom txn abort --prefix %2$s`. In both cases, a"
+                                    + " stream writes its last micro-batch again.",
+                                open, prefix));
             }
             storeDone(NO_EPOCH);
         }
         // A job may write to several topics in turn with one prefix.
         for (GroupOffsets.Entry entry : entries) {
-            Decision last = Decision.parse(entry.note(), prefix);
-            if (!last.pending().isEmpty()) {
+            Decision last = Decision.parse(entry.note, prefix);
+            if (!last.pending.isEmpty()) {
                 last = finish(last, entry, open);
             }
-            if (entry.topic().equals(table.topic()) && last.query().equals(query)) {
-                written = last.epoch();
+            if (entry.topic.equals(table.topic()) && last.query.equals(query)) {
+                written = last.epoch;
             }
         }
         if (!open.isEmpty()) {
@@ -76,7 +84,7 @@ final class TwoPhaseCommit {
     /** Commits what is left of a decision, and takes that out of `open`. */
     private Decision finish(Decision decision, GroupOffsets.Entry entry, List<String> open) {
         List<String> lost = new ArrayList<>();
-        for (String id : decision.pending()) {
+        for (String id : decision.pending) {
             if (open.remove(id)) {
                 transactions.commit(transactions.identify(id));
             } else if (!transactions.isCommitted(id)) {
@@ -84,24 +92,27 @@ final class TwoPhaseCommit {
             }
         }
         // If somebody has aborted all, the write has not happened, and a micro-batch can run again.
-        boolean isVoid = lost.equals(decision.pending());
-        Decision done =
-                new Decision(decision.query(), isVoid ? NO_EPOCH : decision.epoch(), List.of());
-        store(done, entry.topic(), entry.offset());
+        boolean isVoid = lost.equals(decision.pending);
+        Decision done = new Decision(decision.query, isVoid ? NO_EPOCH : decision.epoch, List.of());
+        store(done, entry.topic, entry.offset);
         if (!isVoid && !lost.isEmpty()) {
             throw new StromException(
-                    "Of the last write to %s, the transactions %s were aborted and the others committed, so their rows are lost. A new run goes on without them."
-                            .formatted(entry.topic(), lost));
+                    String.format(
+                            "Of the last write to %s, the transactions %s were aborted and the"
+                                    + " others committed, so their rows are lost. A new run goes on"
+                                    + " without them.",
+                            entry.topic, lost));
         }
         LOG.warn(
                 "The last write to {} was interrupted, and {}.",
-                entry.topic(),
+                entry.topic,
                 isVoid ? "has left no rows" : "is now complete");
         return done;
     }
 
     void commit(long epoch, List<Transactions.Transaction> prepared) {
-        List<String> ids = prepared.stream().map(Transactions.Transaction::id).toList();
+        List<String> ids =
+                prepared.stream().map(transaction -> transaction.id).collect(Collectors.toList());
         // Failed attempts may have left some.
         transactions.listOpen(prefix).stream()
                 .filter(id -> !ids.contains(id))
@@ -121,7 +132,7 @@ final class TwoPhaseCommit {
         store(
                 new Decision(query, epoch, List.of()),
                 table.topic(),
-                table.reload(0).partitions().get(0).end());
+                table.reload(0).partitions().get(0).end);
     }
 
     private void store(Decision decision, String topic, long offset) {
