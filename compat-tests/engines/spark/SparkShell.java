@@ -34,7 +34,10 @@ public final class SparkShell {
         }
         if (request.has("schema")) {
             String schema = request.get("schema").text();
-            return collect(spark.read().format("strom").schema(schema).options(options).load());
+            Dataset<Row> loaded =
+                    spark.read().format("strom").schema(schema).options(options).load();
+            // As in most queries, the projection makes Spark ask for the metadata columns.
+            return collect(loaded.select("*"));
         }
         if (request.has("query")) {
             Dataset<Row> given = spark.sql(request.get("query").text());

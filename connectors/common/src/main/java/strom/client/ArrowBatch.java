@@ -279,12 +279,6 @@ final class ArrowBatch {
                                 at + start(vector, index),
                                 at + start(vector, index + 1));
             case VARIANT:
-                return struct(
-                        vector,
-                        List.of(
-                                Column.of("metadata", Column.Kind.BINARY),
-                                Column.of("value", Column.Kind.BINARY)),
-                        path);
             case STRUCT:
                 return struct(vector, column.fields, path);
             case LIST:

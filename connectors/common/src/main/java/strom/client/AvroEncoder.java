@@ -148,6 +148,7 @@ final class AvroEncoder {
             case "enum STRING":
                 return symbol(schema.get("symbols").texts(), column);
             case "record STRUCT":
+            case "record VARIANT":
                 return record(schema, column);
             case "array LIST":
                 return block(writer(schema.get("items"), column.fields.get(0)));

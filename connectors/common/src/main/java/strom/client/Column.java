@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A column of a table, or a part of one.
@@ -29,7 +30,8 @@ public final class Column extends Value implements Serializable {
     /**
      * What a column holds. Integers, dates and times are a Long in their unit, and a decimal is a
      * BigDecimal. Text and bytes are a byte[]. The others are an Object[] of their fields,
-     * elements, or pairs of a key and a value.
+     * elements, or pairs of a key and a value. The fields of a Variant are its metadata and its
+     * value.
      */
     public enum Kind {
         BOOLEAN,
@@ -82,6 +84,12 @@ public final class Column extends Value implements Serializable {
         }
     }
 
+    /** A schema has no Variant, so a table keeps one as a struct with these two fields. */
+    private static final List<Column> VARIANT_IN_SCHEMA = variantParts("variant_");
+
+    /** The fields of the Variant that the broker makes of a whole key or value in JSON. */
+    private static final List<Column> VARIANT_OF_JSON = variantParts("");
+
     public final String name;
     public final Kind kind;
     public final int precision;
@@ -126,6 +134,16 @@ public final class Column extends Value implements Serializable {
         return new Column(name, Kind.DECIMAL, precision, scale, List.of(), List.of(), false);
     }
 
+    public static Column variant(String name) {
+        return of(name, Kind.VARIANT).with(VARIANT_IN_SCHEMA);
+    }
+
+    private static List<Column> variantParts(String prefix) {
+        return Stream.of(prefix + "metadata", prefix + "value")
+                .map(name -> new Column(name, Kind.BINARY, 0, 0, List.of(), List.of(name), false))
+                .collect(Collectors.toUnmodifiableList());
+    }
+
     static Column of(Json json) {
         boolean isLong = json.get("type").text().equals("long") && json.get("kind").value != null;
         String declared = json.get("declaredType").text();
@@ -133,12 +151,17 @@ public final class Column extends Value implements Serializable {
                 declared.equals("int")
                         ? declared
                         : json.get(isLong ? "kind" : "type").text().replaceAll("[A-Z]", "_$0");
+        Kind kind = Kind.valueOf(word.toUpperCase(Locale.ROOT));
+        List<Column> fields =
+                kind == Kind.VARIANT
+                        ? VARIANT_OF_JSON
+                        : all(json.get("fields").items(), !declared.isEmpty());
         return new Column(
                 json.get("name").text(),
-                Kind.valueOf(word.toUpperCase(Locale.ROOT)),
+                fields.equals(VARIANT_IN_SCHEMA) ? Kind.VARIANT : kind,
                 (int) json.get("precision").number(),
                 (int) json.get("scale").number(),
-                all(json.get("fields").items(), !declared.isEmpty()),
+                fields,
                 json.get("sourceNames").texts(),
                 json.get("kind").text().equals("json"));
     }
@@ -157,7 +180,10 @@ public final class Column extends Value implements Serializable {
     Map<String, Object> declaration(boolean isRequired) {
         String type =
                 Pattern.compile("_(.)")
-                        .matcher(kind.name().toLowerCase(Locale.ROOT))
+                        .matcher(
+                                (kind == Kind.VARIANT ? Kind.STRUCT : kind)
+                                        .name()
+                                        .toLowerCase(Locale.ROOT))
                         .replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
         List<Object> parts =
                 fields.stream().map(each -> each.declaration(false)).collect(Collectors.toList());
@@ -192,10 +218,6 @@ public final class Column extends Value implements Serializable {
 
     public Column with(List<Column> parts) {
         return new Column(name, kind, precision, scale, parts, sourceNames, isJsonText);
-    }
-
-    public int leafCount() {
-        return Math.max(1, fields.stream().mapToInt(Column::leafCount).sum());
     }
 
     /** The position of the column that a schema or an engine calls by a name, or -1. */
@@ -254,7 +276,10 @@ public final class Column extends Value implements Serializable {
             case MAP:
                 return members((Object[]) value);
             case VARIANT:
-                throw new StromException("The Variant " + name + " can only be read.");
+                throw new StromException(
+                        "The Variant "
+                                + name
+                                + " cannot be written as a key, or into JSON with other columns.");
             default:
                 return value;
         }
@@ -282,6 +307,9 @@ public final class Column extends Value implements Serializable {
                     .map(item -> fields.get(0).change(item, null))
                     .collect(Collectors.toList());
         }
+        if (kind == Kind.VARIANT) {
+            return variantChange((Object[]) value);
+        }
         if (kind != Kind.STRUCT && kind != Kind.MAP) {
             return json(value);
         }
@@ -301,6 +329,18 @@ public final class Column extends Value implements Serializable {
             }
         }
         return members;
+    }
+
+    private Object variantChange(Object[] parts) {
+        if (fields.equals(VARIANT_IN_SCHEMA)) {
+            return members(parts);
+        }
+        Object json = VariantJson.of(parts).value;
+        if (json == null) {
+            throw new StromException(
+                    "UPDATE cannot set " + name + " to JSON's null. Insert the row instead.");
+        }
+        return json;
     }
 
     private Map<String, Object> members(Object[] parts) {

@@ -53,7 +53,7 @@ final class ValueEncoder implements Serializable {
         hasFrame = !mode.equals("latest");
         boolean isPlain =
                 decoded.isEmpty() && !hasEnvelope
-                        || mode.matches("string|json") && decoded.size() == 1;
+                        || mode.matches("string|json|variant") && decoded.size() == 1;
         version = isPlain ? null : (Serializable) newestVersion(table, mode).value;
         compile();
     }
@@ -125,7 +125,9 @@ final class ValueEncoder implements Serializable {
     private byte[] withoutSchema(Object[] row) {
         Object[] own = pick(row);
         if (own.length == 1) {
-            return (byte[]) own[0];
+            return own[0] instanceof Object[]
+                    ? VariantJson.of((Object[]) own[0]).toString().getBytes(UTF_8)
+                    : (byte[]) own[0];
         }
         Json given = own[0] == null ? new Json(Map.of()) : PlainJson.parse((byte[]) own[0]);
         Map<Object, Object> members = new LinkedHashMap<>((Map<?, ?>) given.value);

@@ -37,4 +37,9 @@ final class FlinkLine120 implements FlinkLine {
     public Object variant(byte[] metadata, byte[] value) {
         throw new UnsupportedOperationException("No column has the type of a Variant.");
     }
+
+    @Override
+    public Object[] partsOfVariant(Object variant) {
+        throw new UnsupportedOperationException("No column has the type of a Variant.");
+    }
 }

@@ -38,4 +38,10 @@ final class FlinkLine21 implements FlinkLine {
     public Object variant(byte[] metadata, byte[] value) {
         return new BinaryVariant(value, metadata);
     }
+
+    @Override
+    public Object[] partsOfVariant(Object variant) {
+        BinaryVariant binary = (BinaryVariant) variant;
+        return new Object[] {binary.getMetadata(), binary.getValue()};
+    }
 }

@@ -106,8 +106,10 @@ final class Converter implements Serializable {
 
     /** The column without the fields of structs that the type leaves out. */
     private Column declared() {
-        return column.with(
-                Arrays.stream(parts).map(Converter::declared).collect(Collectors.toList()));
+        return parts.length == 0
+                ? column
+                : column.with(
+                        Arrays.stream(parts).map(Converter::declared).collect(Collectors.toList()));
     }
 
     /** Throws a bad row if a value does not fit. */
@@ -214,6 +216,9 @@ final class Converter implements Serializable {
     private Object toStrom(Object value) {
         if (value == null) {
             return null;
+        }
+        if (column.kind == Column.Kind.VARIANT) {
+            return FlinkLine.RUNNING.partsOfVariant(value);
         }
         switch (type.getTypeRoot()) {
             case TINYINT:

@@ -35,4 +35,7 @@ interface FlinkLine {
     DataType variantType();
 
     Object variant(byte[] metadata, byte[] value);
+
+    /** The metadata and the value. */
+    Object[] partsOfVariant(Object variant);
 }

@@ -86,7 +86,7 @@ final class FlinkTypes {
         }
         // The constant is missing before Flink 2.1.
         if (type.getTypeRoot().name().equals("VARIANT")) {
-            return Column.of(name, Column.Kind.VARIANT);
+            return Column.variant(name);
         }
         Stream<Column> parts =
                 type instanceof RowType

@@ -56,6 +56,10 @@ final class SparkTypes {
                     Column.Kind.TIMESTAMPTZ,
                     DataTypes.TimestampType);
 
+    /** Spark 3.5 lacks the classes, so nothing may touch them there. */
+    private static final boolean HAS_VARIANTS =
+            DataType.class.getResource("VariantType.class") != null;
+
     private SparkTypes() {}
 
     /** The type that Spark also has for the column in the topic's lake table. */
@@ -65,6 +69,13 @@ final class SparkTypes {
             case DECIMAL:
                 return DataTypes.createDecimalType(column.precision, column.scale);
             case VARIANT:
+                if (!HAS_VARIANTS) {
+                    throw new StromException(
+                            "The Variant "
+                                    + column.name
+                                    + " needs Spark 4. Use format(\"strom\") with a schema without"
+                                    + " that column.");
+                }
                 return DataTypes.VariantType;
             case STRUCT:
                 return DataTypes.createStructType(
@@ -114,6 +125,9 @@ final class SparkTypes {
                     Column.Kind.MAP,
                     column(name, map.keyType()),
                     column(name, map.valueType()));
+        }
+        if (HAS_VARIANTS && type.equals(DataTypes.VariantType)) {
+            return Column.variant(name);
         }
         DataType wide =
                 type instanceof ByteType || type instanceof ShortType
@@ -214,6 +228,10 @@ final class SparkTypes {
         }
         if (value instanceof Decimal && type instanceof DecimalType) {
             return ((Decimal) value).toJavaBigDecimal().setScale(((DecimalType) type).scale());
+        }
+        if (HAS_VARIANTS && value instanceof VariantVal) {
+            VariantVal variant = (VariantVal) value;
+            return new Object[] {variant.getMetadata(), variant.getValue()};
         }
         if (value instanceof Integer) {
             return ((Integer) value).longValue();

@@ -149,9 +149,15 @@ class StromTable
                 });
     }
 
+    /** A column that the user has not declared gets no copy, since Spark may lack its type. */
     @Override
     public MetadataColumn[] metadataColumns() {
+        Set<String> paths =
+                Stream.concat(METADATA.stream(), fields.stream())
+                        .map(each -> each.path)
+                        .collect(Collectors.toSet());
         return metadata(table)
+                .filter(field -> paths.contains(field.path))
                 .map(
                         field ->
                                 new Metadata(
