@@ -9,9 +9,12 @@ from lib.commands import strom
 
 from .producers import COMPACT, FIELDS, IDS, fill, keyed, rows
 from .shells import FORCE, failure
+from .test_first_steps import on_conflict
+from .test_writes import create_table
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 HASHED = "strom.keys.partitioner=murmur2"
+FIRST_ROWS = {"strom.merge": "first", "strom.deletes": "ignore", "strom.changes": "true", "scan.insert-only": "true"}
 
 
 def becomes(api, name, columns, wanted):
@@ -65,6 +68,44 @@ def test_a_table_that_ignores_deletes_feeds_a_delta_join(flink):
         for name, n in ("orders_", 1), ("customers_", 2), ("orders_", 3):
             flink.batch(f"INSERT INTO {name} VALUES (7, {n})")
         becomes(flink.api, "joined", ["id", "a", "b"], [(7, 3, 2)])
+
+
+def test_tables_of_first_rows_feed_a_delta_join_from_flink_2_1_on(flink):
+    create_table(flink, "first_buyers", "id BIGINT, m BIGINT", **FIRST_ROWS)
+    create_table(flink, "first_sales", "id BIGINT, buyer BIGINT, n BIGINT", index="buyer", **FIRST_ROWS)
+    create_table(flink, "first_joined", "id BIGINT, buyer BIGINT, n BIGINT, same BIGINT, m BIGINT")
+    join = "INSERT INTO first_joined SELECT * FROM first_sales s JOIN first_buyers b ON s.buyer = b.id" + on_conflict(flink)
+    assert ("DeltaJoin" in flink.plan(join)) == (flink.version >= "2.1")
+    assert ("DeltaJoin" in flink.plan(join.replace("*", "s.id, buyer, 0, b.id, m"))) == (flink.version >= "2.2")
+
+    def reaches(job, *wanted):
+        job.until(lambda: sorted(tuples(read(flink.api, "first_joined", "id", "n", "m"))) == list(wanted), f"the rows {wanted}")
+
+    flink.batch("INSERT INTO first_sales VALUES (1, 7, 10), (2, 8, 20), (3, 8, 30)", "INSERT INTO first_buyers VALUES (7, 70)")
+    with flink.start(join) as job:
+        reaches(job, (1, 10, 70))
+        savepoint = job.stop()
+    with flink.start(join, restored=savepoint) as job:
+        flink.batch("INSERT INTO first_buyers VALUES (7, 0), (8, 80)")
+        reaches(job, (1, 10, 70), (2, 20, 80), (3, 30, 80))
+        flink.batch("INSERT INTO first_sales VALUES (1, 8, 0), (4, 7, 40)")
+        reaches(job, (1, 10, 70), (2, 20, 80), (3, 30, 80), (4, 40, 70))
+
+
+def test_a_scan_of_only_inserts_refuses_a_table_that_can_change_and_fails_at_an_update(flink):
+    for number, other in enumerate([{"strom.merge": "last"}, {"strom.deletes": "allow"}, {"strom.changes": "false"}]):
+        create_table(flink, f"changing{number}", "id BIGINT, n BIGINT", **FIRST_ROWS | other)
+        assert "scan.insert-only needs" in failure(flink.plan, f"SELECT * FROM changing{number}")
+    create_table(flink, "firsts", "id BIGINT, n BIGINT", **FIRST_ROWS)
+    flink.batch("CREATE TABLE seen (id BIGINT, n BIGINT)", "INSERT INTO firsts VALUES (1, 1)")
+    with flink.start("INSERT INTO seen SELECT * FROM firsts WHERE n = 1") as job:
+        job.until(lambda: len(read(flink.api, "seen")) == 1, "the first row")
+        flink.api.patch("/topics/firsts/configs", {"configs": {"strom.merge": "last"}})
+
+        def update():
+            flink.batch("INSERT INTO firsts VALUES (1, 2)")
+
+        assert "ruled out when the job was planned" in failure(job.until, update, "the end of the job")
 
 
 def test_a_sum_stays_exact_through_a_rescaling_and_a_restore_behind_another(flink, seed):

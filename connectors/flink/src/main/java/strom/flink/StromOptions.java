@@ -33,6 +33,11 @@ final class StromOptions {
             ConfigOptions.key("scan.start").stringType().defaultValue("earliest");
     static final ConfigOption<Boolean> BOUNDED =
             ConfigOptions.key("scan.bounded").booleanType().defaultValue(false);
+
+    /** It is off by default because it changes a job's plan, to which its savepoints belong. */
+    static final ConfigOption<Boolean> INSERT_ONLY =
+            ConfigOptions.key("scan.insert-only").booleanType().defaultValue(false);
+
     static final ConfigOption<Reaction> BAD_RECORDS = reaction("scan.bad-records");
     static final ConfigOption<Reaction> LOST_OFFSETS = reaction("scan.lost-offsets");
 
@@ -82,6 +87,7 @@ final class StromOptions {
                                 IMMUTABLE,
                                 START,
                                 BOUNDED,
+                                INSERT_ONLY,
                                 BAD_RECORDS,
                                 LOST_OFFSETS,
                                 GROUP,

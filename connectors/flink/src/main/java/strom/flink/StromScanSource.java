@@ -6,6 +6,7 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.DataStreamSource;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.ProviderContext;
@@ -73,12 +74,31 @@ class StromScanSource
         } else {
             mode = table.keepsChanges() ? RowScan.Mode.CHANGES : RowScan.Mode.RECORDS;
         }
+        if (options.get(StromOptions.INSERT_ONLY) && mayChangeRows()) {
+            checkOnlyInserts();
+        }
+    }
+
+    /** The old rows reveal an update that comes all the same, after a change of the settings. */
+    private void checkOnlyInserts() {
+        if (!table.mergeEngine().equals("first") || table.hasDeletes() || !table.keepsChanges()) {
+            throw new ValidationException(
+                    "The option scan.insert-only needs a topic with strom.merge=first,"
+                            + " strom.changes=true, and strom.deletes=refuse or ignore, and "
+                            + table
+                            + " is none.");
+        }
+    }
+
+    /** Whether a row that was read can be updated or deleted later in the scan. */
+    protected final boolean mayChangeRows() {
+        return table.isKeyed() && mode != RowScan.Mode.CURRENT && mode != RowScan.Mode.HISTORY;
     }
 
     /** Old rows are declared only if they are sent, or sums would be wrong. */
     @Override
     public ChangelogMode getChangelogMode() {
-        if (!table.isKeyed() || mode == RowScan.Mode.CURRENT || mode == RowScan.Mode.HISTORY) {
+        if (!mayChangeRows() || options.get(StromOptions.INSERT_ONLY)) {
             return ChangelogMode.insertOnly();
         }
         ChangelogMode.Builder kinds =
@@ -180,7 +200,7 @@ class StromScanSource
 
     @Override
     public void applyLimit(long count) {
-        if (getChangelogMode().containsOnly(RowKind.INSERT)) {
+        if (!mayChangeRows()) {
             limit = count;
         }
     }

@@ -14,7 +14,6 @@ import org.apache.flink.table.connector.source.lookup.cache.DefaultLookupCache;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.types.RowKind;
 
 import strom.client.Condition;
 import strom.client.RowLookup;
@@ -108,7 +107,7 @@ final class StromTableSource extends StromScanSource
         Map<String, TableField> allowed = new HashMap<>(named);
         if (needsAllRows()) {
             allowed.clear();
-        } else if (!getChangelogMode().containsOnly(RowKind.INSERT)) {
+        } else if (mayChangeRows()) {
             allowed.values().retainAll(new HashSet<>(table.key()));
         }
         List<ResolvedExpression> accepted = new ArrayList<>();
