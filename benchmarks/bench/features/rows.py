@@ -4,6 +4,7 @@ Each order has eight fields and an Avro key. Except for current rows, the broker
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
+import collections
 import contextlib
 import functools
 import http.client
@@ -45,11 +46,14 @@ def orders(count: int) -> list[Order]:
 
 
 class Loaded:
-    """Brokers with a copy each of a topic of orders. The key of an order is its number, and all calls go to the first broker."""
+    """Brokers with a copy each of a topic of orders. The key of an order is its number.
+
+    Calls go to the brokers in turn, because the one that leads the registry's topic answers more cheaply.
+    """
 
     def __init__(self, cluster: Any, count: int, words: Sequence[str]) -> None:
         self.pids, self.count, first = [node.pid for node in cluster.nodes], count, cluster.nodes[0]
-        self.connection = http.client.HTTPConnection(first.admin, timeout=120)
+        self.connections = collections.deque(http.client.HTTPConnection(node.admin, timeout=120) for node in cluster.nodes)
         create = ["topic", "create", "orders", "--replicas", str(len(self.pids)), *words]
         subprocess.run([first.program, *create, "-b", first.bootstrap], check=True, stdout=subprocess.DEVNULL)
         key, value = (register(Api(first), f"orders-{part}", schema)[1] for part, schema in (("key", KEY), ("value", AVRO)))
@@ -61,8 +65,9 @@ class Loaded:
     def call(self, path: str, body: object = None) -> tuple[int, Any]:
         """The number of rows in the answer, and its headers."""
         method, data = ("POST", json.dumps(body).encode()) if body else ("GET", None)
-        self.connection.request(method, f"/api/v1/topics/orders/{path}", data, {"Content-Type": "application/json"})
-        answer = self.connection.getresponse()
+        self.connections.rotate()
+        self.connections[0].request(method, f"/api/v1/topics/orders/{path}", data, {"Content-Type": "application/json"})
+        answer = self.connections[0].getresponse()
         content = answer.read()
         assert answer.status == 200, (path, answer.status, content[:300])
         return pyarrow.ipc.open_stream(content).read_all().num_rows, answer.headers
@@ -77,20 +82,25 @@ class Loaded:
     def finds(self, keys: Sequence[int]) -> bool:
         return self.call("lookups", {"by": ["__key_decoded.id"], "values": [[key] for key in keys]})[0] == len(keys)
 
+    def disconnect(self) -> None:
+        """A broker may have closed its connection since the last round."""
+        for connection in self.connections:
+            connection.close()
+
     def microseconds(self) -> float:
         """The CPU time of all brokers so far."""
         return 1e6 * sum(map(proc.cpu_clock, self.pids))
 
     def cpu_of_row(self, columns: Sequence[str], query: str = "") -> float:
         """The microseconds for a row, if all of them are read."""
-        self.connection.close()  # the broker may have closed it since the last round
+        self.disconnect()
         before = self.microseconds()
         self.scan(columns, query)
         return (self.microseconds() - before) / self.count
 
     def cpu_of_call(self, keys: int, calls: int) -> float:
         """The microseconds for a call with so many random keys."""
-        self.connection.close()  # the broker may have closed it since the last round
+        self.disconnect()
         before = self.microseconds()
         for _ in range(calls):
             assert self.finds(random.sample(range(self.count), keys)), "a key is missing"
