@@ -169,6 +169,24 @@ def test_last_voter_recovers(three_voters) -> None:
     until(lambda: advice in strom("cluster", "status", "-b", last.bootstrap), "the advice for a broker", pause=0.2)
 
 
+def test_a_second_survivor_of_a_recovery_keeps_its_records(three_voters) -> None:
+    cluster = three_voters()
+    first, second, _ = cluster.nodes
+    with connect(to=first.bootstrap) as connection:
+        assert create(connection, "kept", on=[second.node]) == 0
+    produce(second, "kept", 1)
+    known(first, "kept", 1)
+    for node in cluster.nodes:
+        node.end(signal.SIGKILL)
+    strom("cluster", "recover", "--data-dir", first.data, text="yes\n")
+    first.arguments = []
+    first.start()
+    shutil.rmtree(f"{second.data}/__cluster_metadata-0")
+    second.arguments = ["--join", first.bootstrap]
+    second.start()
+    until(lambda: len(strom("consume", "kept", "-b", first.bootstrap).splitlines()) == 1, "the record of the second node")
+
+
 def test_killed_broker_is_fenced(three_voters, rounds: int) -> None:
     """A broker whose process is gone is fenced at once, the controller's own included."""
     cluster = three_voters()

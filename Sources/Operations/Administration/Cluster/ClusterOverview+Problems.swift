@@ -231,8 +231,9 @@ extension ClusterOverview {
         return ClusterProblem(
             node: node.id, sentence: sentence,
             advice: isLost
-                ? "`strom cluster recover` took its vote, so it must not start with its old data. "
-                    + "Let it --join with an empty data directory and node.id=\(node.id)\(price)."
+                ? "`strom cluster recover` took its vote, so it must not start with its old metadata. "
+                    + "If its disk is intact, move the folder __cluster_metadata-0 out of its data directory, and let it --join. "
+                    + "Otherwise let it --join with an empty data directory and node.id=\(node.id)\(price)."
                 : restart,
             commands: leader == nil || steps.isEmpty
                 ? []

@@ -97,6 +97,7 @@ struct ClusterOverviewTests {
             alerts: [told])
         let advice = found.problems().first { $0.node == 4 }?.advice ?? ""
         #expect(advice.hasPrefix(isLost ? "`strom cluster recover` took" : "Start it again"))
+        #expect(advice.contains("If its disk is intact") == isLost)
     }
 
     @Test func `one of three voters can restart, and takes its only replicas along`() {
