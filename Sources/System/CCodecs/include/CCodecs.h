@@ -1,5 +1,5 @@
 #pragma once
-// What the codecs need beside their linked libraries: libdeflate, which is loaded when it is needed, and a spare context.
+// What the codecs need beside their linked libraries: libdeflate, loaded when it is needed, and a spare context.
 #include <stdbool.h>
 #include <stddef.h>
 

@@ -12,7 +12,7 @@ enum Gzip {
     private static let windowBits: Int32 = 15 + 16
     /// The most that is expanded at once: a full batch of librdkafka, whose `batch.size` is 1,000,000 bytes.
     private static let maxWholeByteCount: Int = 1 << 20
-    /// The first bytes of a member without optional fields. libdeflate would not check the header's checksum.
+    /// The first bytes of a member without optional fields, whose checksum libdeflate would not check.
     private static let plainHeader: UInt32 = 0x1F8B_0800
 
     static func expand(
