@@ -161,7 +161,7 @@ extension Replica {
         var progress: Int
         var divergingEpoch: EpochEnd?
         var purge: PurgeMark
-        /// All that the asker lacks, if the log knows without a search where that lies.
+        /// All that a follower lacks, if the log knows without a search where that lies.
         var newest: FileSlice?
         /// Nil where there is nothing to search for.
         var view: LogView?
@@ -219,12 +219,9 @@ extension ReadResult {
         slice = readSnapshot.newest
         if offset >= end, !awaitsSync { idleAt = readSnapshot.lockUses }
         guard offset < end, let view = readSnapshot.view else { return }
-        var found: (batches: FileSlice, end: Offset)? = slice.map { ($0, end) }
-        if found == nil {
-            found = try view.slice(
-                from: offset, upTo: end, maxBytes: request.maxBytes,
-                wholeFirstBatch: request.wholeFirstBatch)
-        }
+        let found = try view.slice(
+            from: offset, upTo: end, maxBytes: request.maxBytes,
+            wholeFirstBatch: request.wholeFirstBatch)
         guard let found else {
             // A first batch stays behind only where there is none, or where it does not fit.
             hasMore = !request.wholeFirstBatch
@@ -277,13 +274,11 @@ extension Replica.State {
             purge: log?.purge ?? .none,
             tiered: tier?.range(holding: offset, before: localStart(for: request)),
             deciding: request.seesCommittedOnly ? tierDeciding(at: offset) : nil)
-        let end: Offset = request.end(snapshot)
-        if end == snapshot.endOffset {
+        // A consumer's search reads the headers of the batches, and so finds damage that a copy can mend.
+        if request.replicaID >= 0 {
             snapshot.newest = log?.newest(from: offset, maxBytes: request.maxBytes)
         }
-        if offset < end, snapshot.newest == nil || request.seesCommittedOnly {
-            snapshot.view = log?.view()
-        }
+        if offset < request.end(snapshot), snapshot.newest == nil { snapshot.view = log?.view() }
         return snapshot
     }
 

@@ -1,6 +1,6 @@
 package import KafkaProtocol
 
-/// The newest batches, for followers and consumers that keep up.
+/// The newest batches, for followers that keep up.
 extension PartitionLog {
     /// All that is written from `offset` on, found without the index and without reading the file.
     ///
