@@ -11,6 +11,8 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 READY = re.compile(r"^strom ready kafka=(\S+):(\d+) node=(\d+) cluster=(\S+?)(?: admin=(\S+))?$")
 # How long a broker may take to start. Under an emulator it needs much longer.
 START_SECONDS = int(os.environ.get("START_SECONDS", "20"))
+# The request ApiVersions in version 0, behind its size.
+API_VERSIONS = bytes.fromhex("0000000a 0012 0000 00000001 ffff")
 # No test may reach the cluster of the developer's current profile.
 os.environ["STROM_PROFILE"] = ""
 
@@ -77,9 +79,14 @@ class Broker:
     def data(self):
         return f"{self.home}/data"
 
+    @property
+    def takes_port(self):
+        """Whether --port gives it its listener, which then is in plain text."""
+        return not any(line.startswith("listeners=") for line in self.settings)
+
     def command(self):
         overrides = [word for line in self.settings for word in ("--override", line)]
-        port = [] if any(line.startswith("listeners=") for line in self.settings) else ["--port", str(self.port)]
+        port = ["--port", str(self.port)] if self.takes_port else []
         return [self.program or binary(), "serve", *port, "--data-dir", self.data, *overrides]
 
     def start(self):
@@ -126,10 +133,18 @@ class Broker:
 
     def end(self, how=signal.SIGTERM, seconds=30):
         """Ends the process and waits until it is gone. Returns its exit status, where it is known."""
-        status = self._end(how, seconds)
-        # Tests run side by side: another one must not get the port before the broker starts again.
-        with contextlib.suppress(OSError):
-            self.holder = hold_port(self.port)
+        # Tests run side by side: another one must not get the port before the broker starts again. The port can be held only
+        # once the broker has stopped listening. Until then, the kernel keeps it for a connection that the broker has accepted.
+        with socket.socket() as last:
+            with contextlib.suppress(OSError):
+                if self.takes_port:
+                    last.settimeout(1)
+                    last.connect(("127.0.0.1", self.port))
+                    last.sendall(API_VERSIONS)
+                    last.recv(4096)
+            status = self._end(how, seconds)
+            with contextlib.suppress(OSError):
+                self.holder = hold_port(self.port)
         return status
 
     def _end(self, how, seconds):
