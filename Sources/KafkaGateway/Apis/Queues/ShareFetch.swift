@@ -155,8 +155,6 @@ extension ShareFetch {
             call.byteCount + (reading.parts.count + acknowledgements.parts.count) * 256
         }
 
-        mutating func noteMove(of place: Int) { if !hasRead { reading.noteMove(of: place) } }
-
         mutating func finish(in loop: LoopContext) -> Reply? {
             if !hasRead, loop.endsWaits || read(in: loop) {
                 hasRead = true

@@ -3,7 +3,6 @@ import ClusterMetadata
 import ClusterReplication
 import ClusterShares
 import Configuration
-import Encoding
 import KafkaProtocol
 import LogEngine
 import Queues
@@ -21,16 +20,12 @@ struct ShareFetchReading {
         var failure: ShareFailure?
         var records: (slice: FileSlice, ranges: [AcquiredRange], revision: Int)?
         fileprivate var reader: ShareReader?
-        /// Where its objects stand in ``watched``, which has them in the order of the parts.
-        fileprivate var places: Range<Int> = 0..<0
     }
 
     private(set) var parts: [Part]
     /// The objects whose changes make another attempt worthwhile.
     private(set) var watched: [ObjectIdentifier] = []
     private(set) var byteCount: Int = 0
-    /// The places in ``watched`` that have moved since the last attempt.
-    private var moved: [Int] = []
     private var demand: Demand
     private let maxBytes: Int
 
@@ -50,19 +45,20 @@ struct ShareFetchReading {
         self.maxBytes = maxBytes
     }
 
-    mutating func noteMove(of place: Int) { moved.append(place) }
-
     /// Acquires records if the partitions have `minBytes` together, and returns whether the fetch can stop waiting.
     mutating func acquire(minBytes: Int, _ call: ShareCall) -> Bool {
-        defer { moved.removeAll(keepingCapacity: true) }
-        if minBytes == 1, acquireMoved(call) { return true }
         watched = []
         for index in parts.indices {
             attempt(index) { reading throws(ShareFailure) in try reading.open(index, call) }
         }
         if minBytes <= 1 || hasEnough(minBytes, in: call.context.loop) {
             watched = []
-            acquire(from: parts.indices, call)
+            var filesLeft: Int = call.context.loop.descriptors.maxFilesOfReply
+            for index in parts.indices
+            where demand.maxRecords > 0 && byteCount < maxBytes && filesLeft > 0 {
+                attempt(index) { reading throws(ShareFailure) in try reading.acquire(index, call) }
+                if parts[index].records != nil { filesLeft -= 1 }
+            }
         }
         for part in parts { part.reader?.partition.proceed(now: call.context.loop.now) }
         // A fetch that waits for a coordinator, or for others to finish their records, does not watch its replica. So it
@@ -72,29 +68,6 @@ struct ShareFetchReading {
         // it waits even then, because the client would only repeat the request at once.
         return byteCount > 0
             || parts.allSatisfy { $0.failure.map { !Self.lasting.contains($0.code) } ?? false }
-    }
-
-    /// Tries only the partitions that have woken the fetch, and returns whether they had records.
-    private mutating func acquireMoved(_ call: ShareCall) -> Bool {
-        let woken: Set<Int> = Set(
-            moved.map { place in parts.partitionPoint { $0.places.upperBound <= place } })
-        let indices: [Int] = woken.filter { $0 < parts.count }.sorted()
-        for index in indices {
-            attempt(index) { reading throws(ShareFailure) in try reading.open(index, call) }
-        }
-        acquire(from: indices, call)
-        for index in indices { parts[index].reader?.partition.proceed(now: call.context.loop.now) }
-        return byteCount > 0
-    }
-
-    private mutating func acquire(from indices: some Sequence<Int>, _ call: ShareCall) {
-        var filesLeft: Int = call.context.loop.descriptors.maxFilesOfReply
-        for index in indices where demand.maxRecords > 0 && byteCount < maxBytes && filesLeft > 0 {
-            let start: Int = watched.count
-            attempt(index) { reading throws(ShareFailure) in try reading.acquire(index, call) }
-            parts[index].places = start..<watched.count
-            if parts[index].records != nil { filesLeft -= 1 }
-        }
     }
 
     private mutating func attempt(_ index: Int, _ body: (inout Self) throws(ShareFailure) -> Void) {
