@@ -12,7 +12,8 @@ package enum MemoryAccount: Int, CaseIterable, Sendable {
         switch self {
         case .requests: "requests that are incomplete or have not begun"
         case .waits: "waiting requests, except Fetch"
-        case .fetches: "partitions of waiting Fetch requests"
+        case .fetches:
+            "partitions of waiting Fetch requests, and those that a connection keeps for its next one"
         case .replies: "unsent replies, without the records that the kernel sends from files"
         case .work: "the large request that is being served, decoded, and its reply"
         case .decompression: "the large batch that is being checked, decompressed"
