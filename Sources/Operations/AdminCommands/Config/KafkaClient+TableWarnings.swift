@@ -26,7 +26,8 @@ extension KafkaClient {
         guard addsColumns, report.rows > 0 else { return }
         Notice.print(
             "warning: \(topic): the rows that its lake table has already are null in the new columns until they are rewritten; "
-                + "`\(commandLine("lake flush", topic))` waits for that")
+                + "`\(commandLine("lake flush", topic))` begins that, and `\(commandLine("lake status", topic))` counts the files that are left"
+        )
     }
 
     /// Warns if settings that were just given combine in a way that is probably not meant.
