@@ -4,6 +4,7 @@ import KafkaProtocol
 import LogEngine
 import MergeEngines
 import ServiceToolkit
+import Spooling
 import Syscalls
 
 /// What the leader of a derived partition remembers between two steps.
@@ -15,7 +16,7 @@ final class DerivedLog {
     let epoch: LeaderEpoch
     private(set) var end: Offset
     /// The rows of a merged table that may not be committed yet, so that its index may lack them.
-    private(set) var newRows: [[UInt8]: MergedRow] = [:]
+    private(set) var newRows: [KeyHash: MergedRow] = [:]
     /// The purges of the parent under which a child has copied so far.
     var purge: PurgeMark = .none
     /// Nil unless it is the first child of its parent in a topic's first rescaling.
@@ -71,7 +72,7 @@ final class DerivedLog {
 
     /// Appends batches that have ended, with the rows that they contain.
     func append(
-        _ batches: consuming DerivedBatches, _ rows: [[UInt8]: MergedRow] = [:], now: Timestamp
+        _ batches: consuming DerivedBatches, _ rows: [KeyHash: MergedRow] = [:], now: Timestamp
     )
         throws(ReplicaError) -> Bool
     {
@@ -84,7 +85,7 @@ final class DerivedLog {
         end = batches.next
         lastByteCount = batches.byteCount
         appends.append(
-            (end, rows.reduce(batches.byteCount) { $0 + $1.key.count + $1.value.byteCount }))
+            (end, rows.values.reduce(batches.byteCount) { $0 + $1.byteCount }))
         if newRows.isEmpty { newRows = rows } else { newRows.merge(rows) { _, new in new } }
         return true
     }

@@ -31,12 +31,17 @@ struct JSONRow {
         var hasMore: Bool = scanner.enter("{")
         while hasMore, scanner.failure == nil {
             let name: Range<Int> = scanner.name()
+            let isEscaped: Bool = scanner.hadEscape
             let value: Range<Int> = scanner.value()
             guard scanner.failure == nil else { break }
             let spelling: Range<Int> = (name.lowerBound - 1)..<(name.upperBound + 1)
             members.append(
                 Member(
-                    name: String(decoding: Self.characters(of: text[spelling]), as: UTF8.self),
+                    name: isEscaped
+                        ? String(decoding: Self.characters(of: text[spelling]), as: UTF8.self)
+                        : unsafe text.withUnsafeBytes {
+                            unsafe String(decoding: $0[name], as: UTF8.self)
+                        },
                     spelling: spelling,
                     value: text[value.lowerBound] == UInt8(ascii: "n") ? nil : value))
             hasMore = scanner.hasMore(before: "}")

@@ -55,7 +55,12 @@ final class ValueSchemas: SchemaSupplier {
 
     /// The known versions of the subject that is named after the table, the oldest first; none under another strategy.
     var ownVersions: [CompiledSchema] {
-        if listed == nil, strategy == .topicName { listed = try? known?.versions() }
+        if listed == nil, strategy == .topicName {
+            // A table without a subject would otherwise ask the registry for each change.
+            do throws(RegistryError) { listed = try known?.versions() } catch {
+                if error.isMissing { listed = [] }
+            }
+        }
         return listed ?? []
     }
 

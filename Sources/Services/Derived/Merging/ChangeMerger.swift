@@ -9,13 +9,14 @@ import SchemaCore
 import SchemaRegistry
 import SchemaService
 import ServiceToolkit
+import Spooling
 import Syscalls
 import Telemetry
 
 /// The result of merging one page of changes.
 struct MergedPage {
     /// The last row of each key that has changed.
-    var rows: [[UInt8]: MergedRow] = [:]
+    var rows: [KeyHash: MergedRow] = [:]
     var changeCount: Int = 0
     var skipped: SkippedChanges?
     /// The change before which the page has ended, because the table has `strom.merge.errors=stop`.
@@ -99,12 +100,13 @@ final class ChangeMerger {
         let now: Instant = runner.now
         let ready: [SourcePage] = pages.filter { resting[$0.partition] ?? now <= now }
         var keys: [[UInt8]] = []
-        var seen: Set<[UInt8]> = []
+        var seen: Set<KeyHash> = []
         for page in ready {
             // A damaged page is ignored here, and reported when it is merged.
             _ = try? page.read { record, _, _ in
                 guard let key = record.key?.array else { return true }
-                if page.log.newRows[key] == nil, seen.insert(key).inserted { keys.append(key) }
+                let hash: KeyHash = KeyHash(inProcessOf: key)
+                if page.log.newRows[hash] == nil, seen.insert(hash).inserted { keys.append(key) }
                 return true
             }
         }
@@ -179,10 +181,11 @@ final class ChangeMerger {
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
-            let key: [UInt8] = needsOldRows ? record.key?.array ?? [] : []
+            let key: KeyHash? = needsOldRows ? KeyHash(inProcessOf: record.key?.array ?? []) : nil
             let before: MergedRow? =
-                needsOldRows
-                ? merged.rows[key] ?? page.log.newRows[key] ?? old.rows[key] : MergedRow()
+                if let key { merged.rows[key] ?? page.log.newRows[key] ?? old.rows[key] } else {
+                    MergedRow()
+                }
             guard let before else { return record.key == nil }
             batches.codec = header.attributes.compression ?? .none
             let time: Int64 = header.timestamp(ofDelta: record.timestampDelta)
@@ -190,7 +193,7 @@ final class ChangeMerger {
                 var row: MergedRow? = batches.add(
                     try rule.apply(record, to: before), of: record, at: offset, timestamp: time)
                 row?.offset = offset
-                if needsOldRows, let row { merged.rows[key] = row }
+                if let key, let row { merged.rows[key] = row }
             } catch let error as DataError {
                 let change: SkippedChanges = SkippedChanges(
                     at: offset.rawValue, reason: error.withoutContent)

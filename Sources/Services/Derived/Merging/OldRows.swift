@@ -6,13 +6,14 @@ import KeyIndex
 import MergeEngines
 import ServiceMessages
 import ServiceToolkit
+import Spooling
 
 /// The rows that the index of a merged table has for the keys of a round's changes.
 ///
 /// A lookup waits until the index has all that is committed, and each ``DerivedLog`` knows the rest. When the rows are
 /// large, only those of the first keys are fetched, and the other changes wait for the next round.
 struct OldRows {
-    private(set) var rows: [[UInt8]: MergedRow] = [:]
+    private(set) var rows: [KeyHash: MergedRow] = [:]
     /// Why the index gives no more rows; it is transient unless an operator must act.
     private(set) var failure: ReadError?
     /// The partitions whose index is behind.
@@ -73,7 +74,7 @@ struct OldRows {
                 }
                 hits = hits.drop { $0.keyIndex == number }
                 byteCount += row.byteCount
-                rows[key] = row
+                rows[KeyHash(inProcessOf: key)] = row
             }
             rest = rest.dropFirst(Int(response.answeredKeys))
         }
