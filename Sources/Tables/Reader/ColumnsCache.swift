@@ -10,7 +10,7 @@ package final class ColumnsCache: Sendable {
     struct Origin: Equatable {
         let settings: [String: String]
         let registryRevision: Int
-        let lakeVersion: Int64?
+        var lakeVersion: Int64?
     }
 
     /// What was learned from the records themselves; it stays true when settings, registry or lake table change.

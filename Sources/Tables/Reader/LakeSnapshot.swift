@@ -9,7 +9,11 @@ package protocol LakeSnapshot: AnyObject {
     var columns: TableColumns? { get }
     var reserve: (Int) throws -> Void { get set }
     var hasLostOffsets: Bool { get }
+    var mayLackRows: Bool { get }
     func offsets(of partition: Int32, since: Int64) throws -> Range<Int64>?
+    func offsets(inFilesThat matter: (any FileStatistics) -> Bool) throws -> [Int32: RangeSet<
+        Int64
+    >]?
     func upsertPosition(of partition: Int32, withRowsBelow offset: Int64) throws -> Int64?
     func rewind(before end: Int64, in partition: Int32) -> Int64?
     func readKeys(

@@ -37,7 +37,7 @@ final class OpenTable {
     let lakeTable: LakeTable?
     private var settings: LakeTableConfiguration { configuration.definition.rows }
     private let metadataOffset: Offset
-    private var origin: ColumnsCache.Origin?
+    private(set) var origin: ColumnsCache.Origin?
     private var loadedSnapshot: (any LakeSnapshot)?
     private(set) var plan: TablePlan
     /// Whether the columns were loaded for rows of the lake table.

@@ -34,6 +34,8 @@ package struct PartitionPage {
     package let origin: ReadOrigin?
     /// How many offsets were skipped because they are lost; nil if the reader's offset was not lost.
     package let missedOffsetCount: Int64?
+    /// How many offsets were not read, because the lake table shows that none of their rows meets the filter.
+    package let prunedOffsetCount: Int64
     /// Why a snapshot may have several rows for a key.
     package let warningOfKeys: String?
 }

@@ -12,9 +12,15 @@ import ServiceMessages
 extension PartitionRows {
     /// Tries the log first, and the lake only if that fails, because retention can move the log's start at any time.
     func records() throws -> EncodedRows {
-        let start: Offset =
-            try from ?? table.start(of: partition, log: logRange())
-        let range: Range<Offset> = start..<max(start, end)
+        let first: Offset = try from ?? table.start(of: partition, log: logRange())
+        var range: Range<Offset> = first..<max(first, end)
+        // The changes of a keyed topic include those that its upsert table no longer has.
+        if !table.isKeyed { range = try firstUnpruned(in: range) }
+        let start: Offset = range.lowerBound
+        if range.isEmpty, start > first {
+            next = start
+            return try answer { _ in }
+        }
         if origin == nil, request.snapshot == nil, table.hasOrigins {
             let log: Range<Offset> = try logRange()
             // Only a reader who has seen nothing yet can begin with the rows of the upsert table.

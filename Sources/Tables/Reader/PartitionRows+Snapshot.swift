@@ -22,7 +22,7 @@ extension PartitionRows {
         guard from ?? .zero < min(snapshot, end), !keepsChanges || !table.query.filter.isEmpty
         else { return nil }
         let log: Range<Offset> = try logRange()
-        let start: Offset = try from ?? table.start(of: partition, log: log)
+        var start: Offset = try from ?? table.start(of: partition, log: log)
         guard start < min(snapshot, end) else { return nil }
         guard snapshot <= log.upperBound else {
             throw gone("ends at offset \(log.upperBound), before \(snapshot)")
@@ -32,13 +32,16 @@ extension PartitionRows {
             start < log.lowerBound
             ? nil : try KeyCondition(of: table)?.offsets(before: snapshot, in: partition, ask: ask)
         guard listed != nil || !keepsChanges else { return nil }
+        var unpruned: Range<Offset> = start..<min(snapshot, end)
+        if listed == nil { unpruned = try firstUnpruned(in: unpruned) }
+        start = unpruned.lowerBound
         next = start
         do {
-            guard
+            guard !unpruned.isEmpty,
                 let wanted = try listed?.drop(while: { $0 < start.rawValue })
                     ?? currentOffsets(in: start..<snapshot, log)
             else { return try answer { _ in } }
-            let limit: Int64 = min(snapshot, end).rawValue
+            let limit: Int64 = unpruned.upperBound.rawValue
             guard let first = wanted.first, first < limit else {
                 next = Offset(rawValue: limit)
                 return try answer { _ in }

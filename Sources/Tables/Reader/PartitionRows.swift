@@ -26,6 +26,7 @@ final class PartitionRows {
     private var awaitedStart: Offset?
     /// The end of the log, if a fetch has told it.
     private var logEnd: Offset?
+    private var prunedCount: Int64 = 0
 
     /// The records of a fetch of this size mostly fit into one page, whose columns the allocator can reuse for the next.
     static let fetchBytes: Int = 512 << 10
@@ -68,7 +69,7 @@ final class PartitionRows {
         return PartitionPage(
             rows: rows, next: next, end: max(last, next), leader: leaders.leaders[Int(partition)],
             version: version, origin: table.hasOrigins ? origin : nil,
-            missedOffsetCount: missedCount, warningOfKeys: warning)
+            missedOffsetCount: missedCount, prunedOffsetCount: prunedCount, warningOfKeys: warning)
     }
 
     /// Asks for the offsets of the partition's committed records.
@@ -86,6 +87,18 @@ final class PartitionRows {
         }
         if let snapshot = request.snapshot, let page = try currentRows(at: snapshot) { return page }
         return try readsChanges ? changes() : records()
+    }
+
+    /// Returns the first part of `range` in which the filter may find rows; it is empty and at the end if there is none.
+    func firstUnpruned(in range: Range<Offset>) throws -> Range<Offset> {
+        guard let pruned = try PrunedOffsets.find(for: self, in: range)?[partition] else {
+            return range
+        }
+        let end: Int64 = range.upperBound.rawValue
+        let first: Range<Int64> =
+            RangeSet(range.lowerBound.rawValue..<end).subtracting(pruned).ranges.first ?? end..<end
+        prunedCount = first.lowerBound - range.lowerBound.rawValue
+        return Offset(rawValue: first.lowerBound)..<Offset(rawValue: first.upperBound)
     }
 
     /// Answers with the rows that `fill` adds.

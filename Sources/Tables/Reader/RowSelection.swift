@@ -202,6 +202,13 @@ final class RowSelection {
         }
     }
 
+    /// Returns the test of which files of the lake table can matter to the call.
+    func fileFilter() throws -> FileFilter {
+        _ = try chosen(extra: [])
+        let filter: ColumnFilter = try filter()
+        return try FileFilter(filter, usedIDs: Set(used.map { $0[0].field.id }), of: table)
+    }
+
     private func selected(extra: [String]) throws -> SelectedColumns {
         let chosen: [LeveledField] = try chosen(extra: extra)
         let shown: [[LeveledField]] = exchange(&used, with: [])

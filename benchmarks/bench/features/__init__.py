@@ -102,6 +102,7 @@ FEATURES = [
     feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
     feature("tables-rows", "rows:pages", "CPU for rows in Arrow, beside polars on one thread", dict(orders=400_000), 7),
     feature("tables-current", "rows:current", "CPU for the current rows of a keyed topic, beside all its records", dict(orders=300_000), 5),
+    feature("tables-pruning", "rows:pruning", "CPU for one day of a hundred, beside a full scan", dict(orders=30_000), 5),
     feature("tables-lookups", "rows:lookups", "CPU for POST /lookups", dict(orders=200_000, calls=20), 5),
     feature("tables-redis", "keys:batches", "look-ups in batches with a warm cache, beside Redis's GET",
             dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=1, index="key", redis="redis-server"), 5, pinned=True),

@@ -15,7 +15,9 @@ import random
 import subprocess
 import sys
 import time
+import urllib.parse
 from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import fastavro
@@ -27,7 +29,7 @@ from lib.api import Api
 from lib.cluster import until
 
 from .. import clusters, feature_goals, proc, tools
-from ..orders import AVRO, Order, as_avro, order
+from ..orders import AVRO, NOW, Order, as_avro, order
 from ..origin import digest
 from . import SERVED, Figures
 
@@ -36,6 +38,8 @@ COMPACTED = ("--config", "cleanup.policy=compact")
 KEYED = (*COMPACTED, "--config", "strom.changes=true")
 # The most keys that a call may have.
 MAX_KEYS = 1000
+DAYS = 100
+DAY_MS = 86_400_000
 REQUIREMENTS = f"{tools.HERE}/requirements.txt"
 
 
@@ -51,15 +55,18 @@ class Loaded:
     Calls go to the brokers in turn, because the one that leads the registry's topic answers more cheaply.
     """
 
-    def __init__(self, cluster: Any, count: int, words: Sequence[str]) -> None:
-        self.pids, self.count, first = [node.pid for node in cluster.nodes], count, cluster.nodes[0]
+    def __init__(self, cluster: Any, count: int, words: Sequence[str], days: int = 1) -> None:
+        self.pids, self.count, first = [node.pid for node in cluster.nodes], count * days, cluster.nodes[0]
         self.connections = collections.deque(http.client.HTTPConnection(node.admin, timeout=120) for node in cluster.nodes)
         create = ["topic", "create", "orders", "--replicas", str(len(self.pids)), *words]
         subprocess.run([first.program, *create, "-b", first.bootstrap], check=True, stdout=subprocess.DEVNULL)
         key, value = (register(Api(first), f"orders-{part}", schema)[1] for part, schema in (("key", KEY), ("value", AVRO)))
         producer = Producer({"bootstrap.servers": cluster.bootstrap, "queue.buffering.max.messages": 0, "linger.ms": 50})
-        for number, each in enumerate(orders(count)):
-            producer.produce("orders", value + as_avro(each), key + zigzag(number))
+        # The last field of an order is its time.
+        records = [(value + as_avro(each).removesuffix(zigzag(each.created)), each.created) for each in orders(count)]
+        for age in reversed(range(0, days * DAY_MS, DAY_MS)):
+            for number, (start, created) in enumerate(records):
+                producer.produce("orders", start + zigzag(created - age), key + zigzag(number), timestamp=created - age if days > 1 else 0)
         assert producer.flush(300) == 0
 
     def call(self, path: str, body: object = None) -> tuple[int, Any]:
@@ -72,12 +79,12 @@ class Loaded:
         assert answer.status == 200, (path, answer.status, content[:300])
         return pyarrow.ipc.open_stream(content).read_all().num_rows, answer.headers
 
-    def scan(self, columns: Sequence[str], query: str = "") -> None:
+    def scan(self, columns: Sequence[str], query: str = "", wanted: int | None = None) -> None:
         offset = found = 0
         while offset < self.count:
             rows, headers = self.call(f"partitions/0/rows?from={offset}&columns={','.join(columns)}{query}")
             offset, found = int(headers["Strom-Next-Offset"]), found + rows
-        assert found == self.count, f"{found} rows of {self.count}"
+        assert found == (wanted or self.count), f"{found} rows of {wanted or self.count}"
 
     def finds(self, keys: Sequence[int]) -> bool:
         return self.call("lookups", {"by": ["__key_decoded.id"], "values": [[key] for key in keys]})[0] == len(keys)
@@ -163,6 +170,27 @@ def current(run: Any, given: Any) -> Figures:
         records = loaded.cpu_of_row(Order._fields)
         rows = loaded.cpu_of_row(Order._fields, f"&to={given.orders}&snapshotOffset={given.orders}&maxWaitMs=500")
     yield from feature_goals.beside(feature_goals.CURRENT_ROW, rows, records)
+
+
+@contextlib.contextmanager
+def hundred_days(run: Any, count: int) -> Iterator[Loaded]:
+    """The topic has `count` orders of each day, both in its log and in its lake table."""
+    with clusters.started(1, run.broker.program, run.place, SERVED) as cluster:
+        words = ["--partitions", "1", "--config", "strom.lake=iceberg", "--config", "retention.ms=-1"]
+        loaded = Loaded(cluster, count, words, days=DAYS)
+        subprocess.run([run.broker.program, "lake", "flush", "orders", "-b", cluster.bootstrap], check=True, stdout=subprocess.DEVNULL)
+        proc.await_rest(loaded.pids)
+        yield loaded
+
+
+def pruning(run: Any, given: Any) -> Figures:
+    """Each round asks for a random day, so the broker knows neither the query nor, as a rule, the day's file."""
+    loaded = run.kept(hundred_days, given.orders)
+    day = datetime.fromtimestamp(NOW / 1000, UTC) - timedelta(days=random.randrange(DAYS))
+    condition = f"created >= '{day.isoformat()}' and created < '{(day + timedelta(days=1)).isoformat()}'"
+    whole, before = loaded.cpu_of_row(Order._fields) * loaded.count, loaded.microseconds()
+    loaded.scan(Order._fields, f"&filter={urllib.parse.quote(condition)}", given.orders)
+    yield from feature_goals.beside(feature_goals.ONE_DAY, (loaded.microseconds() - before) / 1000, whole / 1000)
 
 
 def lookups(run: Any, given: Any) -> Figures:

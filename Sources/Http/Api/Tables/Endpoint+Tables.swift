@@ -136,6 +136,9 @@ extension HttpAnswer {
         if let count = page.missedOffsetCount {
             headers.append(("Strom-Missed-Offsets", "\(count)"))
         }
+        if page.prunedOffsetCount > 0 {
+            headers.append(("Strom-Pruned-Offsets", "\(page.prunedOffsetCount)"))
+        }
         if let warning = page.warningOfKeys { headers.append(("Strom-Warning", warning)) }
         headers += [
             ("Strom-Next-Offset", "\(page.next.rawValue)"),

@@ -21,6 +21,7 @@ package final class TableSnapshot {
     /// What it throws ends the reading.
     package var reserve: (Int) throws -> Void = { _ in }
     private let pointer: LakeTable.Pointer
+    private let isExternal: Bool
     private let folder: TableFolder
     private(set) var metadata: TableMetadata
     private let known: FileOffsets
@@ -40,6 +41,10 @@ package final class TableSnapshot {
     /// About what a listed file takes in memory, and the place of a row while its group is searched.
     private static let fileBytes: Int = 1024
     private static let placeBytes: Int = 96
+    /// Another writer's file may have any number in the place of an offset.
+    private static let validOffsets: Range<Int64> = 0..<1 << 62
+    /// A query opens at most so many files to learn their offsets; for the others it takes the manifest's bounds.
+    private static let maxOpenedFiles: Int = 128
     private static let placeFields: [Field] = TableColumns().fields.filter {
         [RecordColumn.partition.id, RecordColumn.offset.id].contains($0.id)
     }
@@ -50,11 +55,15 @@ package final class TableSnapshot {
         folder = loaded.folder
         metadata = loaded.metadata
         pointer = table.pointer
+        isExternal = table.outsideName != nil
         known = lake.fileOffsets
     }
 
     /// Whether the log has deleted records before the table had them, so that a gap in its offsets may be a loss.
     package var hasLostOffsets: Bool { metadata[.lostOffsets] > metadata[.compactedOffsets] }
+
+    /// Whether retention, an erasure or another writer may have removed or changed rows whose records the log still has.
+    package var mayLackRows: Bool { metadata.removedRows != 0 || isExternal }
 
     /// The offsets of a partition from the table's first row to its position; nil if it has no row, or is an upsert table.
     ///
@@ -68,6 +77,41 @@ package final class TableSnapshot {
             start = try offsets(of: partition, in: file, ifAmong: 0..<start)?.lowerBound ?? start
         }
         return start < end ? start..<end : nil
+    }
+
+    /// Returns, by partition, ranges that cover all offsets in the files that `matter` chooses; nil if it chooses all.
+    package func offsets(inFilesThat matter: (any FileStatistics) -> Bool) throws -> [Int32:
+        RangeSet<Int64>]?
+    {
+        var chosen: Set<String> = []
+        listed = nil
+        var specs: [Int: [PartitionSpec.Part]] = [:]
+        let files: [DataFile] = try listing { file in
+            let parts: [PartitionSpec.Part] =
+                specs[file.specId] ?? (try? metadata.spec(id: file.specId).parts) ?? []
+            specs[file.specId] = parts
+            if !file.isOwn || matter(ListedFile(file: file, parts: parts)) {
+                chosen.insert(file.name)
+            }
+        }.files
+        guard chosen.count < files.count else { return nil }
+        var found: [Int32: RangeSet<Int64>] = [:]
+        for (index, file) in files.filter({ chosen.contains($0.name) }).enumerated() {
+            guard index >= Self.maxOpenedFiles else {
+                for (partition, own) in try offsets(in: file) {
+                    found[Int32(clamping: partition), default: RangeSet()].formUnion(own.ranges)
+                }
+                continue
+            }
+            let bounds: ClosedRange<Int64> =
+                file.integers(in: RecordColumn.offset.id) ?? 0...Int64.max
+            let covered: Range<Int64> = Range(bounds.clamped(to: ClosedRange(Self.validOffsets)))
+            for partition in 0..<Int32(pointer.positions.count)
+            where Self.mayHave(covered, of: partition, file) {
+                found[partition, default: RangeSet()].insert(contentsOf: covered)
+            }
+        }
+        return found
     }
 
     /// If it is an upsert table that may have rows of a partition below `offset`, its position there.
@@ -188,7 +232,11 @@ package final class TableSnapshot {
     }
 
     /// The data files by their lowest offset, with only the statistics of place and time.
-    private func listing() throws -> (files: [DataFile], rows: TableRows) {
+    ///
+    /// `look` sees each file with all statistics, unless they are listed already.
+    private func listing(look: (DataFile) -> Void = { _ in }) throws -> (
+        files: [DataFile], rows: TableRows
+    ) {
         if let listed {
             try reserve(listed.files.count * Self.fileBytes)
             return listed
@@ -202,6 +250,7 @@ package final class TableSnapshot {
                     refusal = error
                     throw .unreadable("its reader has stopped")
                 }
+                look(file)
                 var small: DataFile = file
                 small.columns = file.columns.filter { $0.id <= RecordColumn.timestamp.id }
                 files.append((small.integers(in: RecordColumn.offset.id)?.lowerBound ?? 0, small))
@@ -235,18 +284,22 @@ package final class TableSnapshot {
         -> ClosedRange<Int64>?
     {
         guard Self.mayHave(range, of: partition, file) else { return nil }
-        let ranges: FileOffsets.Ranges = try known.ranges(of: folder.prefix + file.name) {
+        return try offsets(in: file)[Int64(partition)].flatMap {
+            $0.extent.overlaps(range) ? $0.extent : nil
+        }
+    }
+
+    private func offsets(in file: DataFile) throws -> FileOffsets.Ranges {
+        try known.ranges(of: folder.prefix + file.name) {
             var ranges: FileOffsets.Ranges = [:]
             try forEachGroup(of: file) { _, partitions, offsets in
-                for (partition, offset) in zip(partitions, offsets) where offset >= 0 {
-                    let before: ClosedRange<Int64> = ranges[partition] ?? offset...offset
-                    ranges[partition] =
-                        min(before.lowerBound, offset)...max(before.upperBound, offset)
+                for (partition, offset) in zip(partitions, offsets)
+                where Self.validOffsets ~= offset {
+                    ranges[partition, default: .init(beginningWith: offset)].insert(offset)
                 }
             }
             return ranges
         }
-        return ranges[Int64(partition)].flatMap { $0.overlaps(range) ? $0 : nil }
     }
 
     private func forEachGroup(
