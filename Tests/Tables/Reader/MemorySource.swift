@@ -155,7 +155,7 @@ private final class MemoryLeaders: TableLeaders {
 
 private final class MemorySnapshot: LakeSnapshot {
     let columns: TableColumns? = TableColumns(mapping: 2, isUpsert: true)
-    let hasLostOffsets = false
+    let (hasLostOffsets, mayLackRows) = (false, false)
     var reserve: (Int) throws -> Void = { _ in }
     private let source: MemorySource
     /// The last one is read.
@@ -172,6 +172,8 @@ private final class MemorySnapshot: LakeSnapshot {
     }
 
     func offsets(of: Int32, since: Int64) -> Range<Int64>? { nil }
+
+    func offsets(inFilesThat: (any FileStatistics) -> Bool) -> [Int32: RangeSet<Int64>]? { nil }
 
     /// Files keep their deleted rows, so any version counts.
     func upsertPosition(of partition: Int32, withRowsBelow offset: Int64) -> Int64? {
