@@ -28,6 +28,8 @@ final class Lake: Sendable {
     let verifications = Semaphore(permits: 1)
     let awaited = AwaitedBrokers()
     let indexes: IndexStores
+    /// The store for readers that only want to prune.
+    let impatientStore: LakeStore
     let fileOffsets: FileOffsets = FileOffsets()
     /// Nil if the store is a folder.
     let cache: ObjectCache?
@@ -50,6 +52,7 @@ final class Lake: Sendable {
     ) {
         self.context = context
         self.store = store
+        impatientStore = store.impatient()
         let broker = context.runner.broker
         // There is one more job than threads, so that a long job leaves room for short ones.
         let jobCount = context.threadCount + 1

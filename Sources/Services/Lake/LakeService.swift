@@ -79,11 +79,12 @@ package final class LakeService: Service {
         try lake(on: broker).store
     }
 
-    /// Loads the current snapshot of a table for a reader of rows; it waits for the store.
-    package func snapshot(of table: LakeTable, on broker: BrokerCore) throws(LakeError)
+    /// Loads the current snapshot of a table for a reader of rows; it waits for the store, but only briefly if it `isImpatient`.
+    package func snapshot(of table: LakeTable, on broker: BrokerCore, isImpatient: Bool)
+        throws(LakeError)
         -> TableSnapshot
     {
-        try TableSnapshot(of: table, in: lake(on: broker))
+        try TableSnapshot(of: table, in: lake(on: broker), isImpatient: isImpatient)
     }
 
     /// Commits every record of a topic that is stable now, whichever broker commits its table.

@@ -10,7 +10,7 @@ import Syscalls
 /// The store of tables: `strom.lake.store`, or `lake/` in the tier, or `lake/` in the data directory.
 package struct LakeStore: Sendable {
     /// The objects, whose keys begin with a table's folder.
-    package let objects: any ObjectStore
+    package private(set) var objects: any ObjectStore
     /// The store's URL; an object's URL adds a slash and its key.
     package let url: String
     /// Whether it lies in the data directory, so that readers get its files only from this broker.
@@ -55,6 +55,13 @@ package struct LakeStore: Sendable {
         }
         url = ServedStore.url(of: configuration.nodeID, in: clusterID)
         isServed = true
+    }
+
+    /// Returns the same store behind a new ``ImpatientStore``.
+    func impatient() -> LakeStore {
+        var store: LakeStore = self
+        store.objects = ImpatientStore(objects)
+        return store
     }
 
     /// Whether the objects are files, which the kernel caches.

@@ -9,9 +9,10 @@ import SchemaRegistry
 
 /// Decides by the statistics of a lake table's file whether its records can matter to a query.
 ///
-/// The file was written by the schemas of its time, and the query decodes the records by today's. A stored value is
-/// then the same or null. A stored null can become any value, by a default, a new JSON Schema or a split field, unless
-/// its row has the newest schema. A record that could not be decoded always matters, since it may fail the query.
+/// The file was written by the schemas of its time, and the query decodes the records by today's. Unless a row has the
+/// newest schema, a stored null can become any value, by a default or a new JSON Schema. A stored value stays the same or
+/// becomes null, except where a record is binary and names no schema, so that a new version gives its bytes another meaning.
+/// A record that could not be decoded always matters, since it may fail the query.
 struct FileFilter {
     private let filter: ColumnFilter
     /// The parts of a record whose decoded columns the query shows or tests.
@@ -19,10 +20,11 @@ struct FileFilter {
     /// The fields of each part whose statistics count.
     private let valueIDs: Set<Int>
     private let keyIDs: Set<Int>
-    /// A field of the key that stands for the value's column must be compared with that in each record.
-    private let hasTwins: Bool
-    /// The id of the schema whose rows keep their nulls.
-    private let finalSchemaID: Bound?
+    /// All fields of the key; one that has a value in each key shows that all were decoded.
+    private let allKeyIDs: [Int]
+    /// Whether the values in rows of older schemas count.
+    private let trustsOlderValues: Bool
+    private let newestSchemaID: Bound?
 
     /// These columns do not depend on any schema.
     private static let fixedIDs: [Int] = [RecordColumn.partition, .offset, .timestamp, .key].map(
@@ -30,21 +32,30 @@ struct FileFilter {
 
     /// `usedIDs` are those of the top-level columns that the query shows or tests.
     init(_ filter: ColumnFilter, usedIDs: Set<Int>, of table: OpenTable) throws {
-        func leafIDs(of part: RecordPart) -> Set<Int> {
+        func leafIDs(of columns: [Column]) -> Set<Int> {
             // A new JSON Schema takes members out of `__extra`.
-            let leaves: [Leaf] = Leaf.all(of: table.columns[part].map(\.field))
+            let leaves: [Leaf] = Leaf.all(of: columns.map(\.field))
             return Set(leaves.filter { $0.path.last?.hasPrefix("__extra") != true }.map(\.id))
+        }
+        func keepsMeaning(_ part: RecordPart) throws -> Bool {
+            try table.modes[part] != .latest || table.isPlainJSON(part)
         }
         self.filter = filter
         usedParts = RecordPart.allCases.filter {
             table.columns[$0].contains { usedIDs.contains($0.id) }
         }
-        valueIDs = leafIDs(of: .value)
-        keyIDs = leafIDs(of: .key)
-        hasTwins = !table.query.twins.isEmpty
-        let newest: Int32? = try table.newestSchema(of: .value)?.registered.id
-        finalSchemaID =
-            table.columns.splitFields.isEmpty ? newest.map { .integer(Int128($0)) } : nil
+        // A whole key or value as text is in the same column in several modes, and a file does not tell its mode.
+        valueIDs = leafIDs(
+            of: table.columns[.value].filter { $0.name != "value" || $0.field.type != .string })
+        // A field of the key that stands for the value's column must be compared with that in each record.
+        keyIDs =
+            try table.query.twins.isEmpty && keepsMeaning(.key)
+            ? leafIDs(of: table.columns[.key].filter { !$0.parts.isEmpty }) : []
+        allKeyIDs = Array(leafIDs(of: table.columns[.key]))
+        trustsOlderValues = try keepsMeaning(.value)
+        newestSchemaID = try table.newestSchema(of: .value)?.registered.id.map {
+            .integer(Int128($0))
+        }
     }
 
     func matters(_ file: any FileStatistics) -> Bool {
@@ -55,7 +66,7 @@ struct FileFilter {
         guard file.nullCount(ofField: RecordColumn.error.id) == file.rowCount else { return false }
         return part == .value
             ? file.nullCount(ofField: RecordColumn.value.id) == file.rowCount
-            : keyIDs.contains { isInEveryKey($0, of: file) }
+            : allKeyIDs.contains { isInEveryKey($0, of: file) }
     }
 
     private func isInEveryKey(_ id: Int, of file: any FileStatistics) -> Bool {
@@ -68,16 +79,15 @@ struct FileFilter {
         guard let nullCount = file.nullCount(ofField: id) else { return nil }
         let isSettled: Bool =
             valueIDs.contains(id)
-            ? nullCount == 0 || hasOnlyFinalSchema(file)
-            : keyIDs.contains(id)
-                ? !hasTwins && isInEveryKey(id, of: file) : Self.fixedIDs.contains(id)
+            ? nullCount == 0 && trustsOlderValues || hasOnlyNewestSchema(file)
+            : keyIDs.contains(id) ? isInEveryKey(id, of: file) : Self.fixedIDs.contains(id)
         return isSettled ? nullCount < file.rowCount : nil
     }
 
-    private func hasOnlyFinalSchema(_ file: any FileStatistics) -> Bool {
+    private func hasOnlyNewestSchema(_ file: any FileStatistics) -> Bool {
         let id: Int = RecordColumn.schemaID.id
-        return finalSchemaID != nil && file.nullCount(ofField: id) == 0
-            && file.bounds(ofField: id, as: .int) == (finalSchemaID, finalSchemaID)
+        return newestSchemaID != nil && file.nullCount(ofField: id) == 0
+            && file.bounds(ofField: id, as: .int) == (newestSchemaID, newestSchemaID)
     }
 
     private func mayMatch(_ condition: ColumnFilter, _ file: any FileStatistics) -> Bool {

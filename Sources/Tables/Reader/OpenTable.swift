@@ -147,14 +147,27 @@ final class OpenTable {
 
     /// Nil if the topic has no lake table.
     func snapshot() throws -> (any LakeSnapshot)? {
-        if loadedSnapshot == nil, let lakeTable {
-            loadedSnapshot = try source.snapshot(of: lakeTable)
-            loadedSnapshot?.reserve = { [call, memory] byteCount in
-                try call.proceed()
-                try memory.need(byteCount, for: .expanded)
-            }
-        }
+        if loadedSnapshot == nil { loadedSnapshot = try openSnapshot(isImpatient: false) }
         return loadedSnapshot
+    }
+
+    /// Calls `body`, during which ``snapshot()`` fails instead of waiting for a slow store.
+    func impatiently<Result>(_ body: () throws -> Result) throws -> Result {
+        let patient: (any LakeSnapshot)? = exchange(
+            &loadedSnapshot, with: try openSnapshot(isImpatient: true))
+        defer { loadedSnapshot = patient }
+        return try body()
+    }
+
+    private func openSnapshot(isImpatient: Bool) throws -> (any LakeSnapshot)? {
+        let snapshot: (any LakeSnapshot)? = try lakeTable.flatMap {
+            try source.snapshot(of: $0, isImpatient: isImpatient)
+        }
+        snapshot?.reserve = { [call, memory] byteCount in
+            try call.proceed()
+            try memory.need(byteCount, for: .expanded)
+        }
+        return snapshot
     }
 
     /// Has the registry catch up, and finds the columns; with `likeSnapshot` their ids are those of ``snapshot()``.

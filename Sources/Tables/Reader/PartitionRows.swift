@@ -91,13 +91,12 @@ final class PartitionRows {
 
     /// Returns the first part of `range` in which the filter may find rows; it is empty and at the end if there is none.
     func firstUnpruned(in range: Range<Offset>) throws -> Range<Offset> {
-        guard let pruned = try PrunedOffsets.find(for: self, in: range)?[partition] else {
-            return range
-        }
-        let end: Int64 = range.upperBound.rawValue
-        let first: Range<Int64> =
-            RangeSet(range.lowerBound.rawValue..<end).subtracting(pruned).ranges.first ?? end..<end
+        guard let pruned = try PrunedOffsets.find(for: self, in: range) else { return range }
+        let first: Range<Int64> = pruned.firstPart(
+            of: range.lowerBound.rawValue..<range.upperBound.rawValue, in: partition)
         prunedCount = first.lowerBound - range.lowerBound.rawValue
+        // The reader has moved on, which it should hear at once.
+        if prunedCount > 0 { maxWaitMs = 0 }
         return Offset(rawValue: first.lowerBound)..<Offset(rawValue: first.upperBound)
     }
 

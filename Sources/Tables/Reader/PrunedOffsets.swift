@@ -24,12 +24,24 @@ final class PrunedOffsets {
     private let offsets: [Int32: RangeSet<Int64>]
     private let made: Instant = .now()
 
-    /// Reading fewer offsets than these costs less than asking the table.
+    /// Reading fewer offsets than these costs less than asking the table, or than another page.
     private static let minCount: Int64 = 2048
     /// A query that is repeated gets a new result after this time, because the table may then rule out more.
     private static let maxAgeMs: Int64 = 60_000
 
-    subscript(partition: Int32) -> RangeSet<Int64>? { offsets[partition] }
+    /// Returns what the next page of a range must read: from the first offset that is not pruned to a long gap.
+    ///
+    /// It is empty and at the range's end if all is pruned.
+    func firstPart(of range: Range<Int64>, in partition: Int32) -> Range<Int64> {
+        let gaps: RangeSet<Int64> = offsets[partition]?.intersection(RangeSet(range)) ?? RangeSet()
+        let start: Int64 =
+            gaps.ranges.first.flatMap { $0 ~= range.lowerBound ? $0.upperBound : nil }
+            ?? range.lowerBound
+        let next: Range<Int64>? = gaps.ranges.first {
+            $0.lowerBound > start && $0.count >= Self.minCount
+        }
+        return start..<(next?.lowerBound ?? range.upperBound)
+    }
 
     /// Takes the result for a page from the pool, or works it out; nil if the lake table cannot help with this range.
     static func find(for page: PartitionRows, in range: Range<Offset>) throws
@@ -51,7 +63,8 @@ final class PrunedOffsets {
         let last: Offset = min(end(of: lake.pointer), range.upperBound)
         guard range.lowerBound < last else { return nil }
         try table.loadColumns()
-        guard var metadata = table.origin else { return nil }
+        // The values of a split field move between its columns, or fail the query.
+        guard table.columns.splitFields.isEmpty, var metadata = table.origin else { return nil }
         metadata.lakeVersion = nil
         let origin: Origin = Origin(query: table.query, columns: table.columns, metadata: metadata)
         var found: PrunedOffsets? = table.source.plans.take(of: table.topic.id) {
@@ -63,9 +76,15 @@ final class PrunedOffsets {
         if found == nil, applies(lake.pointer),
             last.rawValue - range.lowerBound.rawValue >= minCount
         {
+            // A catalog may hang as well, and its tables prove nothing about the log.
+            guard try lake.outsideName == nil || range.lowerBound < page.logRange().lowerBound
+            else { return nil }
             try table.call.requireThread()
             // Without the table's help the query is only slower, and it reports its own errors when it reads.
-            found = PrunedOffsets(origin, lake.pointer, (try? prune(table, lake.pointer)) ?? [:])
+            let offsets: [Int32: RangeSet<Int64>]? = try? table.impatiently {
+                try prune(table, lake.pointer)
+            }
+            found = PrunedOffsets(origin, lake.pointer, offsets ?? [:])
             try table.call.proceed()
         }
         if let found {

@@ -67,7 +67,9 @@ package protocol TableSource: AnyObject {
     func askLeaders(_ request: LookUpKeysRequest, partitioner: KeyPartitioner?) throws
         -> [LookUpKeysResponse]
     /// Opens the current version of a lake table; nil if the broker has no lake.
-    func snapshot(of table: LakeTable) throws -> (any LakeSnapshot)?
+    ///
+    /// If it `isImpatient`, its reads fail instead of waiting for a slow store.
+    func snapshot(of table: LakeTable, isImpatient: Bool) throws -> (any LakeSnapshot)?
 
     /// Returns the schema registry, and a number that changes with its contents.
     ///

@@ -68,7 +68,7 @@ final class MemorySource: TableSource, TableCaller {
     func newSpool() -> Spool { Spool(on: disk, name: "spool") }
     func topicID() -> Uuid { topic.id }
     func leaders() -> any TableLeaders { MemoryLeaders(topic) }
-    func snapshot(of: LakeTable) -> (any LakeSnapshot)? { MemorySnapshot(self) }
+    func snapshot(of: LakeTable, isImpatient: Bool) -> (any LakeSnapshot)? { MemorySnapshot(self) }
 
     /// Returns at most four offsets, so that a partition takes many pages.
     func fetch(

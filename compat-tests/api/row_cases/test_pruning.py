@@ -2,6 +2,7 @@
 
 import json
 import math
+import os
 import random
 import time
 from datetime import date, timedelta
@@ -15,7 +16,7 @@ from lib.cluster import until
 from lib.commands import strom
 from tables import adopt_schema
 
-from ..record_cases import create, request, write
+from ..record_cases import create, register, request, served, write
 from . import EVERY_TYPE, Topic, lake_of, random_filter, read, record, tuples
 
 LAKE = ("strom.lake=iceberg", "retention.ms=-1")
@@ -103,8 +104,9 @@ def test_pruning_never_changes_an_answer(api, kind, seed):
 def test_one_day_is_all_that_a_query_reads_in_the_log_and_below_it(api):
     by_days(api, "days")
     for _ in "the log", "the lake table":
-        assert compare(api, "days", "day = 3") == (EACH, (DAYS - 1) * EACH)
-        assert compare(api, "days", "not (day < 2 or day > 2.5)") == (EACH, (DAYS - 1) * EACH)
+        assert compare(api, "days", "day = 0") == (EACH, (DAYS - 1) * EACH)
+        # The short gap behind the day is read, because another page would cost more.
+        assert compare(api, "days", "not (day < 2 or day > 2.5)") == (EACH, 2 * EACH)
         assert compare(api, "days", "day = 99") == (0, DAYS * EACH)
         assert read(api, "days", filter="day = 3").num_rows == EACH
         moment = date(1970, 1, 1) + timedelta(milliseconds=FIRST_MS, days=DAYS - 1)
@@ -117,7 +119,7 @@ def test_a_file_with_nan_has_it_for_the_greatest_number(api):
     weights = [[1.0], [1.0, math.nan], [None], [-0.0, None]]
     topic.write({"weight": own[n % len(own)], "timestamp": FIRST_MS + day * DAY_MS} for day, own in enumerate(weights) for n in range(600))
     strom(api.broker, "lake", "flush", "nan")
-    assert compare(api, "nan", "weight > 5") == (300, 1800)
+    assert compare(api, "nan", "weight > 5") == (300, 600)
     assert compare(api, "nan", "weight = 0")[0] == 300
     assert compare(api, "nan", "weight is null")[0] == 900
 
@@ -126,20 +128,22 @@ def test_a_file_with_nan_has_it_for_the_greatest_number(api):
 def test_the_partition_tells_apart_texts_that_are_longer_than_their_bounds(api, transform):
     name = f"shops_{len(transform)}"
     by_days(api, name, f"strom.lake.partition.by={transform}", shop=lambda day: f"a shop in the high street, number {day}")
-    assert compare(api, name, "shop = 'a shop in the high street, number 3'") == (EACH, (DAYS - 1) * EACH)
+    assert compare(api, name, "shop = 'a shop in the high street, number 7'") == (EACH, (DAYS - 1) * EACH)
     assert compare(api, name, "shop <> 'a shop in the high street, number 3'") == ((DAYS - 1) * EACH, 0)
 
 
 def test_a_late_record_does_not_make_its_file_cover_the_days_between(api):
     topic = by_days(api, "late", "strom.lake.commit.interval.ms=3600000")
-    topic.write({"day": day, "timestamp": FIRST_MS + day * DAY_MS} for day in [DAYS] + [DAYS + 1] * 3000 + [DAYS])
+    records = {day: {"value": topic.value({"day": day}), "timestamp": FIRST_MS + day * DAY_MS} for day in (DAYS, DAYS + 1)}
+    # The broker opens a file only if it stands to skip so many rows.
+    write(api, "late", [records[day] for day in [DAYS] + [DAYS + 1] * 50_000 + [DAYS]])
     strom(api.broker, "lake", "flush", "late")
-    count, pruned = compare(api, "late", f"day = {DAYS}")
-    assert count == 2 and pruned > DAYS * EACH + 2500
+    rows, _, pruned = scan(api, "late", f"day = {DAYS}")
+    assert rows == [(0, DAYS * EACH), (0, DAYS * EACH + 50_001)] and pruned > DAYS * EACH + 49_000
 
 
-def test_the_files_beyond_those_that_it_opens_count_by_their_bounds(api):
-    topic = Topic(api, "many", {"n": "long"}, *LAKE, "strom.lake.partition.by=truncate(30, n)", partitions=2)
+def test_a_file_that_is_not_opened_counts_by_its_bounds_in_all_its_partitions(api):
+    topic = Topic(api, "many", {"n": "long"}, *LAKE, "strom.lake.partition.by=truncate(600, n)", partitions=2)
     topic.write({"n": n, "partition": n % 2} for n in range(6000))
     strom(api.broker, "lake", "flush", "many")
     assert compare(api, "many", "n >= 600") == (5400, 600)
@@ -156,7 +160,7 @@ def test_the_markers_and_records_of_aborted_transactions_are_pruned_too(api):
         end()
     until(lambda: topic.describe()["partitions"][0]["endOffset"] == DAYS * EACH + 4, "the last marker")
     strom(api.broker, "lake", "flush", "aborted")
-    assert compare(api, "aborted", "day = 50") == (1, DAYS * EACH + 3)
+    assert compare(api, "aborted", "day = 50") == (1, DAYS * EACH + 2)
 
 
 @pytest.mark.parametrize("cause", ["erasure", "retention"])
@@ -178,7 +182,39 @@ def test_a_null_in_a_file_may_stand_for_a_value_in_the_other_column_of_its_field
     topic.value = topic.encoder("value", record("Row", day="long", amount="double"))
     topic.write({"day": 1, "amount": 7.0, "timestamp": FIRST_MS + DAY_MS} for _ in range(1200))
     strom(api.broker, "lake", "flush", "split")
-    assert compare(api, "split", "amount = 7") == (1200, 1200)
+    assert compare(api, "split", "amount = 7") == (1200, 0)
+
+
+def test_a_new_version_gives_protobuf_without_an_id_other_values(api):
+    create(api, "proto", 1, *LAKE, "strom.lake.value=latest")
+    schema = 'syntax = "proto3"; message Order {{ State state = 1; }} enum State {{ NONE = 0; NEW = 1; {} = 2; }}'
+    register(api, "proto-value", schema.format("DONE"), "PROTOBUF")
+    write(api, "proto", [{"value": bytes([8, 1 + day]), "timestamp": FIRST_MS + day * DAY_MS} for day in range(2) for _ in range(1200)])
+    strom(api.broker, "lake", "flush", "proto")
+    assert compare(api, "proto", "state = 'DONE'") == (1200, 1200)
+    register(api, "proto-value", schema.format("PAID"), "PROTOBUF")
+    assert compare(api, "proto", "state = 'PAID'") == (1200, 0)
+
+
+def test_another_mode_gives_the_column_value_other_texts(api):
+    create(api, "texts", 1, *LAKE)
+    _, frame = register(api, "texts-value", '"string"')
+    write(api, "texts", [frame + b"\x06tea"] * 2400)
+    strom(api.broker, "lake", "flush", "texts")
+    strom(api.broker, "config", "set", "--topic", "texts", "strom.lake.value=string")
+    assert compare(api, "texts", "value < 'a'") == (2400, 0)
+
+
+def test_a_store_that_hangs_only_keeps_a_read_from_pruning(tmp_path):
+    with served(f"strom.lake.store=file://{tmp_path}") as api:
+        by_days(api, "hanging")
+        assert compare(api, "hanging", "day = 0") == (EACH, (DAYS - 1) * EACH)
+        # Opening a pipe blocks until it has a writer.
+        lists = list(tmp_path.rglob("snap-*.avro"))
+        for path in lists:
+            path.unlink()
+            os.mkfifo(path)
+        assert lists and compare(api, "hanging", "day = 6") == compare(api, "hanging", "day = 7") == (EACH, 0)
 
 
 def test_plain_json_is_pruned_by_the_columns_that_its_files_have(api):
@@ -194,7 +230,7 @@ def test_plain_json_is_pruned_by_the_columns_that_its_files_have(api):
     write_days([DAYS], tip=2)
     # The namespace `live` waits until the older files have the new column.
     assert lake_of(api).sql("SELECT count(day) FROM lake.live.plain").fetchall() == [((DAYS + 1) * EACH,)]
-    assert compare(api, "plain", "day = 3") == (EACH, DAYS * EACH)
+    assert compare(api, "plain", "day = 0") == (EACH, DAYS * EACH)
     adopt_schema(api, "plain")
     assert compare(api, "plain", "tip = 2")[0] == EACH
 
@@ -205,7 +241,7 @@ def test_the_current_row_of_a_key_is_not_an_older_one_that_meets_the_filter(api)
         topic.write({"id": day * EACH + n, "day": day} for day in days for n in range(EACH))
         strom(api.broker, "lake", "flush", "moved")
     topic.write([{"id": 3 * EACH, "day": 50}, {"id": 3 * EACH + 1, "day": 50}, {"id": 0, "day": 3}])
-    assert compare(api, "moved", "day = 3") == (EACH - 1, (DAYS - 1) * EACH)
+    assert compare(api, "moved", "day = 3") == (EACH - 1, 3 * EACH)
     # All changes, and the rows of an earlier time, include those that the upsert table has replaced.
     assert read(api, "moved", filter="day = 3", all_records=True).num_rows == EACH + 1
     topic.write({"id": n, "day": 60} for n in range(3 * EACH, 4 * EACH))

@@ -143,8 +143,9 @@ private final class CallerTableSource: TableSource {
         try KeyCalls.ask(request, for: call, partitioner: partitioner)
     }
 
-    func snapshot(of table: LakeTable) throws -> (any LakeSnapshot)? {
-        try call.broker.service(LakeService.self)?.snapshot(of: table, on: call.broker)
+    func snapshot(of table: LakeTable, isImpatient: Bool) throws -> (any LakeSnapshot)? {
+        try call.broker.service(LakeService.self)?.snapshot(
+            of: table, on: call.broker, isImpatient: isImpatient)
     }
 
     func registry(mayLag: Bool) throws -> (schemas: RecordSchemas, revision: Int) {

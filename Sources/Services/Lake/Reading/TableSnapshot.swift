@@ -45,12 +45,14 @@ package final class TableSnapshot {
     private static let validOffsets: Range<Int64> = 0..<1 << 62
     /// A query opens at most so many files to learn their offsets; for the others it takes the manifest's bounds.
     private static let maxOpenedFiles: Int = 128
+    /// Opening a file in a bucket takes about as long as reading so many records, so it must stand to skip that many.
+    private static let rowsPerOpening: Int64 = 50_000
     private static let placeFields: [Field] = TableColumns().fields.filter {
         [RecordColumn.partition.id, RecordColumn.offset.id].contains($0.id)
     }
 
-    init(of table: LakeTable, in lake: Lake) throws(LakeError) {
-        let loaded = try lake.store.load(table)
+    init(of table: LakeTable, in lake: Lake, isImpatient: Bool = false) throws(LakeError) {
+        let loaded = try (isImpatient ? lake.impatientStore : lake.store).load(table)
         columns = try TableColumns(of: loaded.metadata)
         folder = loaded.folder
         metadata = loaded.metadata
@@ -95,9 +97,13 @@ package final class TableSnapshot {
             }
         }.files
         guard chosen.count < files.count else { return nil }
+        let otherRows: Int64 = files.reduce(0) {
+            $0 &+ (chosen.contains($1.name) ? 0 : $1.rowCount)
+        }
+        let openedCount: Int = min(Self.maxOpenedFiles, Int(otherRows / Self.rowsPerOpening))
         var found: [Int32: RangeSet<Int64>] = [:]
         for (index, file) in files.filter({ chosen.contains($0.name) }).enumerated() {
-            guard index >= Self.maxOpenedFiles else {
+            guard index >= openedCount else {
                 for (partition, own) in try offsets(in: file) {
                     found[Int32(clamping: partition), default: RangeSet()].formUnion(own.ranges)
                 }
