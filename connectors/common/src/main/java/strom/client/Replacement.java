@@ -20,9 +20,6 @@ import java.util.stream.Collectors;
 public final class Replacement implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** The stage gets no lake table, so the value of this setting is only checked. */
-    private static final String LAKE = "strom.lake";
-
     public final TopicTable old;
     public final NewTable table;
     public final TopicTable stage;
@@ -44,8 +41,8 @@ public final class Replacement implements Serializable {
                         + "__new_"
                         + String.format("%08x", ThreadLocalRandom.current().nextInt());
         Map<String, String> options = new HashMap<>(table.options);
-        // The stage is deleted in the end, so it must not be protected.
-        for (String setting : List.of(LAKE, TopicTable.PROTECTION)) {
+        // The stage is deleted in the end, so it must neither have a lake table nor be protected.
+        for (String setting : List.of(Tables.LAKE, TopicTable.PROTECTION)) {
             options.remove(setting);
             options.remove("topic." + setting);
         }
@@ -74,13 +71,13 @@ public final class Replacement implements Serializable {
 
     /** Throws now what would otherwise stop the commit when the old rows are gone. */
     private void check() {
-        String lake = table.options.getOrDefault(LAKE, table.options.get("topic." + LAKE));
+        String lake = Tables.settings(table.options).get(Tables.LAKE);
         if (lake != null) {
             stage.api()
                     .call(
                             "POST",
                             Api.topicPath(stage.topic()) + "/configs/preview",
-                            Map.of("configs", Map.of(LAKE, lake)));
+                            Map.of("configs", Map.of(Tables.LAKE, lake)));
         }
         new PageReader(scan(stage), new RowRange(0, 0, 0, -1, "", stage.planId())).next(0);
     }

@@ -12,6 +12,9 @@ public final class Tables {
     /** The topic's setting in which Flink's catalog keeps the definition of a table. */
     public static final String DEFINITION = "strom.table.definition";
 
+    /** The topic's setting that gives it a lake table. */
+    public static final String LAKE = "strom.lake";
+
     /**
      * The options of a table that concern its topic, besides the settings with {@link
      * #SETTING_PREFIXES}.
@@ -124,7 +127,7 @@ public final class Tables {
     }
 
     /** The settings of the topic that a table's options ask for. */
-    private static Map<String, String> settings(Map<String, String> options) {
+    static Map<String, String> settings(Map<String, String> options) {
         Map<String, String> settings = new HashMap<>();
         options.forEach(
                 (name, value) -> {

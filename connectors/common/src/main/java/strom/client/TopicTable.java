@@ -210,6 +210,28 @@ public final class TopicTable implements Serializable {
                 : Map.of("format", format(), "partitions", String.valueOf(partitions().size()));
     }
 
+    /**
+     * Asks for the settings that give it a lake table and partition that, as far as the topic has
+     * them. A user who may not describe settings gets none.
+     */
+    public Map<String, String> lakeSettings() {
+        try {
+            return api().call("GET", Api.topicPath(topic()) + "/configs", null).items().stream()
+                    .filter(each -> each.get("source").text().equals("topic"))
+                    .map(each -> Map.entry(each.get("key").text(), each.get("value").text()))
+                    .filter(
+                            each ->
+                                    Set.of(Tables.LAKE, PartitionTerm.SETTING)
+                                            .contains(each.getKey()))
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        } catch (StromException error) {
+            if (error.status() != 403) {
+                throw error;
+            }
+            return Map.of();
+        }
+    }
+
     /** The names of the columns that a statement has declared as NOT NULL. */
     public Set<String> required() {
         return get("columns").items().stream()

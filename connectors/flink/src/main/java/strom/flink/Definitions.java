@@ -4,6 +4,7 @@ import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
 import org.apache.flink.table.catalog.CatalogPropertiesUtil;
+import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.ResolvedCatalogBaseTable;
 import org.apache.flink.table.catalog.ResolvedCatalogMaterializedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
@@ -15,6 +16,7 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 import strom.client.Column;
+import strom.client.PartitionTerm;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
@@ -45,6 +47,13 @@ final class Definitions {
 
     static List<String> key(ResolvedSchema schema) {
         return schema.getPrimaryKey().map(UniqueConstraint::getColumns).orElse(List.of());
+    }
+
+    /** The columns of PARTITIONED BY. */
+    static List<String> partitionKeys(CatalogBaseTable table) {
+        return table instanceof CatalogMaterializedTable
+                ? ((CatalogMaterializedTable) table).getPartitionKeys()
+                : ((CatalogTable) table).getPartitionKeys();
     }
 
     /** Refuses a primary key that is not the topic's, since the planner relies on it. */
@@ -86,10 +95,9 @@ final class Definitions {
             throw new ValidationException(
                     "A Strom catalog has only topics. Use CREATE TEMPORARY VIEW.");
         }
-        if (text.containsKey("partition.keys.0.name")) {
-            throw new ValidationException(
-                    "A topic has no PARTITIONED BY. The option 'strom.lake.partition.by' partitions"
-                            + " its lake table.");
+        // ALTER TABLE cannot change PARTITIONED BY, so the option that it sets takes its place.
+        if (PartitionTerm.isSet(table.getOptions())) {
+            text.keySet().removeIf(name -> name.startsWith("partition.keys."));
         }
         // These follow from the topic's settings and from an option, whenever the table is read.
         text.keySet()

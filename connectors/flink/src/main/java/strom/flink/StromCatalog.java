@@ -25,6 +25,7 @@ import strom.client.Api;
 import strom.client.Column;
 import strom.client.Connection;
 import strom.client.NewTable;
+import strom.client.PartitionTerm;
 import strom.client.Replacement;
 import strom.client.Tables;
 import strom.client.TopicTable;
@@ -201,7 +202,9 @@ final class StromCatalog extends TablesOnlyCatalog {
             throws TableAlreadyExistException, DatabaseNotExistException {
         getDatabase(path.getDatabaseName());
         String topic = path.getObjectName();
-        NewTable wanted = checked((ResolvedCatalogBaseTable<?>) table);
+        NewTable declared = checked((ResolvedCatalogBaseTable<?>) table);
+        NewTable wanted =
+                PartitionTerm.apply(Definitions.partitionKeys(table), declared, declared.options);
         Optional<TopicTable> old = isReplacing() ? find(path) : Optional.empty();
         Replacement replacement = old.flatMap(each -> Replacement.begin(each, wanted)).orElse(null);
         if (replacement != null) {

@@ -111,6 +111,13 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         if (opened.view != TableView.ROWS) {
             throw new ValidationException("The history of " + opened.table + " can only be read.");
         }
+        if (context.getCatalogTable().isPartitioned()
+                && catalog == null
+                && StromCatalogFactory.of(context) == null) {
+            throw new ValidationException(
+                    "PARTITIONED BY has an effect only when a Strom catalog creates the topic."
+                            + " Declare this table without it.");
+        }
         return new StromTableSink(opened);
     }
 }

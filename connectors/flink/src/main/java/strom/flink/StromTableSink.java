@@ -19,6 +19,7 @@ import org.apache.flink.table.connector.ProviderContext;
 import org.apache.flink.table.connector.RowLevelModificationScanContext;
 import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.sink.abilities.SupportsPartitioning;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
@@ -51,6 +52,7 @@ import java.util.stream.IntStream;
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
 final class StromTableSink
         implements DynamicTableSink,
+                SupportsPartitioning,
                 SupportsRowLevelUpdate,
                 SupportsRowLevelDelete,
                 SupportsWritingMetadata {
@@ -90,6 +92,10 @@ final class StromTableSink
     public void applyWritableMetadata(List<String> keys, DataType consumed) {
         columns = SinkColumns.of(table, schema).writing(keys, new MetadataColumns(schema));
     }
+
+    /** The planner puts these values into the rows, and the brokers partition the lake table. */
+    @Override
+    public void applyStaticPartition(Map<String, String> values) {}
 
     @Override
     public RowLevelUpdateInfo applyRowLevelUpdate(

@@ -21,6 +21,9 @@ import java.util.Map;
  * stored statistics.
  */
 abstract class TablesOnlyCatalog extends AbstractCatalog {
+    private static final String PARTITIONS =
+            "statements for partitions, because only lake tables have those";
+
     TablesOnlyCatalog(String name, String database) {
         super(name, database);
     }
@@ -77,23 +80,23 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
 
     @Override
     public List<CatalogPartitionSpec> listPartitions(ObjectPath path) {
-        return List.of();
+        throw unsupported(PARTITIONS);
     }
 
     @Override
     public List<CatalogPartitionSpec> listPartitions(ObjectPath path, CatalogPartitionSpec spec) {
-        return List.of();
+        throw unsupported(PARTITIONS);
     }
 
     @Override
     public List<CatalogPartitionSpec> listPartitionsByFilter(
             ObjectPath path, List<Expression> filters) {
-        return List.of();
+        throw unsupported(PARTITIONS);
     }
 
     @Override
     public CatalogPartition getPartition(ObjectPath path, CatalogPartitionSpec spec) {
-        throw unsupported("partitioned tables");
+        throw unsupported(PARTITIONS);
     }
 
     @Override
@@ -107,12 +110,12 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
             CatalogPartitionSpec spec,
             CatalogPartition partition,
             boolean ifAbsent) {
-        throw unsupported("partitioned tables");
+        throw unsupported(PARTITIONS);
     }
 
     @Override
     public void dropPartition(ObjectPath path, CatalogPartitionSpec spec, boolean ifPresent) {
-        throw unsupported("partitioned tables");
+        throw unsupported(PARTITIONS);
     }
 
     @Override
@@ -121,7 +124,7 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
             CatalogPartitionSpec spec,
             CatalogPartition partition,
             boolean ifPresent) {
-        throw unsupported("partitioned tables");
+        throw unsupported(PARTITIONS);
     }
 
     @Override

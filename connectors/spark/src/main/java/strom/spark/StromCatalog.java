@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import strom.client.Api;
 import strom.client.Connection;
 import strom.client.NewTable;
+import strom.client.PartitionTerm;
 import strom.client.Replacement;
 import strom.client.StromException;
 import strom.client.Tables;
@@ -96,8 +97,8 @@ public final class StromCatalog implements StagingTableCatalog {
             Transform[] partitioning,
             Map<String, String> properties)
             throws TableAlreadyExistsException, NoSuchNamespaceException {
-        if (!tables.create(
-                identifier.name(), checked(identifier, columns, partitioning, properties))) {
+        NewTable declared = checked(identifier, columns, properties);
+        if (!tables.create(identifier.name(), partitioned(declared, partitioning, properties))) {
             throw new TableAlreadyExistsException(identifier);
         }
         return created(identifier);
@@ -123,13 +124,14 @@ public final class StromCatalog implements StagingTableCatalog {
             Transform[] partitioning,
             Map<String, String> properties)
             throws NoSuchNamespaceException {
-        NewTable declared = checked(identifier, columns, partitioning, properties);
+        NewTable declared = checked(identifier, columns, properties);
         Optional<TopicTable> old = find(identifier);
         // The mode `overwrite` of a data frame replaces the table, and has no way to name its
         // properties.
-        NewTable table =
+        NewTable whole =
                 old.map(each -> tables.inheriting(each, declared, !properties.containsKey(KEY)))
                         .orElse(declared);
+        NewTable table = partitioned(whole, partitioning, properties);
         Replacement replacement = old.flatMap(each -> Replacement.begin(each, table)).orElse(null);
         if (replacement != null) {
             return new StagedTopic(replacement.stage, replacement::commit, replacement::dropStage);
@@ -143,19 +145,18 @@ public final class StromCatalog implements StagingTableCatalog {
                 find(identifier).orElseThrow(), () -> {}, () -> tables.drop(identifier.name()));
     }
 
+    private static NewTable partitioned(
+            NewTable table, Transform[] partitioning, Map<String, String> properties) {
+        List<String> terms =
+                Arrays.stream(partitioning).map(Transform::describe).collect(Collectors.toList());
+        return PartitionTerm.apply(terms, table, properties);
+    }
+
     private static NewTable checked(
-            Identifier identifier,
-            Column[] columns,
-            Transform[] partitioning,
-            Map<String, String> properties)
+            Identifier identifier, Column[] columns, Map<String, String> properties)
             throws NoSuchNamespaceException {
         if (!exists(identifier.namespace())) {
             throw new NoSuchNamespaceException(identifier.namespace());
-        }
-        if (partitioning.length > 0) {
-            throw new StromException(
-                    "A topic has no PARTITIONED BY. The property 'strom.lake.partition.by'"
-                            + " partitions its lake table.");
         }
         properties.keySet().stream()
                 .filter(

@@ -6,6 +6,8 @@ import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.expressions.Expressions;
+import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
@@ -18,9 +20,11 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.Nulls;
+import strom.client.PartitionTerm;
 import strom.client.RecordEncoder;
 import strom.client.StromException;
 import strom.client.TableField;
+import strom.client.Tables;
 import strom.client.TopicTable;
 
 import java.util.HashMap;
@@ -77,6 +81,9 @@ class StromTable
 
     private final List<TableField> fields;
 
+    /** Null until Spark asks for the properties or the partitioning. */
+    private Map<String, String> lakeSettings;
+
     StromTable(TopicTable table) {
         this.table = table;
         fields = table.fields();
@@ -123,12 +130,53 @@ class StromTable
     @Override
     public Map<String, String> properties() {
         Map<String, String> properties = new HashMap<>(table.options());
+        properties.putAll(lakeSettings());
+        if (partitioning().length > 0) {
+            properties.remove(PartitionTerm.SETTING);
+        }
         if (table.isKeyed()) {
             properties.put(
                     StromCatalog.KEY,
                     table.key().stream().map(TableField::name).collect(Collectors.joining(",")));
         }
         return properties;
+    }
+
+    private synchronized Map<String, String> lakeSettings() {
+        if (lakeSettings == null) {
+            lakeSettings = table.lakeSettings();
+        }
+        return lakeSettings;
+    }
+
+    /** A partitioning that Spark cannot show in full stays among the properties. */
+    @Override
+    public Transform[] partitioning() {
+        List<PartitionTerm> terms =
+                PartitionTerm.list(
+                        lakeSettings().getOrDefault(PartitionTerm.SETTING, ""),
+                        fields.stream().map(each -> each.column).collect(Collectors.toList()));
+        // SHOW CREATE TABLE has room for only one term with buckets.
+        if (lakeSettings().getOrDefault(Tables.LAKE, "").isBlank()
+                || terms.stream().filter(each -> each.transform.equals("bucket")).count() > 1) {
+            return new Transform[0];
+        }
+        return terms.stream().map(StromTable::transform).toArray(Transform[]::new);
+    }
+
+    private static Transform transform(PartitionTerm term) {
+        String column = "`" + term.column.replace(".", "`.`") + "`";
+        switch (term.transform) {
+            case "identity":
+                return Expressions.identity(column);
+            case "bucket":
+                return Expressions.bucket(term.number, column);
+            case "truncate":
+                return Expressions.apply(
+                        "truncate", Expressions.literal(term.number), Expressions.column(column));
+            default:
+                return Expressions.apply(term.transform + "s", Expressions.column(column));
+        }
     }
 
     /**
