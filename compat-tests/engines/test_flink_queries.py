@@ -3,11 +3,13 @@
 import random
 import re
 import time
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from api.record_cases import create, register, stored, write
-from api.row_cases import Topic, of_every_type, random_filter, read, record, tuples, with_protobuf_zeros, with_two_key_schemas
+from api.row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, record, tuples, with_protobuf_zeros, with_two_key_schemas
 from lib.certificates import Certificates
+from lib.cluster import until
 from lib.strom import Broker
 
 from .shells import BOUNDED, access_of, failure, rows_of_lake
@@ -69,6 +71,26 @@ def test_5_random_filters_give_the_same_rows_with_and_without_pushdown(flink):
     results = flink.batch(f"SELECT id, {', '.join(filters)} FROM filtered")
     for n, each in enumerate(filters):
         assert sorted(row[0] for row in found if row[1] == n) == sorted(row[0] for row in results if row[n + 1]), each
+
+
+def test_the_brokers_apply_the_conditions_for_a_day(flink):
+    """Each condition has the number of rows that the brokers send for it, of four in each of seven days."""
+    times = [datetime(2026, 12, 1, tzinfo=UTC) + timedelta(hours=6 * n) for n in range(28)]
+    fields = {"n": "long"} | {name: EVERY_TYPE[name][0] for name in ("born", "word", "wall", "seen")}
+    Topic(flink.api, "week", fields).write({"n": n, "born": at.date(), "word": str(at.date()), "wall": at.replace(tzinfo=None), "seen": at} for n, at in enumerate(times))
+    sent = {
+        "born = '2026-12-03'": 4, "born IN ('2026-12-03', '2026-12-05')": 8, "word BETWEEN '2026-12-03' AND '2026-12-04'": 8,
+        "wall >= '2026-12-03' AND wall < '2026-12-04'": 4, "wall = '2026-12-03 06:00:00'": 1, "CAST(wall AS DATE) = '2026-12-03'": 4,
+        "CAST(wall AS DATE) < DATE '2026-12-03'": 8, "CAST(wall AS DATE) <> DATE '2026-12-03'": 28, "seen >= '2026-12-03' AND seen < '2026-12-04'": 4,
+        "CAST(seen AS DATE) = DATE '2026-12-03'": 12, "seen = TIMESTAMP '2026-12-03 05:30:00'": 8,
+        "seen BETWEEN TIMESTAMP '2026-12-03 00:00:00' AND TIMESTAMP '2026-12-03 23:59:59'": 12,
+    }
+    results = flink.batch(f"SELECT n, {', '.join(sent)} FROM week")
+    for n, (condition, count) in enumerate(sent.items(), 1):
+        with flink.start(f"CREATE TABLE week{n} AS SELECT n FROM week {BOUNDED} WHERE {condition}", has_checkpoints=False, settings={"pipeline.operator-chaining.enabled": "false"}) as job:
+            until(lambda: not flink.ask(verb="check", job=job.name), "the end of the job", 120, ignored=())
+            assert flink.servers.get(f"/jobs/{job.name}")["vertices"][0]["metrics"]["write-records"] == count, condition
+        assert sorted(tuples(read(flink.api, f"week{n}", "n"))) == [(row[0],) for row in results if row[n]], condition
 
 
 def test_5_conditions_on_the_place_and_limits_read_little(flink):

@@ -111,9 +111,10 @@ final class StromTableSource extends StromScanSource
             allowed.values().retainAll(new HashSet<>(table.key()));
         }
         List<ResolvedExpression> accepted = new ArrayList<>();
+        FlinkFilters translator = new FlinkFilters(allowed, options.get(StromOptions.BOUNDED));
         condition = Condition.ALWAYS;
         for (ResolvedExpression filter : filters) {
-            Condition translated = new FlinkFilters(allowed).translate(filter);
+            Condition translated = translator.translate(filter);
             if (!translated.equals(Condition.ALWAYS)) {
                 accepted.add(filter);
                 condition = condition.and(translated);
