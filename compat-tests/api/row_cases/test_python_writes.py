@@ -148,6 +148,32 @@ def test_a_query_gets_the_topics_that_it_names(url, api):
             strom.sql(url, query)
 
 
+def test_the_broker_leaves_out_the_rows_of_other_days(url, monkeypatch):
+    times = [datetime(2026, 12, 1) + timedelta(hours=12 * n) for n in range(6)]
+    days = pa.table({"n": range(6), "Day": [each.date() for each in times], "word": [f"{each.day}'" for each in times], "wall": times,
+                     "seen": [each.replace(tzinfo=UTC) for each in times]})
+    strom.write(url, "days", days)
+    fetched, whole = [], duckdb.connect().register("days", days)
+    monkeypatch.setattr("strom._sql.read", lambda *given, **options: fetched.append(strom.read(*given, **options)) or fetched[-1])
+
+    def count_fetched(rest, parameters=None):
+        query = f"SELECT days.n FROM days {rest} ORDER BY ALL"
+        assert tuples(strom.sql(url, query, parameters=parameters)) == whole.sql(query, params=parameters).fetchall(), rest
+        return fetched[-1].num_rows
+
+    for condition, parameters in {
+        "day = '2026-12-02'": None, "days.day IN (DATE '2026-12-02', ?) AND n + 1 > 0": [date(2027, 1, 1)], "word = $word": {"word": "2'"},
+        "wall >= DATE '2026-12-02' AND '2026-12-03' > wall": None, "wall BETWEEN ? AND ?": times[2:4], "seen > ?": [days["seen"][3].as_py()],
+        "seen BETWEEN '2026-12-02 05:30:00+05:30' AND TIMESTAMPTZ '2026-12-02 12:00:00Z'": None, "day < '2026-12-02' AND wall < 'infinity'": None,
+    }.items():
+        assert count_fetched(f"WHERE {condition}", parameters) == 2, condition
+    for rest in ["WHERE day = '2026-12-02' OR n = 0", "WHERE day < TIMESTAMP '2026-12-02 10:00'", "WHERE word = 'A' COLLATE NOCASE",
+                 "WHERE day NOT IN ('2026-12-02')", "WHERE word = word", "WHERE day = '2026-12-02' AND n < (SELECT max(n) FROM days)",
+                 "WHERE day = '2026-12-02' AND n < (SELECT max(n) FROM query_table('days'))", "AS days(n, wall, word, day) WHERE wall = '2026-12-02'",
+                 f"WHERE word IN ('{'x' * 5000}', 'y')"]:
+        assert count_fetched(rest) == 6, rest
+
+
 @pytest.mark.smoke
 def test_a_test_broker_writes_and_queries_under_the_login_of_its_first_user(monkeypatch):
     monkeypatch.setattr("strom._broker.BINARY", os.path.abspath(binary()))

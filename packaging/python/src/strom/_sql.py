@@ -9,6 +9,7 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Set, 
 
 from strom._access import access
 from strom._api import ApiError, call, require
+from strom._pushdown import pushed_filter
 from strom._rows import read
 
 
@@ -48,8 +49,9 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
                 continue
             if registered.setdefault(topic.lower(), topic) != topic:
                 raise ValueError(f"DuckDB cannot tell the topics {registered[topic.lower()]} and {topic} apart")
-            database.register(topic, read(url, topic, columns=_columns(table, named), bad_records=bad_records, headers=headers,
-                                          timeout=timeout, user=user, password=password, profile=profile))
+            condition = pushed_filter(database, nodes, table, parameters or ())
+            database.register(topic, read(url, topic, columns=_columns(table, named), filter=condition, bad_records=bad_records,
+                                          headers=headers, timeout=timeout, user=user, password=password, profile=profile))
         try:
             return arrow.table(database.sql(query, params=parameters))
         except duckdb.CatalogException as error:
