@@ -1,11 +1,12 @@
 """PARTITIONED BY in both engines."""
 
+import build
 import pytest
 from api.row_cases import read, tuples
 from lib.commands import strom
 from lib.lake import catalog
 
-from .shells import Flink, access_of, failure
+from .shells import Flink, Spark, access_of, brokers, failure
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
@@ -84,3 +85,12 @@ def test_sparks_transforms_partition_the_lake_table(spark):
     assert setting(spark, "sales") == "bucket(2,id),bucket(3,dt)"
     for terms, words in {"hours(dt)": "fitting type", "days(seen), hours(seen)": "one unit of time", "weeks(seen)": "bucket(N, COLUMN)"}.items():
         assert words in failure(spark.batch, f"CREATE TABLE refused {columns} PARTITIONED BY ({terms}) {lake(spark)}")
+
+
+def test_spark_writes_and_reads_for_a_user_who_may_not_describe_settings():
+    guarded = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"]
+    with brokers(1, has_logins=True, settings=guarded) as cluster, Spark(cluster, build.SPARK_VERSIONS[-1]) as spark:
+        spark.batch(f"CREATE TABLE closed (n INT, land STRING) PARTITIONED BY (land) {lake(spark)}")
+        strom(spark.api.broker, "acl", "add", "--allow", "*", "--operation", "read", "--operation", "write", "--topic", "closed")
+        assert spark.batch("INSERT INTO closed VALUES (1, 'no')", "SELECT * FROM closed") == [[1, "no"]]
+        assert "PARTITIONED" not in spark.batch("SHOW CREATE TABLE closed")[0][0]
