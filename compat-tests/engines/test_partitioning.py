@@ -69,6 +69,7 @@ def test_a_partitioning_that_cannot_work_is_refused(engine):
 def test_flink_refuses_a_partitioning_that_no_topic_would_get(flink):
     assert "ASCII" in failure(flink.batch, f"CREATE TABLE plain (`a-b` INT) PARTITIONED BY (`a-b`) {lake(flink)}")
     temporary = f"CREATE TEMPORARY TABLE x (n INT) PARTITIONED BY (n) WITH ('connector' = 'strom', {access_of(flink)}, 'topic' = 'plain')"
+    assert flink.batch("CREATE TABLE whole (n INT)", "SHOW PARTITIONS whole") == []
     assert "Declare this table without it" in failure(flink.batch, "CREATE TABLE plain (n INT)", temporary, "INSERT INTO x VALUES (1)")
 
 

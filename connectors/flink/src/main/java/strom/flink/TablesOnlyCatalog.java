@@ -9,6 +9,7 @@ import org.apache.flink.table.catalog.CatalogPartitionSpec;
 import org.apache.flink.table.catalog.ObjectPath;
 import org.apache.flink.table.catalog.exceptions.DatabaseNotExistException;
 import org.apache.flink.table.catalog.exceptions.FunctionNotExistException;
+import org.apache.flink.table.catalog.exceptions.TableNotExistException;
 import org.apache.flink.table.catalog.stats.CatalogColumnStatistics;
 import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.expressions.Expression;
@@ -78,20 +79,26 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
         throw unsupported("renames of topics");
     }
 
+    /** Only a table without PARTITIONED BY has an answer. */
     @Override
-    public List<CatalogPartitionSpec> listPartitions(ObjectPath path) {
-        throw unsupported(PARTITIONS);
+    public List<CatalogPartitionSpec> listPartitions(ObjectPath path)
+            throws TableNotExistException {
+        if (!Definitions.partitionKeys(getTable(path)).isEmpty()) {
+            throw unsupported(PARTITIONS);
+        }
+        return List.of();
     }
 
     @Override
-    public List<CatalogPartitionSpec> listPartitions(ObjectPath path, CatalogPartitionSpec spec) {
-        throw unsupported(PARTITIONS);
+    public List<CatalogPartitionSpec> listPartitions(ObjectPath path, CatalogPartitionSpec spec)
+            throws TableNotExistException {
+        return listPartitions(path);
     }
 
     @Override
     public List<CatalogPartitionSpec> listPartitionsByFilter(
-            ObjectPath path, List<Expression> filters) {
-        throw unsupported(PARTITIONS);
+            ObjectPath path, List<Expression> filters) throws TableNotExistException {
+        return listPartitions(path);
     }
 
     @Override
