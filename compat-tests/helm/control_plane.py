@@ -48,8 +48,9 @@ class Api:
 
 
 @contextlib.contextmanager
-def control_plane(home):
+def control_plane(home, *more_controllers):
     api, processes, log_path = Api(home), [], Path(home, "control-plane.log")
+    controllers = ",".join([CONTROLLERS, *more_controllers])
     Path(home, "tokens").write_text(f"{api.token},admin,admin,system:masters\n")
 
     def start(program, *flags):
@@ -72,7 +73,7 @@ def control_plane(home):
         until(lambda: has_ended() or api.open("GET", "/readyz").read(), "the API server is ready", 300, 0.3)
         assert not has_ended(), log_path.read_text()[-3000:]
         start(
-            "kube-controller-manager", f"--kubeconfig={api.kubeconfig}", f"--controllers={CONTROLLERS}",
+            "kube-controller-manager", f"--kubeconfig={api.kubeconfig}", f"--controllers={controllers}",
             f"--root-ca-file={api.authority}", "--leader-elect=false", "--secure-port=0",
         )
         yield api

@@ -17,9 +17,9 @@ def path(program):
     return shutil.which(program, path=f"{PLACE}/bin:{os.environ['PATH']}")
 
 
-def install():
+def install(more_programs=(), more_packages=()):
     # Several files of tests may begin at once.
     with open(__file__, "rb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not all(map(path, PROGRAMS)):
-            conda.create(PLACE, *PACKAGES)
+        if not all(map(path, [*PROGRAMS, *more_programs])):
+            conda.create(PLACE, *PACKAGES, *more_packages)
