@@ -19,7 +19,7 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = 20ceb15 af1d1d95 a78bd698 850bf901
 
 .DEFAULT_GOAL := help
-.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -154,6 +154,9 @@ tier: $(PROGRAM) clients ## Tests object storage with Ceph's S3 gateway, which i
 
 kernel-tls: $(PROGRAM) ## Tests encryption by the kernel; in a virtual machine, which it installs, if this kernel has no TLS.
 	compat-tests/security/kernel
+
+kubelet: $(PROGRAM) clients ## Tests the Helm chart on a real kubelet, in a virtual machine, which it installs. It needs root.
+	$(PYTEST) compat-tests/helm/test_node.py -m long $(ARGS)
 
 faults: $(PROGRAM) clients ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
 	$(PYTEST) compat-tests/faults $(ARGS)
