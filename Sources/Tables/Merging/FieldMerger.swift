@@ -104,6 +104,11 @@ final class FieldMerger {
         throw schemas.refusal(failure)
     }
 
+    /// Throws if a change in JSON without a schema cannot be merged; that costs half as much as merging it into nothing.
+    func check(json bytes: [UInt8]) throws(DataError) {
+        try JSONRow(bytes).checkOperands(of: rules.functions)
+    }
+
     private func row(in json: JSONRow) throws(DataError) -> JSONRow {
         rules.unwraps ? try json.after(placeholder: rules.placeholder) : json
     }

@@ -161,6 +161,18 @@ struct JSONRow {
         }
     }
 
+    /// Throws if a member has a value that its function cannot take.
+    func checkOperands(of functions: [String: MergeEngine.Function]) throws(DataError) {
+        for member in members where !functions.isEmpty {
+            guard let value = member.value, let function = functions[member.name],
+                function != .first
+            else { continue }
+            do throws(DataError) { _ = try Self.quantity(text[value], for: function) } catch {
+                throw error.inside(field: member.name)
+            }
+        }
+    }
+
     private mutating func append(_ bytes: ArraySlice<UInt8>) -> Range<Int> {
         text += bytes
         return (text.count - bytes.count)..<text.count
@@ -172,7 +184,7 @@ struct JSONRow {
         if value.first == UInt8(ascii: "\""), function != .sum {
             return Quantity(text: Array(characters(of: value)))
         }
-        guard let number = Quantity(number: Array(value)) else {
+        guard let number = Quantity(number: value) else {
             throw DataError(function == .sum ? .noNumber : .noOrder)
         }
         return number

@@ -83,7 +83,13 @@ package final class MergeRule {
 
     /// Throws if a change could not be merged, whatever the old row is.
     package func check(_ change: borrowing Record) throws {
-        _ = try apply(change, to: MergedRow())
+        if mergesFields, !table.rows.unwraps, change.headerCount == 0, let value = change.value,
+            value.has("{", at: 0)
+        {
+            try fields.check(json: value.array)
+        } else {
+            _ = try apply(change, to: MergedRow())
+        }
         guard mergesFields, change.value != nil else { return }
         guard schemas.ownVersions.last?.type == .avro, change.value?[at: 0] != 0,
             change.header(named: MergedRow.schemaHeader) == nil

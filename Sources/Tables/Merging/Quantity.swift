@@ -12,8 +12,15 @@ enum Quantity {
     case time(Int128)
 
     /// Reads a number of JSON; one with an exponent or too many digits is floating.
-    init?(number bytes: [UInt8]) {
-        let text: String = String(decoding: bytes, as: UTF8.self)
+    init?(number bytes: [UInt8]) { self.init(number: bytes[...]) }
+
+    init?(number slice: ArraySlice<UInt8>) {
+        let text: String = String(decoding: slice, as: UTF8.self)
+        if let small = Int64(text) {
+            self = .exact(Int128(small), scale: 0)
+            return
+        }
+        let bytes: [UInt8] = Array(slice)
         let point: Int? = bytes.firstIndex(of: UInt8(ascii: "."))
         let rest: [UInt8] = point.map { Array(bytes[..<$0] + bytes[($0 + 1)...]) } ?? bytes
         if let digits = Int128(String(decoding: rest, as: UTF8.self)) {
@@ -66,6 +73,7 @@ enum Quantity {
     var number: String {
         if case .text = self { preconditionFailure("a text is written as a number") }
         guard case .exact(let digits, let scale) = self else { return "\(double ?? 0)" }
+        if scale == 0, let small = Int64(exactly: digits) { return String(small) }
         let text: String = String(digits.magnitude)
         let padded: String = String(repeating: "0", count: max(0, scale + 1 - text.count)) + text
         return (digits < 0 ? "-" : "") + padded.dropLast(scale)
