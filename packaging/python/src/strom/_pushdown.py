@@ -66,13 +66,13 @@ def _literal(database: Any, node: Node, kind: str, parameters: Parameters) -> Op
             name = node["identifier"]
             source, values = "SELECT ?", [parameters[name] if isinstance(parameters, Mapping) else parameters[int(name) - 1]]
         elif (node["child"] if node["class"] == "CAST" else node)["class"] == "CONSTANT":
-            tree = json.loads(database.execute("SELECT json_serialize_sql('SELECT 1')").fetchone()[0])
+            tree = json.loads(database.execute("SELECT json_serialize_sql('SELECT 1')").fetchall()[0][0])
             tree["statements"][0]["node"]["select_list"] = [node]
-            source, values = database.execute("SELECT json_deserialize_sql(?::JSON)", [json.dumps(tree)]).fetchone()[0], []
+            source, values = database.execute("SELECT json_deserialize_sql(?::JSON)", [json.dumps(tree)]).fetchall()[0][0], []
         else:
             return None
         wanted = "v::VARCHAR" if kind == "string" else f"epoch_us(v::{_TYPES[kind]})"
-        given, value = database.execute(f"SELECT typeof(v), {wanted} FROM ({source}) t(v)", values).fetchone()
+        given, value = database.execute(f"SELECT typeof(v), {wanted} FROM ({source}) t(v)", values).fetchall()[0]
         order = list(_TYPES.values())
         if value is None or given not in order[:order.index(_TYPES[kind]) + 1]:
             return None

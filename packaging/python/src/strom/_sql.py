@@ -23,12 +23,13 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
     """
     if not query:
         raise TypeError("sql needs a query")
-    duckdb, arrow = require("duckdb", "strom.sql"), require("pyarrow", "strom.sql")
+    require("pyarrow", "strom.sql")
+    duckdb = require("duckdb", "strom.sql")
     broker = access(url, user, password, profile, headers or {})
     with duckdb.connect() as database:
         # Otherwise a name that is no topic could find a variable of this function.
         database.execute("SET python_enable_replacements = false")
-        tree = json.loads(database.execute("SELECT json_serialize_sql(?::VARCHAR)", [query]).fetchone()[0])
+        tree = json.loads(database.execute("SELECT json_serialize_sql(?::VARCHAR)", [query]).fetchall()[0][0])
         if tree["error"]:
             database.extract_statements(query)  # raises DuckDB's own error for bad syntax
             raise ValueError("strom.sql runs only a SELECT; strom.write changes a table")
@@ -53,7 +54,7 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
             database.register(topic, read(url, topic, columns=_columns(table, named), filter=condition, bad_records=bad_records,
                                           headers=headers, timeout=timeout, user=user, password=password, profile=profile))
         try:
-            return arrow.table(database.sql(query, params=parameters))
+            return database.sql(query, params=parameters).to_arrow_table()
         except duckdb.CatalogException as error:
             raise next((refusal for topic, refusal in refusals.items() if f"Table with name {topic} " in str(error)), error) from None
 
