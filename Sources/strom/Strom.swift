@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 import Configuration
 import KafkaClient
+import MirrorCommands
 import SchemaClient
 import Syscalls
 
@@ -93,6 +94,6 @@ struct Root: ParsableCommand {
     private static let nouns: [[any ParsableCommand.Type]] = [
         [Serve.self], ClientCommands.data, [ClusterCommand.self], ClientCommands.settings,
         [User.self], ClientCommands.access, [Storage.self], ClientCommands.checks,
-        [Mirror.self, LogCommand.self, TierCommand.self], ClientCommands.tools,
+        [MirrorCommandTree.mirror, LogCommand.self, TierCommand.self], ClientCommands.tools,
     ]
 }

@@ -21,6 +21,12 @@ import Testing
         }
     }
 
+    @Test func `each folder of Sources has the name of its module`() throws {
+        for target in try Repository.targets() where target.folder.hasPrefix("Sources/") {
+            #expect(target.folder.hasSuffix("/\(target.name)"))
+        }
+    }
+
     @Test func `a target imports only rows that precede it`() throws {
         var earlier: Set = ["Logging", "ArgumentParser"]
         for target in try Repository.targets() {
@@ -56,7 +62,7 @@ import Testing
             targets.filter { $0.imports.contains(module) }.map(\.name)
         }
         #expect(users("Logging") == ["Telemetry"])
-        #expect(users("ArgumentParser") == ["Commands", "AdminCommands", "strom"])
+        #expect(users("ArgumentParser") == ["Commands", "AdminCommands", "MirrorCommands", "strom"])
     }
 
     @Test func `threads start only in a thread group`() throws {
@@ -66,7 +72,7 @@ import Testing
                 == ["Sources/Base/Scheduling/ThreadGroup.swift"])
     }
 
-    @Test(arguments: ["Cluster/Replication", "Cluster/Controller", "KafkaGateway"])
+    @Test(arguments: ["Cluster/ClusterReplication", "Cluster/ClusterController", "KafkaGateway"])
     func `only a backing asks whether a partition is diskless`(folder: String) throws {
         let asking = try Repository.swiftFiles(under: "Sources/\(folder)").filter { file in
             !file.path.contains("/Diskless/") && !file.path.hasSuffix("Backing.swift")
@@ -97,7 +103,7 @@ import Testing
     }
 
     @Test func `every API of the table has its test file`() throws {
-        let table = try ["ApiTable+Answered", "Services/ApiTable+Services"]
+        let table = try ["ApiTable+Answered", "ServiceApis/ApiTable+Services"]
             .map { try Repository.text("Sources/KafkaGateway/\($0).swift") }.joined()
         let apis = table.matches(of: /Row\(\s*(\w+)\.self,/).map { String($0.output.1) }
         #expect(!apis.isEmpty)

@@ -94,7 +94,7 @@ class ScheduleTests(unittest.TestCase):
             for path in (TESTS.parent / folder, *(TESTS / each for each in paths.split())):
                 self.assertTrue(path.exists(), path)
         services = {f"Sources/Services/{each.name}" for each in (TESTS.parent / "Sources/Services").iterdir()}
-        self.assertEqual(services - set(NEAREST), {"Sources/Services/Toolkit"})
+        self.assertEqual(services - set(NEAREST), {"Sources/Services/ServiceToolkit"})
 
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
         for name in SUITES.keys() - {"compat"}:

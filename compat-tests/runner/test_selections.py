@@ -24,7 +24,7 @@ TARGETS = [
     target("Admin"),
     *(target(f"{name}Tests", name) for name in ("Log", "Tier", "Broker")),
     # The real tests in this folder compare the page on metrics with their table.
-    target("AdminTests", "Admin", path="Tests/Http/Listener"),
+    target("AdminTests", "Admin", path="Tests/Http/HttpListener"),
     target("ArchitectureTests"),
 ]
 

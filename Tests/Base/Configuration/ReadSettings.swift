@@ -15,8 +15,8 @@ struct ReadSettings {
     init() throws {
         for target in [
             "Base/Configuration", "LogEngine", "Cluster", "Services", "Security/Authorization",
-            "Security/OAuth", "KafkaGateway", "Http/Listener", "Http/Api", "Tables", "Server",
-            "strom",
+            "Security/OAuth", "KafkaGateway", "Http/HttpListener", "Http/HttpApi", "Tables",
+            "Server", "Operations/MirrorCommands", "strom",
         ] {
             let folder = URL(filePath: "Sources/\(target)")
             let files = FileManager.default.enumerator(atPath: folder.path)

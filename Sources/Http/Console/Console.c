@@ -1,4 +1,4 @@
-#include "CAssets.h"
+#include "Console.h"
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 #include "list.inc"

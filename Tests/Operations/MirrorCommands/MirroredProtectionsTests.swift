@@ -1,7 +1,7 @@
 import Security
 import Testing
 
-@testable import strom
+@testable import MirrorCommands
 
 struct MirroredProtectionsTests {
     @Test func `ACLs that deny are created before any that allows, in requests of a limited size`()

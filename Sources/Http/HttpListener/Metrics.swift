@@ -280,7 +280,7 @@ package enum Metrics {
         Each event loop tracks 100 kinds of client software, and counts further ones as `other`. It also tracks 1,000
         client ids of at most 128 bytes. If it has dropped a client id, that client's counters start again at 0.
 
-        This page is generated from `Sources/Http/Listener/Metrics.swift` (`make docs`).
+        This page is generated from `Sources/Http/HttpListener/Metrics.swift` (`make docs`).
 
         | metric | kind | labels | meaning |
         |---|---|---|---|

@@ -5,7 +5,7 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 
-@testable import strom
+@testable import MirrorCommands
 
 @Suite struct MirrorOverviewTests {
     private let board = MirrorOverview()

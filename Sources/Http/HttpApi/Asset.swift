@@ -1,4 +1,4 @@
-import CAssets
+import Console
 
 /// A file of `Sources/Http/Console`; its bytes stay in the program's file until they are asked for.
 struct Asset: Sendable {
