@@ -4,6 +4,7 @@ extension TopicSettings {
     package static let changesName: String = "strom.changes"
     package static let deletesName: String = "strom.deletes"
     package static let definitionName: String = "strom.table.definition"
+    package static let createdName: String = "strom.table.created"
     package static let partitionerName: String = "strom.keys.partitioner"
     package static let mergeName: String = "strom.merge"
     package static let mergeValidationName: String = "strom.merge.validation"
@@ -47,6 +48,10 @@ extension TopicSettings {
         Setting(
             definitionName, .string, "", update: .clusterWide, from: 2,
             "The definition of the topic's SQL table, as Flink's catalog has stored it. Brokers do not interpret it."
+        ),
+        Setting(
+            createdName, .string, "", update: .clusterWide, from: 5,
+            "Marks a table that a load, Python, the console, HTTP or an engine has created. It holds the first version numbers of the table's key subject and value subject, such as 1,1."
         ),
     ]
 

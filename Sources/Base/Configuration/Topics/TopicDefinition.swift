@@ -51,6 +51,8 @@ package struct TopicDefinition: Sendable, Equatable {
     package private(set) var isPinned: Bool = false
     /// Whether the topic cannot be deleted.
     package private(set) var isProtected: Bool = false
+    /// Whether a load, Python, the console, HTTP or an engine has made the topic as a table.
+    package var isCreatedTable: Bool = false
     package var partitioning: Partitioning = .auto
     package var deletes: Deletes = .allow
     /// Nil unless the brokers keep an index of the topic's keys.
@@ -80,6 +82,7 @@ package struct TopicDefinition: Sendable, Equatable {
         isMirror = flag(TopicSettings.mirrorName)
         isPinned = flag(BalanceConfiguration.pinSetting)
         isProtected = flag(TopicSettings.protectionName)
+        isCreatedTable = text(TopicSettings.createdName) != nil
         partitioning = text(TopicSettings.partitionerName).flatMap(Partitioning.init) ?? .auto
         deletes = text(TopicSettings.deletesName).flatMap(Deletes.init) ?? .allow
         let keepsChanges: Bool = flag(TopicSettings.changesName)
