@@ -73,7 +73,7 @@ arm: dependencies .build-arm/sysroot/destination.json ## Cross-compiles a quick 
 	scripts/arm-sysroot
 
 test-arm: $(if $(STROM),,program) arm clients ## Tests that build under QEMU, alone and in a cluster with the native one.
-	$(PYTEST) compat-tests/systems/test_arm.py -m long $(ARGS)
+	$(PYTEST) compat-tests/system/platforms/test_arm.py -m long $(ARGS)
 
 microbench: ## Checks how often the steps of a Produce and a Fetch allocate memory.
 	$(RELEASE_BUILD) --product Microbenchmarks
@@ -135,37 +135,37 @@ compat: $(PROGRAM) clients probes ## Tests the release build with real clients, 
 	STROM=$(or $(STROM),$(RELEASE)/strom) compat-tests/all --suite compat
 
 containers: release ## Builds the image with podman, starts it by Testcontainers, and validates the Kubernetes manifests.
-	compat-tests/containers/engine
+	compat-tests/packages/containers/engine
 
 conformance: $(PROGRAM) ## Runs the conformance cases.
 	compat-tests/conformance/on-strom $(ARGS)
 
 million: $(PROGRAM) ## Sends a million records in each codec with kcat, and kills the broker meanwhile.
-	compat-tests/million/run
+	compat-tests/gateway/million/run
 
 churn: $(PROGRAM) ## Tests groups for DURATION seconds (60) while consumers join, leave and crash; RESTARTS=N restarts the broker.
-	compat-tests/groups/churn --seconds $${DURATION:-60} --restarts $${RESTARTS:-0}
+	compat-tests/cluster/groups/churn --seconds $${DURATION:-60} --restarts $${RESTARTS:-0}
 
 bank: $(PROGRAM) ## Tests transactions for DURATION seconds (60) while the broker and clients are killed and paused.
-	compat-tests/transactions/bank --seconds $${DURATION:-60}
+	compat-tests/cluster/transactions/bank --seconds $${DURATION:-60}
 
 tier: $(PROGRAM) clients ## Tests object storage with Ceph's S3 gateway, which it installs.
-	$(PYTEST) compat-tests/tier -m long $(ARGS)
+	$(PYTEST) compat-tests/services/tier -m long $(ARGS)
 
 kernel-tls: $(PROGRAM) ## Tests encryption by the kernel; in a virtual machine, which it installs, if this kernel has no TLS.
 	compat-tests/security/kernel
 
 kubelet: $(PROGRAM) clients ## Tests the Helm chart on a real kubelet, in a virtual machine, which it installs. It needs root.
-	$(PYTEST) compat-tests/helm/test_node.py -m long $(ARGS)
+	$(PYTEST) compat-tests/packages/helm/test_node.py -m long $(ARGS)
 
 faults: $(PROGRAM) clients ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
-	$(PYTEST) compat-tests/faults $(ARGS)
+	$(PYTEST) compat-tests/cluster/faults $(ARGS)
 
 diskless: $(PROGRAM) clients ## Tests diskless topics, and then kills, pauses and wipes their nodes for MINUTES (2), with Ceph.
-	$(PYTEST) compat-tests/diskless $(ARGS)
+	$(PYTEST) compat-tests/services/diskless $(ARGS)
 
 operator: $(PROGRAM) clients ## Follows the manual's procedures on three to five nodes under load, once or for MINUTES.
-	$(PYTEST) compat-tests/operations/test_procedures.py $(ARGS)
+	$(PYTEST) compat-tests/operations/procedures/test_procedures.py $(ARGS)
 
 BEFORE = $(or $(STROM_BEFORE),$(RELEASED:%=.build-%/strom))
 upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of each release under load; builds them unless STROM_BEFORE=PATH names one.
@@ -182,8 +182,8 @@ upgrade-from:
 	rm -rf $(@D)/source
 
 fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
-	compat-tests/fuzz/run
-	compat-tests/fuzz/values
+	compat-tests/gateway/fuzz/run
+	compat-tests/gateway/fuzz/values
 
 LAST_RELEASE = $(lastword $(BEFORE))
 bench: release clients $(LAST_RELEASE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).

@@ -1,7 +1,7 @@
 import Encoding
 import Syscalls
 
-/// Lets the programs in `compat-tests/lake` compare the targets under `Sources/Formats/Lake` with outside readers.
+/// Lets the programs in `compat-tests/services/lake` compare the targets under `Sources/Formats/Lake` with outside readers.
 ///
 /// The argument names a probe. Each line of input is a question in JSON, and each line of output the
 /// answer, or an object with `error`.

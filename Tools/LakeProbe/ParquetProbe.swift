@@ -4,7 +4,7 @@ import Iceberg
 import Parquet
 import Syscalls
 
-/// Writes a Parquet file for `compat-tests/lake/test_parquet.py`, and answers with its summary.
+/// Writes a Parquet file for `compat-tests/services/lake/test_parquet.py`, and answers with its summary.
 ///
 /// | a question has | meaning |
 /// |---|---|

@@ -4,7 +4,7 @@ import SchemaCore
 import SchemaFormats
 import Syscalls
 
-/// Lets programs in other languages ask the schema targets: `compat-tests/schemas` and the benchmarks.
+/// Lets programs in other languages ask the schema targets: `compat-tests/formats/schemas` and the benchmarks.
 ///
 /// Each line of its input is a question in JSON, and each line of its output the answer.
 ///

@@ -7,7 +7,7 @@ import struct
 from collections.abc import Callable
 from typing import NamedTuple
 
-from lake.column_cases.table import varint, zigzag
+from lib.lake_tables.table import varint, zigzag
 
 NOW = 1_790_000_000_000
 STATUSES = ["NEW", "PAID", "SHIPPED", "DELIVERED"]

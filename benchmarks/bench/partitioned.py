@@ -89,7 +89,7 @@ def failover(run: Any) -> Figures:
     """How long a librdkafka producer gets no acknowledgement after kill -9 of its leader."""
     # Only this workload needs the clients of the tests.
     from confluent_kafka.admin import AdminClient
-    from faults import measure
+    from cluster.faults import measure
 
     (kills,) = run.case.words
     cluster = run.broker.cluster

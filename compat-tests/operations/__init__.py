@@ -1,1 +1,0 @@
-"""What operators do by the manual: its procedures, its runbooks, and upgrades from the releases."""

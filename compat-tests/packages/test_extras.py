@@ -1,10 +1,10 @@
 """The extras of the Python package, with the oldest and the newest libraries that they admit."""
 
 import sys
-import tomllib
 from pathlib import Path
 
 import pytest
+import tomllib
 from lib.programs import passes
 from lib.strom import ROOT
 from packaging.requirements import Requirement
@@ -12,10 +12,10 @@ from packaging.requirements import Requirement
 EXTRAS = tomllib.loads(Path(ROOT, "packaging/python/pyproject.toml").read_text())["project"]["optional-dependencies"]
 #: The tests that use each extra.
 USES = {
-    "tables": ["api/row_cases/test_python_access.py"],
-    "sql": ["api/row_cases/test_python_writes.py"],
-    "lake": ["lake/table_cases/test_package.py"],
-    "lance": ["lake/table_cases/test_lance.py", "-m", "long", "-k", "compaction or erasure"],
+    "tables": ["web/api/row_cases/test_python_access.py"],
+    "sql": ["web/api/row_cases/test_python_writes.py"],
+    "lake": ["services/lake/table_cases/test_package.py"],
+    "lance": ["services/lake/table_cases/test_lance.py", "-m", "long", "-k", "compaction or erasure"],
 }
 
 

@@ -98,44 +98,44 @@ LONG = [
 
 #: For a folder of the repository, the tests from outside that `make check` runs after a change to it.
 NEAREST = {
-    "Sources/Base/EventLoop": "wakeups",
-    "Sources/Cluster/ClusterBroker": "cluster/test_directories.py cluster/test_forming.py cluster/test_late_metadata.py",
-    "Sources/Cluster/ClusterController": "cluster/test_elections.py cluster/test_placement.py",
-    "Sources/Cluster/ClusterGroups": "groups",
-    "Sources/Cluster/ClusterRaft": "cluster/test_failover.py cluster/test_roles.py",
-    "Sources/Cluster/ClusterReplication": "wakeups diskless/test_compatible.py",
-    "Sources/Cluster/ClusterReplication/Diskless": "diskless/test_faults.py",
-    "Sources/Cluster/ClusterShares": "queues",
-    "Sources/Cluster/ClusterTransactions": "transactions",
-    "Sources/Formats/Fields": "meaning lake/test_columns.py",
-    "Sources/Formats/Schemas": "schemas",
-    "Sources/Formats/Lake": "lake/test_parquet.py lake/test_iceberg.py lake/test_formats.py",
-    "Sources/Http/HttpApi": "api keyed",
-    "Sources/Http/Console": "console",
-    "Sources/Http/HttpListener": "api/test_listener.py monitoring",
-    "Sources/KafkaGateway": "wakeups",
-    "Sources/LogEngine": "journal dump",
-    "Sources/Operations": "cli",
-    "Sources/Security": "security kerberos",
-    "Sources/Services/BalanceService": "balance",
-    "Sources/Services/Catalog": "lake/test_catalog.py",
-    "Sources/Services/Relaying": "zones",
-    "Sources/KafkaGateway/Relay": "zones",
-    "Sources/Services/Deriving": "keyed/test_merging.py keyed/test_rescaling.py keyed/test_switch.py",
-    "Sources/Services/Diskless": " ".join(f"diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
-    "Sources/Services/KeyIndex": "api/key_cases",
-    "Sources/Services/KeyedService": "keyed",
-    "Sources/Services/LakeService": " ".join(f"lake/table_cases/test_{name}.py" for name in ("crashes", "elections", "gaps", "guards")),
-    "Sources/Services/Mirroring": "mirror",
-    "Sources/Services/OtlpService": "telemetry",
-    "Sources/Services/Queues": "queues",
-    "Sources/Services/SchemaService": "registry",
-    "Sources/Services/Tiering": "tier",
-    "Sources/System": "systems",
-    "Sources/Tables": "api keyed tables cli",
-    "connectors": "engines",
-    "packaging/helm": "helm",
-    "scripts": "systems",
+    "Sources/Base/EventLoop": "gateway/wakeups",
+    "Sources/Cluster/ClusterBroker": "cluster/nodes/test_directories.py cluster/nodes/test_forming.py cluster/nodes/test_late_metadata.py",
+    "Sources/Cluster/ClusterController": "cluster/nodes/test_elections.py cluster/nodes/test_placement.py",
+    "Sources/Cluster/ClusterGroups": "cluster/groups",
+    "Sources/Cluster/ClusterRaft": "cluster/nodes/test_failover.py cluster/nodes/test_roles.py",
+    "Sources/Cluster/ClusterReplication": "gateway/wakeups services/diskless/test_compatible.py",
+    "Sources/Cluster/ClusterReplication/Diskless": "services/diskless/test_faults.py",
+    "Sources/Cluster/ClusterShares": "services/queues",
+    "Sources/Cluster/ClusterTransactions": "cluster/transactions",
+    "Sources/Formats/Fields": "tables/meaning services/lake/test_columns.py",
+    "Sources/Formats/Schemas": "formats/schemas",
+    "Sources/Formats/Lake": "services/lake/test_parquet.py services/lake/test_iceberg.py services/lake/test_formats.py",
+    "Sources/Http/HttpApi": "web/api tables/keyed",
+    "Sources/Http/Console": "web/console",
+    "Sources/Http/HttpListener": "web/api/test_listener.py web/monitoring",
+    "Sources/KafkaGateway": "gateway/wakeups",
+    "Sources/LogEngine": "log_engine/journal log_engine/dump",
+    "Sources/Operations": "operations/cli",
+    "Sources/Security": "security",
+    "Sources/Services/BalanceService": "services/balance",
+    "Sources/Services/Catalog": "services/lake/test_catalog.py",
+    "Sources/Services/Relaying": "services/zones",
+    "Sources/KafkaGateway/Relay": "services/zones",
+    "Sources/Services/Deriving": "tables/keyed/test_merging.py tables/keyed/test_rescaling.py tables/keyed/test_switch.py",
+    "Sources/Services/Diskless": " ".join(f"services/diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
+    "Sources/Services/KeyIndex": "web/api/key_cases",
+    "Sources/Services/KeyedService": "tables/keyed",
+    "Sources/Services/LakeService": " ".join(f"services/lake/table_cases/test_{name}.py" for name in ("crashes", "elections", "gaps", "guards")),
+    "Sources/Services/Mirroring": "services/mirror",
+    "Sources/Services/OtlpService": "services/telemetry",
+    "Sources/Services/Queues": "services/queues",
+    "Sources/Services/SchemaService": "services/registry",
+    "Sources/Services/Tiering": "services/tier",
+    "Sources/System": "system/platforms",
+    "Sources/Tables": "web/api tables/keyed tables/writing operations/cli",
+    "connectors": "tables/engines",
+    "packaging/helm": "packages/helm",
+    "scripts": "system/platforms",
 }
 
 AFFECTED = "set -o pipefail; scripts/changed-files | scripts/affected-tests | xargs"
@@ -152,10 +152,11 @@ CHECK = [
 
 def nearest_tests(files: Sequence[str]) -> list[str]:
     """The tests from outside for a change to these files; a folder of tests also runs after a change to itself."""
-    own = {f"compat-tests/{test.parent.name}": test.parent.name for test in TESTS.glob("*/test_*.py")}
+    folders = {test.parent.relative_to(TESTS) for depth in ("*", "*/*") for test in TESTS.glob(f"{depth}/test_*.py")}
+    own = {f"compat-tests/{folder}": str(folder) for folder in folders}
     found = {path for folder, paths in (NEAREST | own).items() if touches(files, folder) for path in paths.split()}
     # kcat always runs. A folder may have only long tests, and pytest fails if it selects nothing.
-    return ["test_clients.py::test_a_client_has_its_features[kcat]", *sorted(found)]
+    return ["gateway/test_clients.py::test_a_client_has_its_features[kcat]", *sorted(found)]
 
 
 def isolated(part: Part) -> Part:

@@ -89,7 +89,7 @@ class ScheduleTests(unittest.TestCase):
         self.assertEqual(chosen("benchmarks/run") - chosen("benchmarks.md"), {"benchmarks"})
         (kcat,) = nearest_tests(["README.md"])
         self.assertIn("kcat", kcat)
-        self.assertEqual(nearest_tests(["Sources/Services/Queues/Queue.swift", "compat-tests/java/jars.py"]), [kcat, "java", "queues"])
+        self.assertEqual(nearest_tests(["Sources/Services/Queues/Queue.swift", "compat-tests/gateway/java/postgres.py"]), [kcat, "gateway/java", "services/queues"])
         for folder, paths in NEAREST.items():
             for path in (TESTS.parent / folder, *(TESTS / each for each in paths.split())):
                 self.assertTrue(path.exists(), path)

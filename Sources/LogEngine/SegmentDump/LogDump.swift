@@ -3,7 +3,7 @@ internal import Syscalls
 
 /// Describes the files of a data directory, one line for each item (docs/reference/log-dump.md).
 ///
-/// It changes nothing, and reads past damage as far as it can. `compat-tests/dump/read_log.py` is an independent
+/// It changes nothing, and reads past damage as far as it can. `compat-tests/lib/read_log.py` is an independent
 /// implementation, whose output must be equal byte for byte.
 package struct LogDump {
     private let disk: any Disk

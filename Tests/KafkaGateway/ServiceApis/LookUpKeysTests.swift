@@ -6,7 +6,7 @@ import Testing
 @testable import ServiceApis
 @testable import GatewayFixtures
 
-/// `KeyedWorld` and `compat-tests/api/key_cases` check the answers.
+/// `KeyedWorld` and `compat-tests/web/api/key_cases` check the answers.
 @Suite struct LookUpKeysTests {
     @Test(arguments: [
         ("absent", Int32(0), ErrorCode.unknownTopicOrPartition), ("t", 0, .invalidConfig),

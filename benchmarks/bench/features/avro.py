@@ -16,7 +16,7 @@ from collections.abc import Callable
 from typing import Any
 
 import fastavro
-from schemas.probe import Probe
+from formats.schemas.probe import Probe
 
 from . import Figures
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from confluent_kafka.admin import AdminClient, NewTopic
-from console.browser import Tab, chromium
-from console.sites import Site
+from web.console.browser import Tab, chromium
+from web.console.sites import Site
 from lib.strom import ROOT
 
 from . import Figures

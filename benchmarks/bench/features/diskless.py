@@ -20,11 +20,11 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from confluent_kafka import Consumer, Message, Producer, TopicPartition
-from java import jars
+from lib import jars
 from lib.cluster import Cluster, Node, free_ports, relay_settings, until
 from lib.commands import strom
 from lib.stores import SlowStore
-from tier.records import status
+from services.tier.records import status
 
 from .. import proc, tools
 from . import Figures

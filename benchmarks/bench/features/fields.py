@@ -12,7 +12,7 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from api.record_cases import read_all, register
+from lib.records import read_all, register
 from confluent_kafka import Producer
 from lib.api import Api
 from lib.cluster import until

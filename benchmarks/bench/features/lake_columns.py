@@ -15,7 +15,7 @@ from typing import Any
 import pyarrow as pa
 import pyarrow.json
 import pyarrow.parquet as pq
-from lake.column_cases.table import Record, Writer, frame
+from lib.lake_tables.table import Record, Writer, frame
 
 from ..orders import FORMATS, Order, order
 from . import Figures

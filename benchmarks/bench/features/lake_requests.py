@@ -7,7 +7,7 @@ A commit has 1,000 records: new rows, or random updates in an upsert table. The 
 # mypy: disable-error-code="import-not-found"
 from typing import Any
 
-from lake.table_cases.costs import cost
+from services.lake.table_cases.costs import cost
 from lib.stores import Moto
 
 from . import Figures

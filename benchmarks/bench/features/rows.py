@@ -22,9 +22,9 @@ from typing import Any
 
 import fastavro
 import pyarrow.ipc
-from api.record_cases import register
+from lib.records import register
 from confluent_kafka import Producer
-from lake.column_cases.table import zigzag
+from lib.lake_tables.table import zigzag
 from lib.api import Api
 from lib.cluster import until
 

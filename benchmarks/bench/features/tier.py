@@ -16,7 +16,7 @@ from lib.cluster import until
 from lib.commands import strom
 from lib.stores import BUCKET, Ceph
 from lib.strom import Broker
-from tier.records import status
+from services.tier.records import status
 
 from .. import proc, tools
 from ..clusters import SameSessionBroker

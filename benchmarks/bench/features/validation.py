@@ -11,7 +11,7 @@ from typing import Any
 
 from conformance.lib import wire
 from lib.commands import strom
-from registry.rest import done
+from services.registry.rest import done
 
 from ..producing import cpu_of_request
 from . import Figures

@@ -1,0 +1,1 @@
+"""Several brokers of one cluster as real processes on loopback: how they find each other, and what they survive."""

@@ -1,0 +1,109 @@
+"""Data directories with what Apache Kafka 4.2.1 and later write and Strom does not."""
+
+import base64
+import shutil
+import signal
+import struct
+from pathlib import Path
+
+from lib.cluster import Cluster, Node
+from lib.commands import run
+from lib.mirror.directories import DIRECTORY_ID, as_kafka, feature, format_as_kafka, metadata_record, sized
+from lib.strom import Broker
+
+
+def says(*words):
+    done = run(*words, seconds=30)
+    return done.stdout + done.stderr
+
+
+def test_formatted_users():
+    """The users of a formatted directory reach all nodes, with either kind of quorum."""
+    for standalone in (True, False):
+        first = Node([])
+        format_as_kafka(first.data, standalone)
+        with Cluster([first.start()]) as cluster:
+            assert "alice" in says("user", "list", "-b", first.bootstrap), standalone
+            assert "alice" in says("user", "list", "-b", cluster.join().bootstrap), standalone
+
+
+def test_growth_after_a_takeover(cluster_of):
+    """Another node joins after a takeover, with the features that Kafka has finalized."""
+    cluster = cluster_of(1)
+    first = cluster.nodes[0]
+    first.end()
+    as_kafka(first.data, [feature("share.version", 1), feature("streams.version", 1)])
+    first.start()
+    cluster.join()
+
+
+def test_directory_of_4_3():
+    """A directory of Kafka 4.3 is taken over, with the records of cordons; so is one that it has only formatted."""
+    def uuids(tag, *ids):
+        return bytes([tag, 1 + 16 * len(ids), 1 + len(ids)]) + b"".join(ids)
+
+    with Broker(["strom.feature.upgrade.enable=false"]) as broker:
+        assert "orders" in says("topic", "create", "orders", "-b", broker.bootstrap)
+        broker.end()
+        text = Path(broker.data, "meta.properties").read_text()
+        own = base64.urlsafe_b64decode(text.split("directory.id=")[1].split()[0] + "==")
+        registration = struct.pack(">i?16sq", 1, False, DIRECTORY_ID, 1000) + b"\1\1\0\0\0"
+        change = struct.pack(">iq", 1, 1000)
+        as_kafka(broker.data, [
+            feature("metadata.version", 30), metadata_record(0, registration, 4, b"\2" + uuids(0, own) + uuids(1)),
+            metadata_record(17, change, 3, b"\1" + uuids(3, own)),
+            metadata_record(4, b"\4" + sized(b"1") + sized(b"cordoned.log.dirs") + sized(b"*")),
+        ])
+        broker.start()
+        assert "orders" in says("topic", "list", "-b", broker.bootstrap)
+        assert "cordoned" in says("topic", "create", "more", "-b", broker.bootstrap)
+    first = Node([])
+    format_as_kafka(first.data, metadata_version=30)
+    with Cluster([first.start()]) as cluster:
+        assert "4.3-IV0" in says("cluster", "features", "-b", cluster.join().bootstrap)
+
+
+def test_newer_record(broker):
+    """A record of Kafka 4.4 is refused by its type, and the levels that 4.4 formats into the first snapshot by name."""
+    broker.end()
+    as_kafka(broker.data, [metadata_record(29, struct.pack(">i", 2))])
+    assert "type 29 in version 0" in says("serve", "--port", "0", "--data-dir", broker.data)
+    new = Path(broker.home, "new")
+    format_as_kafka(new, metadata_version=33)
+    (new / "__cluster_metadata-0").mkdir()
+    (new / "bootstrap.checkpoint").rename(new / "__cluster_metadata-0" / f"{0:020}-{0:010}.checkpoint")
+    assert "metadata.version 33" in says("serve", "--port", "0", "--data-dir", new)
+
+
+def test_newer_format(broker):
+    """The directory of a newer Kafka is refused, used or only formatted."""
+    broker.end()
+    as_kafka(broker.data, [feature("metadata.version", 99)])
+    format_as_kafka(f"{broker.home}/new", metadata_version=99)
+    for directory in (broker.data, f"{broker.home}/new"):
+        assert "metadata.version 99" in says("log", "check", directory), directory
+        assert "metadata.version 99" in says("serve", "--port", "0", "--data-dir", directory), directory
+        assert "strom." not in Path(directory, "meta.properties").read_text()
+
+
+def test_left_alone(cluster_of):
+    """The directory of a Kafka with other nodes is refused without a trace, also beside Strom's own metadata log."""
+    cluster = cluster_of(2)
+    node = cluster.nodes[0]
+    node.end(signal.SIGKILL)
+    whole, logs = Path(node.home, "whole"), Path(node.home, "logs")
+    shutil.copytree(node.data, whole, ignore=shutil.ignore_patterns(".lock"))
+    as_kafka(whole)
+    (whole / "__cluster_metadata-0").chmod(0o755)
+    (logs / "orders-0").mkdir(parents=True)
+    (logs / "meta.properties").write_text(f"cluster.id={node.cluster}\nnode.id=1\nversion=1\n")
+
+    def state():
+        paths = [whole, logs, *whole.rglob("*"), *logs.rglob("*")]
+        return {path: (path.stat().st_mode, path.stat().st_mtime_ns) for path in paths}
+
+    before = state()
+    for data, metadata in ((whole, whole), (logs, whole), (logs, node.data)):
+        told = says("serve", "--port", "0", "--data-dir", data, "--override", f"metadata.log.dir={metadata}")
+        assert "Apache Kafka with other nodes (2)" in told, told
+        assert state() == before, (data, metadata)

@@ -1,0 +1,28 @@
+"""Copies of topics that are tables."""
+
+import json
+
+from lib.commands import said, strom
+from lib.keyed import rows
+from lib.mirror.steps import copy, finish
+from lib.records import served, write
+from lib.tables import change, consumed
+
+
+def test_a_table_is_read_written_and_protected_as_its_original_is():
+    settings = {"strom.lake.key": "latest", "strom.changes": "true", "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.deletion.protection": "true"}
+    columns = [{"name": name, "type": "long"} for name in ("id", "n")]
+    with served() as source, served() as target:
+        source.put("/topics/stock/table", {"columns": columns, "key": ["id"], "format": "plain-json", "partitions": 2, "configs": settings}, 201)
+        write(source, "stock", [{"key": json.dumps({"id": id}), "value": json.dumps({"id": id, "n": 0})} for id in range(4)])
+        copy(source.broker, target.broker)
+        # A setting that the original lacks is the copy's own.
+        strom(target.broker, "config", "set", "--topic", "stock", "strom.lake.numeric.scale=2")
+        copy(source.broker, target.broker)
+        finish(source.broker, target.broker)
+        described = strom(target.broker, "topic", "describe", "stock")
+        assert all(f"{name}={value}" in described for name, value in (settings | {"strom.lake.numeric.scale": 2}).items()), described
+        change(target, "stock", {"update": {"id": 1, "n": 1}})
+        assert rows(target, "stock", "id", "n") == ([(0, 0), (1, 1), (2, 0), (3, 0)], "")
+        assert all(json.loads(each.value()) for each in consumed(target.broker, "stock"))
+        assert "protect" in said(target.broker, "topic", "delete", "stock", succeeds=False)

@@ -1,0 +1,30 @@
+"""The libraries that the release build links, with this system's versions of them."""
+
+import re
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+from lib.strom import ROOT, binary
+
+from system.platforms.compiler import NATIVE, SOURCES
+
+pytestmark = pytest.mark.occasional
+LIBRARIES = ["re2", "lz4", "zstd", "snappy", "z", "stdc++"]
+
+
+def test_archives_are_linked_with_all_that_they_need():
+    with tempfile.TemporaryDirectory() as home:
+        subprocess.run([f"{ROOT}/scripts/link-statically", home], check=True)
+        archived = {path.stem for path in Path(home).iterdir()}
+        sources = ["-I", SOURCES / "CRE2/include", Path(__file__).with_name("linked.c"), SOURCES / "CRE2/CRE2.cc"]
+        NATIVE.clang(*sources, "-fuse-ld=lld", "-L", home, *(f"-l{name}" for name in LIBRARIES), "-lm", "-o", f"{home}/linked")
+        subprocess.run([f"{home}/linked"], check=True)
+        needed = re.findall(r"NEEDED +(\S+?)\.so", subprocess.check_output(["objdump", "-p", f"{home}/linked"], text=True))
+    assert "libc" in needed and not archived & set(needed), needed
+
+
+def test_the_program_has_no_regex():
+    """A file that searches in text without importing Encoding can get Regex's functions instead (decision 21)."""
+    assert b"RegexParser" not in Path(binary()).read_bytes()

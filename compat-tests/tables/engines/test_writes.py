@@ -1,0 +1,215 @@
+"""Both engines as writers of the model in `tables`, and what their statements promise."""
+
+import contextlib
+import json
+import random
+import re
+from concurrent.futures import ThreadPoolExecutor
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from lib.api import Api
+from lib.cluster import until
+from lib.keyed import rows
+from lib.records import base64_of, create, register, request, write
+from lib.rows import Topic, read
+from lib.tables import adopt_schema, change, current, open_transaction
+
+from tables.writing.formats import FORMATS
+from tables.writing.generated import AvroTypes, JsonTypes
+from tables.writing.model import Command, Owner, Refused, Rows, Table, Writer
+from tables.writing.test_rows import ORDER, orders
+
+from .producers import COMPACT, fill, keyed
+from .shells import EngineError, Flink, brokers, failure
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+
+
+def literal(value):
+    return f"'{value}'" if isinstance(value, str) else str(value)
+
+
+class Sql(Writer):
+    name, can_update = "sql", True
+
+    def __init__(self, table, engine):
+        super().__init__(table)
+        self.engine = engine
+        self.key = "id" if "n" in self.format.columns else "__key_decoded"
+
+    def run(self, statement):
+        try:
+            return self.engine.batch(statement)
+        except EngineError as error:
+            if "can only be deleted" not in str(error):
+                raise
+            raise Refused(error) from error
+
+    def where(self, ids):
+        return f"WHERE `{self.key}` IN ({', '.join(literal(self.format.typed_key(id)) for id in ids)})"
+
+    def write(self, rows):
+        if not any(rows.values()):
+            return self.run(f"DELETE FROM {self.topic} {self.where(rows)}")
+        names = ", ".join(f"`{name}`" for name in (self.key, *self.format.columns))
+        values = ", ".join(f"({', '.join(map(literal, (self.format.typed_key(id), *row.values())))})" for id, row in rows.items())
+        self.run(f"INSERT INTO {self.topic} ({names}) VALUES {values}")
+
+    def update(self, ids, values):
+        ((name, value),) = values.items()
+        self.run(f"UPDATE {self.topic} SET `{name}` = {literal(value)} {self.where(ids)}")
+
+    def check(self):
+        self.table.check()
+        self.table.assert_rows(self.run(f"SELECT {', '.join(f'`{name}`' for name in (self.key, *self.format.columns))} FROM {self.topic}"), "the engine")
+
+
+@pytest.mark.parametrize("format", FORMATS)
+def test_all_readers_agree_with_the_model(engine, seed, format):
+    table = Table(engine.api, f"model_{format}", format, "indexed", "librdkafka", random.Random(f"{seed} {format}"))
+    sql = Sql(table, engine)
+    table.live([Owner(table), Command(table), Rows(table), sql], sql.check)
+
+
+@pytest.mark.parametrize("kind", ["partial", "rescaled"])
+@pytest.mark.parametrize("owner", ["java", "librdkafka_beside_java"])
+def test_they_do_so_for_merged_and_rescaled_tables(engine, seed, kind, owner):
+    table = Table(engine.api, f"model_{kind}_{owner}", "avro", kind, owner, random.Random(f"{seed} {kind} {owner}"))
+    sql = Sql(table, engine)
+    table.live([Owner(table), Command(table), Rows(table), sql], sql.check)
+
+
+def options(engine, **given):
+    """The clause with the options of a table; Flink names the key among the columns instead."""
+    pairs = ", ".join(f"'{name}' = '{value}'" for name, value in given.items() if name != "primary.key" or not isinstance(engine, Flink))
+    return f"{'WITH' if isinstance(engine, Flink) else 'TBLPROPERTIES'} ({pairs})"
+
+
+def create_table(engine, name, columns, **more):
+    key = ", PRIMARY KEY (id) NOT ENFORCED" * isinstance(engine, Flink)
+    engine.batch(f"CREATE TABLE {name} ({columns}{key}) {options(engine, **{'primary.key': 'id', 'partitions': 2} | more)}")
+
+
+def as_json(value, column):
+    """A value of pyarrow as /rows takes it."""
+    if value is None:
+        return None
+    if column["type"] in ("struct", "map"):
+        parts = {each["name"]: each for each in column["fields"]}
+        return {name: as_json(part, column["fields"][1] if column["type"] == "map" else parts[name]) for name, part in dict(value).items()}
+    if column["type"] == "list":
+        return [as_json(item, column["fields"][0]) for item in value]
+    return base64_of(value) if isinstance(value, bytes) else value.isoformat() if isinstance(value, date) else str(value) if isinstance(value, Decimal) else value
+
+
+@pytest.mark.parametrize("language", [AvroTypes, JsonTypes])
+@pytest.mark.parametrize("number", range(3))
+def test_the_connectors_and_the_broker_encode_generated_rows_alike(engine, seed, language, number):
+    types = language(random.Random(f"{seed} {number}"))
+    source, by_java, by_broker = (f"{language.__name__}_{number}_{use}" for use in ("source", "java", "broker"))
+    for name in source, by_java, by_broker:
+        create(engine.api, name)
+        _, frame = register(engine.api, f"{name}-value", types.schema, types.KIND)
+    write(engine.api, source, [frame + types.payload(id) for id in range(40)])
+    columns = {each["name"]: each for each in engine.api.get(f"/topics/{source}/table")["columns"] if each["part"] == "value"}
+    wanted = read(engine.api, source, *columns)
+    engine.batch(f"INSERT INTO {by_java} SELECT * FROM {source}")
+    change(engine.api, by_broker, *({"insert": {name: as_json(value, columns[name]) for name, value in row.items()}} for row in wanted.to_pylist()))
+    for name in by_java, by_broker:
+        assert read(engine.api, name, *columns).sort_by("id").to_pylist() == wanted.to_pylist(), name
+        assert all(each["valueEncoding"] == "schema" for each in engine.api.get(f"/topics/{name}/records")["records"]), "a record violates its schema"
+
+
+def test_an_update_leaves_the_bytes_of_other_members_alone(engine):
+    orders(engine.api, "exact")
+    engine.batch("UPDATE exact SET status = 'paid'")
+    (found,) = current(engine.api.broker, "exact")
+    assert found.value() == ORDER.replace(b'"new"', b'"paid"') and found.headers() == [("trace", b"1")]
+
+
+@pytest.mark.parametrize("is_limited", [False, True], ids=["in a transaction", "without one"])
+def test_a_statement_that_fails_at_a_late_row_changes_none(engine, is_limited):
+    name = f"late_{is_limited}"
+    with contextlib.ExitStack() as stack:
+        if is_limited:
+            engine = stack.enter_context(type(engine)(stack.enter_context(brokers(1, has_logins=True, settings=["transaction.max.timeout.ms=1000"])), engine.version))
+        Topic(engine.api, name, {"id": "long", "n": "int"}, COMPACT, key=["id"]).write({"id": n, "n": 2**31 - 1 if n == 2499 else 0} for n in range(2500))
+        assert "field n" in failure(engine.batch, f"UPDATE {name} SET n = n + 1")
+        assert engine.api.get(f"/topics/{name}")["records"] == 2500
+        engine.batch(f"UPDATE {name} SET n = n - 1")
+        assert sum(read(engine.api, name, "n")["n"].to_pylist()) == 2**31 - 1 - 2500
+        assert any(f"{name}: UPDATE runs without a transaction" in line for line in engine.warnings()) == is_limited
+
+
+def requests_for_producers(engine):
+    """Each call of /barrier that must wait asks a leader for the producers of a partition."""
+    count = 0
+    for node in engine.cluster.nodes:
+        with request(Api(node, engine.api.login), "/metrics") as answer:
+            count += sum(map(float, re.findall(r'^strom_requests_total\{.*"DescribeProducers".* (\S+)$', answer.read().decode(), re.MULTILINE)))
+    return count
+
+
+def test_a_statement_waits_for_the_earlier_ones_behind_an_open_transaction(engine):
+    topic = fill(keyed(engine.api, "behind"))
+    barrier = f"/topics/{topic.name}/barrier"
+    others = [{"key": topic.key({"id": 99}), "value": topic.value({"id": 99, "n": 0}), "partition": each} for each in range(3)]
+    with ThreadPoolExecutor() as pool:
+        with open_transaction(engine.api, topic.name, others):
+            topic.write({"id": n, "deleted": True} for n in range(1, 12))
+            assert "open-behind" in engine.api.post(barrier, {})["waitsFor"]
+            if isinstance(engine, Flink):
+                assert "the open transaction open-behind" in failure(engine.batch, "DELETE FROM behind", access={"retry.timeout.ms": 500})
+            calls = requests_for_producers(engine)
+            updating = pool.submit(engine.batch, "UPDATE behind SET n = n + 1")
+            until(lambda: updating.done() or requests_for_producers(engine) > calls + 2, "the statement", 300)
+        updating.result()
+    assert rows(engine.api, "behind", "id", "n")[0] == [(0, 1)]
+
+
+def test_an_insert_into_keyed_json_replaces_the_rows_of_flinks_kafka_connector(engine):
+    create(engine.api, "totals", 3, COMPACT)
+    write(engine.api, "totals", [{"key": f'{{"id":{n}}}', "value": f'{{"id":{n},"name":"a"}}'} for n in range(6)], partitioner="murmur2_random")
+    for part in [], ["--key"]:
+        adopt_schema(engine.api, "totals", *part)
+    engine.batch("INSERT INTO totals (id, name) SELECT id + 3, 'b' FROM totals")
+    assert sorted((each.key(), json.loads(each.value())["name"]) for each in current(engine.api.broker, "totals")) == [(b'{"id":%d}' % n, "ab"[n > 2]) for n in range(9)]
+
+
+@pytest.mark.parametrize("format", ["avro", "plain-json"])
+def test_alter_table_has_its_effect_for_every_reader(engine, format):
+    name, is_flink = f"people_{format[0]}", isinstance(engine, Flink)
+    create_table(engine, name, "id INT, n INT, email STRING", format=format)
+    engine.batch(f"INSERT INTO {name} VALUES (1, 1, 'old@example.org')")
+    for clause in "MODIFY n BIGINT" if is_flink else "ALTER COLUMN n TYPE BIGINT", "DROP email" if is_flink else "DROP COLUMN email":
+        engine.batch(f"ALTER TABLE {name} {clause}")
+    assert "had a column email" in failure(engine.batch, f"ALTER TABLE {name} ADD {'' if is_flink else 'COLUMN'} email STRING")
+    engine.api.patch(f"/topics/{name}/table", {"add": [{"name": "city", "type": "string"}]})
+    engine.batch(f"INSERT INTO {name} VALUES (2, 3000000000, 'Oslo')")
+    engine.batch(f"UPDATE {name} SET n = 2 WHERE id = 1")
+    assert sorted(engine.batch(f"SELECT * FROM {name}")) == [[1, 2, None], [2, 3000000000, "Oslo"]]
+    assert "email" not in read(engine.api, name).column_names
+
+
+def test_show_create_table_has_the_types_and_the_key_that_another_engine_has_declared(engine):
+    columns = [{"name": "id", "type": "int"}, {"name": "user-id", "type": "string"}, {"name": "counts", "type": "list", "fields": [{"name": "count", "type": "int"}]}]
+    engine.api.put("/topics/shown/table", {"columns": columns, "key": ["id"], "format": "plain-json", "partitions": 2}, 201)
+    text = engine.batch("SHOW CREATE TABLE shown")[0][0].replace("`", "")
+    key = "PRIMARY KEY (id)" if isinstance(engine, Flink) else "'primary.key' = 'id'"
+    assert all(words in text for words in ("id INT", "user-id ", "counts ARRAY<INT>", key, "'format' = 'plain-json'", "'partitions' = '2'")) and "__extra" not in text, text
+    engine.batch("INSERT INTO shown VALUES (1, 'u', NULL)" if not isinstance(engine, Flink) else "INSERT INTO shown (id, `user-id`) VALUES (1, 'u')")
+    engine.batch("UPDATE shown SET `user-id` = 'v'")
+    assert [json.loads(each.value()) for each in current(engine.api.broker, "shown")] == [{"id": 1, "user-id": "v"}]
+
+
+def test_a_replacement_in_spark_keeps_what_it_does_not_name(spark):
+    create_table(spark, "shops", "id BIGINT, name STRING", **{"strom.lake": "iceberg", "topic.retention.bytes": 9000000})
+    before = spark.api.get("/topics/shops")["configs"]
+    spark.batch("REPLACE TABLE shops AS SELECT 1L id, 'b' name")
+    spark.batch("INSERT INTO shops VALUES (1, 'c')")
+    after = spark.api.get("/topics/shops")
+    assert (after["configs"], len(after["partitions"]), spark.batch("SELECT * FROM shops")) == (before, 2, [[1, "c"]])
+    spark.batch("REPLACE TABLE shops AS SELECT 'd' name")
+    assert spark.api.get("/topics/shops/table")["key"] == [] and any("loses its primary key" in line for line in spark.warnings())

@@ -1,0 +1,102 @@
+"""The rows that retention has deleted from the log, and that the lake table still has."""
+
+import json
+
+from lib.commands import run
+from lib.keyed import rows, trim
+from lib.records import request, served
+from lib.rows import Topic, tuples
+
+FIELDS = {"id": "long", "n": "long"}
+UPSERT = ("strom.lake=iceberg", "strom.lake.mode=upsert", "strom.lake.commit.interval.ms=3600000")
+
+
+def trimmed(api, name, *settings):
+    """The keys 0 to 9 have the value 0, and only the table has them."""
+    topic = Topic(api, name, FIELDS, *UPSERT, *settings, key=["id"])
+    topic.write({"id": n, "n": 0} for n in range(10))
+    trim(api, name)
+    return topic
+
+
+def test_a_snapshot_has_the_rows_of_its_offset_although_the_table_has_gone_on(api):
+    topic = trimmed(api, "versions")
+    topic.write([{"id": 1, "n": 1}, {"id": 2, "deleted": True}])
+    for later in [], [{"id": 3, "n": 3}, {"id": 4, "deleted": True}]:
+        topic.write(later)
+        found = [row[1:] for row in topic.pages(snapshotOffset=12, columns="__change,id,n") if row[0] == "+I"]
+        assert found == [(n, 0) for n in (0, *range(3, 10))] + [(1, 1)]
+        run(api.broker, "lake", "flush", "versions", code=0)
+    run(api.broker, "topic", "delete-records", "versions", "--before", "end", code=0)
+    assert "as they were at offset 12" in topic.page(410, snapshotOffset=12, **{"from": 0})
+
+
+def test_only_a_reader_of_records_who_begins_there_gets_the_tables_rows(api):
+    topic = trimmed(api, "streamed")
+    with request(api, "/api/v1/topics/streamed/partitions/0/rows", **{"from": 0}) as answer:
+        version = answer.headers["Strom-Log-Version"]
+    assert tuples(topic.page(logVersion=version, columns="id", **{"from": 8})[0]) == [(8,), (9,)]
+    assert "no longer has offset 8" in topic.page(410, **{"from": 8})
+    topic.write([{"id": 1, "deleted": True}])
+    trim(api, "streamed")
+    assert "no longer has offset 10" in topic.page(410, logVersion=version, **{"from": 10})
+
+
+def test_a_look_up_finds_them_by_their_key_and_refuses_to_search_a_field(api):
+    topic = trimmed(api, "sought", "strom.index=key,value.n")
+    topic.write([{"id": 1, "n": 1}, {"id": 2, "deleted": True}])
+    for _ in "the changes are in the log", "they are in the table":
+        assert topic.look_up(["__key_decoded.id"], [[n] for n in (0, 1, 2, 0, 77)], columns="__lookup,id,n") == [(0, 0, 0), (1, 1, 1), (3, 0, 0)]
+        trim(api, "sought")
+    assert "only its lake table" in topic.look_up(["n"], [[0]], 409)
+
+
+def test_a_gap_behind_a_table_leaves_the_log_readable_and_warns(api):
+    for name, settings in ("appended", UPSERT[::2]), ("upserted", UPSERT):
+        topic = Topic(api, name, FIELDS, *settings, key=["id"])
+        topic.write({"id": n, "n": n} for n in range(3))
+        run(api.broker, "lake", "flush", name, code=0)
+        topic.configure({"strom.lake": None})
+        topic.write({"id": n, "n": n} for n in range(3, 8))
+        run(api.broker, "topic", "delete-records", name, "--before", "6", code=0)
+        found, warned = rows(api, name, "id")
+        assert found == [(6,), (7,)] and "deleted before the table had them" in warned
+
+
+def test_a_reader_of_a_masked_topic_is_told_of_the_rows_that_it_lacks():
+    with served("strom.api.masked.fields=masked:value.n") as api:
+        trimmed(api, "masked").write([{"id": 1, "n": 1}])
+        found, warned = rows(api, "masked", "id")
+        assert found == [(1,)] and "masked.fields" in warned
+
+
+def test_a_table_of_an_older_cluster_loses_the_older_of_two_spellings_after_the_upgrade():
+    with served("strom.feature.upgrade.enable=false") as api:
+        def count():
+            run(api.broker, "lake", "flush", "spelled", code=0)
+            return json.loads(run(api.broker, "lake", "verify", "spelled", "--json", code=0).stdout)[0]["rows"]
+
+        run(api.broker, "cluster", "upgrade", "--feature", "strom.cluster.version=2", code=0)
+        topic = Topic(api, "spelled", FIELDS, *UPSERT)
+        topic.key = lambda row: row["key"]
+        topic.write({"key": key, "id": 1, "n": n} for n, key in enumerate(['{"id":1}', '{"id": 1}']))
+        assert count() == 2
+        run(api.broker, "cluster", "upgrade", code=0)
+        for total in 2, 3:
+            topic.write([{"key": f"other {total}", "id": total, "n": 0}])
+            assert count() == total
+
+
+def test_the_keys_of_the_table_count_against_the_quota():
+    with served() as api:
+        topic = Topic(api, "counted", FIELDS, *UPSERT, "cleanup.policy=compact,delete", key=["id"])
+        topic.write({"id": n, "n": 0} for n in range(3000))
+        trim(api, "counted")
+        for client in "strom-api", "census":
+            api.patch("/quotas", {"entity": {"client-id": client}, "quotas": {"consumer_byte_rate": 100}})
+        # The page has one row, but the broker has read all keys for it.
+        topic.page(snapshotOffset=3000, to=1, **{"from": 0})
+        assert "quota" in topic.page(429, snapshotOffset=3000, to=1, **{"from": 0})
+        count = ("topic", "repair-keys", "counted", "--dry-run", "--registry", api.url, "-X", "client.id=census", "--timeout", "1s")
+        run(api.broker, *count, code=0)
+        assert "quota" in run(api.broker, *count, code=1).stderr

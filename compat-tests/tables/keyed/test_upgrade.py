@@ -1,0 +1,55 @@
+"""The keyed topics of version 0.3.0, with their indexes, tables and readers, go on through a rolling upgrade."""
+
+import json
+import os
+import random
+import subprocess
+import sys
+import tempfile
+
+import pytest
+from lib.api import SERVED, Api
+from lib.cluster import Cluster, until
+from lib.commands import strom
+from lib.rows import EAGER
+from lib.strom import ROOT, level_before
+
+from .model import KeyedTopic
+
+READ = """
+import json, sys, strom
+print(json.dumps([list(row.values()) for row in strom.read(*sys.argv[1:], columns=["k", "n"]).to_pylist()]))
+"""
+
+
+def released_rows(package, node, topic):
+    """What the Python package of 0.3.0 reads."""
+    found = subprocess.check_output([sys.executable, "-c", READ, f"http://{node.admin}", topic.name], env=os.environ | {"PYTHONPATH": package})
+    return sorted(map(tuple, json.loads(found)), key=repr)
+
+
+@pytest.mark.upgrade
+@pytest.mark.timeout(1800)
+def test_readers_indexes_and_tables_go_on_through_a_rolling_upgrade(seed, tmp_path):
+    """The first node also returns to the release once, which must read what the new build has written."""
+    if level_before() < 2:
+        return print("Only version 0.3.0 serves rows.")
+    before, dice = os.environ["STROM_BEFORE"], random.Random(seed)
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=subprocess.check_output(["git", "archive", "a78bd698:packaging/python/src"], cwd=ROOT), check=True)
+    with tempfile.TemporaryDirectory() as lake, Cluster.configured(3, [*SERVED, *EAGER, "default.replication.factor=3", f"strom.lake.store=file://{lake}"], before) as cluster:
+        first, second, third = cluster.nodes
+        topics = [KeyedTopic(Api(first), settings, settings, keys, 3, dice) for settings, keys in (("indexed", "avro"), ("changes", "json"), ("retained", "avro"))]
+        for node, program in [(first, before), (first, None), (second, None), (first, before), (third, None), (first, None)]:
+            node.program = program
+            node.restart()
+            until(lambda: strom(cluster, "cluster", "status", "--check"), "a healthy cluster", 120, 0.2)
+            until(lambda: strom(cluster, "topic", "elect"), "the preferred leaders", 120, 0.2)
+            for topic in topics:
+                topic.api = Api(node)
+                topic.write_at_random(40, 0)
+                assert released_rows(tmp_path, node, topic) == topic.rows
+                topic.check_look_ups()
+                topic.check_lake()
+        until(lambda: "strom.cluster.version" in strom(first, "cluster", "upgrade"), "the upgrade", 120, 0.1)
+        for topic in topics:
+            topic.live(first.restart)

@@ -1,0 +1,11 @@
+"""The tests of a file share a broker."""
+
+import pytest
+from lib.records import served
+from lib.rows import EAGER
+
+
+@pytest.fixture(scope="module")
+def api():
+    with served(*EAGER, "log.retention.ms=-1") as api:
+        yield api
