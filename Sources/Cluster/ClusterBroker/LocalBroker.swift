@@ -162,7 +162,7 @@ package final class LocalBroker: Sendable {
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
             NeglectedReplicas(core).tasks, ControllerTasks.forClosings(core),
             MissingCredentials.tasks(of: core), shareStates.tasks, shareGroups.tasks, commits.tasks,
-            CordonReporter.tasks(of: core), refusedProducers.tasks,
+            CordonReporter.tasks(of: core), refusedProducers.tasks, ControllerTasks.forLevel(core),
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),

@@ -22,7 +22,7 @@ extension Controller {
 extension Draft {
     /// Removes a topic and returns nil, or closes it for its table and returns the number of the closing.
     mutating func removeOrClose(_ topic: TopicImage) -> Int64? {
-        guard image.clusterVersion >= 2, topic.definition.lake != nil else {
+        guard topic.definition.lake != nil else {
             remove(topic)
             return nil
         }

@@ -70,7 +70,7 @@ extension Draft {
 
     /// Records the offset that all directories of a serving broker have stored.
     fileprivate mutating func note(storedOffset: Int64, of id: Int32) {
-        guard image.clusterVersion >= 3, let broker = image.brokers[id], !broker.isFenced,
+        guard image.usesOwnRecords, let broker = image.brokers[id], !broker.isFenced,
             let service = image.lastUnfenced[id], storedOffset > service.storedOffset
         else { return }
         change(broker) { $0.storedOffset = storedOffset }
@@ -118,7 +118,7 @@ extension Draft {
             // The directory is only a cache, so its loss changes nothing else.
         } else if directory == .lostDirectory {
             wanted = wanted.withoutRecords(of: broker)
-            if image.clusterVersion >= 1, before.candidates.contains(broker),
+            if image.usesOwnRecords, before.candidates.contains(broker),
                 !image.hasDirectory(of: before, on: broker)
             {
                 wanted.missingDirectories.append(before.directory(on: broker))

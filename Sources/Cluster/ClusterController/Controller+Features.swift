@@ -54,6 +54,23 @@ extension Controller {
             return results
         }
     }
+
+    /// Replaces a retired level of `strom.cluster.version`, once all brokers and the controllers in `members` can.
+    ///
+    /// - Returns: why not yet; nil if the cluster has no such level any more.
+    package func replaceRetiredLevel(members: Set<Int32>?, now: Timestamp) throws(ClusterError)
+        -> String?
+    {
+        try decide(now: now) { draft in
+            guard draft.image.awaitsUpgrade else { return nil }
+            let update: FeatureUpdate = FeatureUpdate(
+                SupportedFeature.clusterVersion, to: SupportedFeature.oldestClusterVersion, .upgrade
+            )
+            if let reason = draft.unsupported(update, members: members) { return reason }
+            draft.setLevel(of: update.feature, to: update.level)
+            return nil
+        }.value
+    }
 }
 
 extension Draft {
@@ -80,11 +97,12 @@ extension Draft {
     private mutating func finishMigration(_ members: Set<Int32>?) throws(ClusterError) {
         guard image.isMigrating else { return }
         let name = SupportedFeature.clusterVersion
-        // Some nodes may run an older version of Strom.
-        let level: Int16? = (1...SupportedFeature.newestClusterVersion).last {
+        let oldest: Int16 = SupportedFeature.oldestClusterVersion
+        // Some nodes may run the previous version of Strom.
+        let level: Int16? = (oldest...SupportedFeature.newestClusterVersion).last {
             unableNode(for: FeatureUpdate(name, to: $0, .upgrade), members) == nil
         }
-        let update: FeatureUpdate = FeatureUpdate(name, to: level ?? 1, .upgrade)
+        let update: FeatureUpdate = FeatureUpdate(name, to: level ?? oldest, .upgrade)
         if let validationError = unableNode(for: update, members) {
             throw .invalidUpdateVersion(
                 "The migration needs Strom on all nodes. \(validationError)")
@@ -96,6 +114,11 @@ extension Draft {
     private func validationError(about update: FeatureUpdate, at present: Int16) -> String? {
         guard let direction = update.direction else {
             return "The controller does not support the given upgrade type."
+        }
+        if update.feature == SupportedFeature.clusterVersion, update.level > present,
+            SupportedFeature.retiredClusterVersions.contains(update.level)
+        {
+            return "The lowest level above 0 is \(SupportedFeature.oldestClusterVersion)."
         }
         guard update.level < present else {
             return update.level == present || direction == .upgrade
@@ -142,7 +165,7 @@ extension Draft {
         let brokers = image.brokers.values.sorted { $0.id < $1.id }
         let controllers = image.controllers.values.sorted { $0.id < $1.id }
             .filter { $0.id != configuration.nodeID && members?.contains($0.id) != false }
-            .filter { image.clusterVersion == 0 || !$0.features.areOfKafka }
+            .filter { !image.usesOwnRecords || !$0.features.areOfKafka }
         let nodes =
             [("Local controller \(configuration.nodeID)", SupportedFeature.ofThisBuild)]
             + brokers.map { ("Broker \($0.id)", $0.features) }

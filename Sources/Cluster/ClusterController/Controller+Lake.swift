@@ -41,7 +41,7 @@ extension Draft {
 
     /// Keeps the table of an earlier topic closed to the readers of a namesake that is being deleted.
     mutating func noteNamesake(_ topic: TopicImage) {
-        guard image.clusterVersion >= 2, var table = image.lakeTables.named(topic.name),
+        guard var table = image.lakeTables.named(topic.name),
             table.topicName == topic.name, table.topicID != topic.id, !table.hadNamesake
         else { return }
         table.hadNamesake = true
@@ -101,7 +101,7 @@ extension Draft {
         table.pointer = pointer
         if present == nil { try checkRoom(for: table.byteCount, isNew: false) }
         if topic.definition.state.hadErasures { set(.hadErasures(false), of: topic) }
-        if present == nil, let name = table.outsideName, image.clusterVersion >= 2 {
+        if present == nil, let name = table.outsideName {
             // The committer has given the suffix to the table that had this name in the external catalog.
             for var earlier in image.lakeTables.all
             where earlier.outsideName == name && earlier.topicID != topic.id {

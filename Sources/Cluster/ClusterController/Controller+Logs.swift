@@ -121,7 +121,7 @@ extension Draft {
     /// If another follower has just deposed that leader, this refusal names the previous epoch and is recorded too.
     fileprivate mutating func note(refusal: LogReport, by follower: Int32) {
         let key = refusal.partition
-        guard image.clusterVersion >= 1, let partition = image.partition(key),
+        guard image.usesOwnRecords, let partition = image.partition(key),
             partition.replicas.contains(follower),
             follower != partition.leader, follower != partition.disputedLeader
         else { return }

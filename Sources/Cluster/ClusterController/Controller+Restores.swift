@@ -35,8 +35,10 @@ extension Draft {
     fileprivate mutating func noteRestore(of key: PartitionKey, in epoch: LeaderEpoch) {
         endEpoch(of: key)
         guard var partition = image.partition(key) else { return }
-        if image.clusterVersion >= 1 { partition.uncleanEpoch = epoch }
-        if image.countsLosses { partition.lossCount += 1 }
+        if image.usesOwnRecords {
+            partition.uncleanEpoch = epoch
+            partition.lossCount += 1
+        }
         replace(key, with: partition, in: epoch)
     }
 

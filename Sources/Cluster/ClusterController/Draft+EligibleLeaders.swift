@@ -22,7 +22,7 @@ extension Draft {
             forgetEligibleLeaders(of: .allBrokers)
         }
         let birth = feature == SupportedFeature.clusterVersion && level > 0 ? drawBirth() : nil
-        let isFirst = image.clusterVersion == 0
+        let isFirst = !image.usesOwnRecords
         add(.featureLevel(FeatureLevelRecord(name: feature, level: level, birth: birth)))
         if feature == SupportedFeature.clusterVersion, level > 0, isFirst { adoptMinInSync() }
     }

@@ -41,7 +41,7 @@ extension Draft {
     mutating func withdraw(restarted broker: Registration, hasCrashed: Bool) -> Bool {
         let id = broker.id
         let backups = BackupDirectories(of: broker, in: image)
-        let losses = image.countsLosses ? broker.losses : LossReport()
+        let losses = image.usesOwnRecords ? broker.losses : LossReport()
         return changeEachPartition(elections(without: id, hasCrashed: hasCrashed)) {
             key, partition, election in
             guard partition.replicas.contains(id) else { return nil }
@@ -53,7 +53,7 @@ extension Draft {
                 return election.result(of: wanted, from: wanted)
             }
             var next = election.result(ofRestart: id, hasCrashed: hasCrashed, in: partition)
-            guard election.countsLosses, lacksRecords || losses.doubtful.contains(key),
+            guard election.keepsHistory, lacksRecords || losses.doubtful.contains(key),
                 !next.hasLeader, partition.candidates == [id]
             else { return next }
             if lacksRecords { next.leaderRecoveryState = PartitionImage.isRecovering }
@@ -124,7 +124,7 @@ extension Draft {
     ) -> (TopicImage) -> LeaderElection {
         let image = image
         let keepsEligibleLeaders = keepsEligibleLeaders
-        let keepsHistory = image.clusterVersion >= 1
+        let keepsHistory = image.usesOwnRecords
         // Apache Kafka never waits for disks.
         let isOfKafka = absent.flatMap { image.brokers[$0] }?.isOfKafka == true
         let configurations = TopicConfigurations(
@@ -151,7 +151,6 @@ extension Draft {
             election.demoted = demoted
             election.unindexed = unindexed[topic.id] ?? []
             election.keepsHistory = keepsHistory
-            election.countsLosses = image.countsLosses
             election.waitsForDisks = { configuration().durability == .sync }
             if keepsEligibleLeaders {
                 election.minInSync = { $0.minInSync(configuration().minInsyncReplicas) }

@@ -47,7 +47,6 @@ extension Draft {
 
     /// Notes that an input has just been deleted, and forgets the oldest such note if there are too many.
     mutating func noteDeletion(ofInput name: String) {
-        guard image.clusterVersion >= 4 else { return }
         let notes: [(offset: Int64, name: String)] = image.configs.keys.compactMap { resource in
             image.deletion(ofInput: resource.name).map { ($0, resource.name) }
         }

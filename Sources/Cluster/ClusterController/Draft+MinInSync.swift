@@ -37,7 +37,7 @@ extension Draft {
     }
 
     private mutating func setNote(_ note: String?) {
-        guard image.clusterVersion >= 1 || note == nil,
+        guard image.usesOwnRecords || note == nil,
             image.overrides(of: .cluster)[ClusterMinInSync.noteName] != note
         else { return }
         add(.config(ConfigRecord(.cluster, name: ClusterMinInSync.noteName, value: note)))

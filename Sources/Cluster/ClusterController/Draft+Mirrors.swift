@@ -15,7 +15,7 @@ extension Draft {
     func mirror(
         openedBy values: [(String, String?)], _ resource: ConfigResource
     ) throws(ClusterError) -> TopicImage? {
-        guard resource.kind == .topic, image.clusterVersion >= 3,
+        guard resource.kind == .topic, image.usesOwnRecords,
             let topic = image.topics[resource.name],
             topic.definition.isMirror,
             !TopicDefinition(values.reduce(into: image.overrides(of: resource)) { $0[$1.0] = $1.1 })

@@ -17,7 +17,7 @@ extension Draft {
         let attempt = TopicScaling.Attempt(
             children: Int32(topic.partitions.count)..<count, phase: .copying,
             round: offsetOfNextRecord.rawValue, lossCount: topic.lossCount,
-            hidesMovedKeys: image.clusterVersion >= 4)
+            hidesMovedKeys: true)
         set(.attempt(attempt), of: topic)
         addPartitions(on: replicas, areChosen: false, to: topic.id)
     }

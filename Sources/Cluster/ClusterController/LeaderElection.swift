@@ -23,10 +23,8 @@ struct LeaderElection {
     var minInSync: ((PartitionImage) -> Int)?
     /// Whether a broker may have lost records since it was in sync.
     var hasDoubts: (Int32) -> Bool = { _ in false }
-    /// Whether the metadata keeps former members and unclean epochs (`strom.cluster.version` 1).
+    /// Whether the metadata keeps former members, unclean epochs and counts of losses.
     var keepsHistory = false
-    /// Whether the metadata counts losses (`strom.cluster.version` 2).
-    var countsLosses = false
     /// Whether an unclean election gives way to a ``LogElection`` among former members that run.
     var awaitsLogs = true
     /// Whether the topic acknowledges only what is on the disks.
@@ -127,8 +125,10 @@ struct LeaderElection {
     /// The partition with the note that its next leader may lack committed records.
     func afterLoss(_ partition: PartitionImage) -> PartitionImage {
         var next = partition
-        if keepsHistory { next.uncleanEpoch = partition.nextLeaderEpoch }
-        if countsLosses { next.lossCount += 1 }
+        if keepsHistory {
+            next.uncleanEpoch = partition.nextLeaderEpoch
+            next.lossCount += 1
+        }
         return next
     }
 

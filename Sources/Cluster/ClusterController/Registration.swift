@@ -104,7 +104,11 @@ extension Registration {
                 "Request features do not contain '\(SupportedFeature.metadataVersion)'")
         }
         for name in Set(features.map(\.name)).union(finalized.keys).sorted() {
-            let level = finalized[name, default: 0]
+            var level = finalized[name, default: 0]
+            // This controller works as at the level that will replace a retired one.
+            if name == SupportedFeature.clusterVersion, level > 0 {
+                level = max(level, SupportedFeature.oldestClusterVersion)
+            }
             let versions = features.versions(of: name)
             guard !versions.contains(level) else { continue }
             return .unsupported(

@@ -25,7 +25,7 @@ package struct LogLineage: Sendable {
 
     /// Whether the metadata knows of a loss since a reader has taken its position.
     ///
-    /// Before `strom.cluster.version` 2 only the epoch tells.
+    /// Where no losses were counted, only the epoch tells.
     package func hasLoss(since position: ReaderPosition) -> Bool {
         position.lossCount != lossCount || position.newestEpoch < lossEpoch
     }

@@ -30,9 +30,9 @@ package final class ShareCoordinator: Coordinator {
         // The leader must know whether the state was set before or after a loss.
         if call.kind == .initialize,
             let read = image.topics[call.key.topicID]?.anyPartition(call.key.partition),
-            image.countsLosses || read.uncleanEpoch != .none
+            image.usesOwnRecords || read.uncleanEpoch != .none
         {
-            if image.countsLosses { call.state.lossCount = read.lossCount }
+            if image.usesOwnRecords { call.state.lossCount = read.lossCount }
             call.leaderEpoch = read.leaderEpoch.rawValue
         }
         return partition.perform(call, in: image, now: now)

@@ -22,7 +22,7 @@ import Telemetry
 /// answered, and the client's connection ends. It belongs to that connection's loop.
 final class RelayLine {
     let target: Int32
-    /// Nil before the first request; the epoch is -1 while a broker may not know epochs and bundles.
+    /// Nil before the first request.
     private var link: (peers: any PeerNetwork, links: RelayLinks, number: Int, epoch: Int32)?
     /// The requests that the target has not answered, oldest first, and how many of them were sent.
     private var open: ArraySlice<RelayedRequest> = []
@@ -71,11 +71,9 @@ final class RelayLine {
         }
         if link == nil {
             let (number, epoch) = service.links.openLine(to: target, over: parts.peers)
-            link = (parts.peers, service.links, number, loop.image.clusterVersion >= 4 ? epoch : -1)
+            link = (parts.peers, service.links, number, epoch)
         }
-        if open.isEmpty, link?.epoch != -1,
-            let epoch = service.links.freshEpoch(at: target, now: loop.now)
-        {
+        if open.isEmpty, let epoch = service.links.freshEpoch(at: target, now: loop.now) {
             link?.epoch = epoch
         }
         let request: RelayedRequest = RelayedRequest(
@@ -118,7 +116,7 @@ final class RelayLine {
                 request.client = .init(first.connection, in: loop)
                 lastDrained = loop.now
             }
-            let bundle: ArraySlice<RelayedRequest> = link.epoch < 0 ? [first] : bundle(from: first)
+            let bundle: ArraySlice<RelayedRequest> = bundle(from: first)
             for each in bundle {
                 each.enter(&request.frame, count: each === first ? bundle.count : 0)
             }

@@ -28,8 +28,8 @@ enum ControlTable: Api {
         let allowance: MutationAllowance =
             quota.map { ledger.allowance($0, isStrict: true, now: now) } ?? .unbounded
         guard let decision = service.answer(request, within: allowance, on: broker.core) else {
-            // Below this level, the controller may not know the request.
-            guard broker.core.image.clusterVersion >= 3 else {
+            // A controller of Apache Kafka does not know the request.
+            guard broker.core.image.usesOwnRecords else {
                 var refusal: ControlTableResponse = ControlTableResponse(.unsupportedVersion)
                 refusal.errorMessage = "It needs `strom cluster upgrade`."
                 return .reply(context.reply(refusal))

@@ -85,9 +85,8 @@ struct MirrorFinish: ParsableCommand {
         let ofClosed: [String] =
             closed.isEmpty ? [] : gaps + offsets.losses + queues.losses + hidden
         try mirror.check(gaps: records + ofClosed)
-        for warning in try hidden + offsets.doubts + MirrorOpener.warnings(about: target) {
-            Notice.print(warning)
-        }
+        try target.requireClusterVersion()
+        for warning in hidden + offsets.doubts { Notice.print(warning) }
         var torn: [String] = []
         let aborted = try MirrorOpener(
             target, timeoutMs: Int64(options.timeout.milliseconds), isForced: force

@@ -12,8 +12,7 @@ import Syscalls
 
 /// Opens copied topics for producers, and waits until their leaders take writes.
 ///
-/// The leaders abort the copied transactions and forget the copied producers by themselves (decision 26). In a cluster
-/// below level 3 of `strom.cluster.version` they do neither, and this command aborts the transactions.
+/// The leaders abort the copied transactions and forget the copied producers by themselves (decision 26).
 struct MirrorOpener {
     /// A topic of the new cluster that has a mark.
     struct Copy {
@@ -24,27 +23,13 @@ struct MirrorOpener {
 
     private let target: KafkaClient
     private let timeoutMs: Int64
-    private let leadersEndCopies: Bool
     /// Whether the other cluster may have had more than the copies have.
     private let isForced: Bool
 
-    init(_ target: KafkaClient, timeoutMs: Int64, isForced: Bool) throws(ClientError) {
+    init(_ target: KafkaClient, timeoutMs: Int64, isForced: Bool) {
         self.isForced = isForced
         self.target = target
         self.timeoutMs = timeoutMs
-        leadersEndCopies = try Self.warnings(about: target).isEmpty
-    }
-
-    /// What can go wrong when topics of this cluster are opened.
-    static func warnings(about target: KafkaClient) throws(ClientError) -> [String] {
-        guard try target.features().level(of: SupportedFeature.clusterVersion) < 3 else {
-            return []
-        }
-        return [
-            "below level 3 of \(SupportedFeature.clusterVersion), a producer that runs in the new cluster before a "
-                + "topic is opened can lose records in it, an interrupted finish can leave a copied transaction "
-                + "open, and a forced one can give schema ids again; run `strom cluster upgrade` first, or restart such producers"
-        ]
     }
 
     /// Opens the copies, each together with its further `settings`.
@@ -58,7 +43,6 @@ struct MirrorOpener {
     ) throws -> Int {
         let closed: [Copy] = copies.filter(\.mark.isClosed)
         let copied: [ActiveProducer] = try producers(in: closed.flatMap(\.partitions))
-        let open: [ActiveProducer] = copied.filter { $0.transactionStart != nil }
         try confirm(copied)
         try reserveProducerIDs(above: copied)
         for copy in closed {
@@ -69,11 +53,10 @@ struct MirrorOpener {
             }
         }
         try awaitLeaders(of: copies)
-        if !leadersEndCopies { try abort(open) }
         try resumeTables(among: copies)
         try target.reset(MirrorMark.flag, ofTopics: copies.map(\.name))
         try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
-        return open.count
+        return copied.count { $0.transactionStart != nil }
     }
 
     /// The transactional producers, and of each partition the one with the largest id.
@@ -138,13 +121,6 @@ struct MirrorOpener {
     /// Asks all brokers once; one that does not answer counts only by the partitions that lack a leader.
     private func firstClosed(among copies: [Copy]) throws(ClientError) -> String? {
         let brokers: [Int32] = try target.metadata(of: []).brokers.map(\.nodeId)
-        guard leadersEndCopies else {
-            return copies.first { copy in
-                brokers.contains {
-                    (try? MirrorMark(of: copy.name, in: target, at: $0))?.isClosed == true
-                }
-            }.map { "topic \($0.name)" }
-        }
         var opening: MirrorOpening = MirrorOpening(of: copies.flatMap(\.partitions))
         let request: DescribeProducersRequest = opening.request
         for broker in brokers {
@@ -154,17 +130,5 @@ struct MirrorOpener {
             if let response { opening.note(response) }
         }
         return opening.firstClosed.map { "partition \($0)" }
-    }
-
-    /// Aborts copied transactions, but no later one of a producer with the same id.
-    private func abort(_ copied: [ActiveProducer]) throws(ClientError) {
-        for each in copied {
-            let present = try target.producers(topic: each.topic, partition: each.partition)
-            for producer in present where producer.transactionStart == each.transactionStart {
-                try MirrorSide.new.needing("CLUSTER_ACTION on the cluster") {
-                    () throws(ClientError) in try target.abort(producer)
-                }
-            }
-        }
     }
 }

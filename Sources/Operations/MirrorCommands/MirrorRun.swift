@@ -61,7 +61,7 @@ struct MirrorRun: ParsableCommand {
             mirror, from: try source.connected(), to: try options.client(), overview: overview)
         // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
         _ = try source.forBrokers()
-        for warning in try MirrorOpener.warnings(about: target.client()) { Notice.print(warning) }
+        try target.client().requireClusterVersion()
         try follower.update()
         try mirror.check(gaps: follower.gaps)
         let thread = ThreadGroup()

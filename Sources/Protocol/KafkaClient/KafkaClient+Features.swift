@@ -1,4 +1,4 @@
-import KafkaMessages
+package import KafkaMessages
 import KafkaProtocol
 
 /// A feature of a cluster, as one of its brokers reports it (KIP-584).
@@ -87,7 +87,8 @@ extension KafkaClient {
 }
 
 extension ApiVersionsRequest {
-    init(from identity: ClientIdentity) {
+    /// The request of a client with this identity.
+    package init(from identity: ClientIdentity) {
         self.init()
         clientSoftwareName = identity.software
         clientSoftwareVersion = identity.version
@@ -96,7 +97,7 @@ extension ApiVersionsRequest {
 
 extension ApiVersionsResponse {
     /// Sorted by name.
-    var features: [ClusterFeature] {
+    package var features: [ClusterFeature] {
         let finalized = Dictionary(
             finalizedFeatures.map { ($0.name, $0.maxVersionLevel) }, uniquingKeysWith: max)
         return supportedFeatures.map { feature in

@@ -38,10 +38,10 @@ final class AclWatch: Sendable {
             defer {
                 state.missesGroups = missesGroups
                 state.edition = image.acls.edition
-                state.enforcesAllAcls = image.enforcesAllAcls
+                state.enforcesAllAcls = image.usesOwnRecords
             }
             return state.edition !== image.acls.edition || state.missesGroups != missesGroups
-                || state.enforcesAllAcls != image.enforcesAllAcls
+                || state.enforcesAllAcls != image.usesOwnRecords
         }
         guard hasChanged else { return }
         let alerts: [NodeAlert] =
@@ -51,7 +51,7 @@ final class AclWatch: Sendable {
 
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {
         let acls: [Acl] = image.acls.matching(AclFilter())
-            .map { $0.acl.inCluster(enforcingIt: image.enforcesAllAcls) }
+            .map { $0.acl.inCluster(enforcingIt: image.usesOwnRecords) }
             .map { $0.knowingInputs { image.mergedTable(of: $0) != nil } }
             .filter { $0.warning != nil }.inOrder
         let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in

@@ -40,7 +40,7 @@ package final class BalanceService: Service {
         [
             PeriodicTask(everyMs: 200) { [self] _ in
                 let image = broker.image
-                let settings = image.clusterVersion >= 1 ? broker.balancing : nil
+                let settings = image.usesOwnRecords ? broker.balancing : nil
                 let hasWork =
                     settings != nil || !image.overrides(of: BalancerMoves.resource).isEmpty
                 let begins = state.withLock { state in
@@ -139,11 +139,11 @@ package final class BalanceService: Service {
         var status = BalanceStatus()
         if broker.balancing != nil {
             status.state = .paused
-            if image.clusterVersion < 1 {
+            if !image.usesOwnRecords {
                 status.detail =
                     image.isMigrating
                     ? "it begins after `strom migrate finish`"
-                    : "not all nodes may be able to report; it begins after `strom cluster upgrade`"
+                    : "it begins after `strom cluster upgrade`"
             } else if broker.controller.isActive {
                 status.detail = "no node has reported its load"
                 status = state.withLock { $0.balancer?.status } ?? status

@@ -6,7 +6,7 @@ import Syscalls
 /// The balancer's recent moves, which later plans must not undo, and since when brokers are down.
 ///
 /// A broker gets back neither a replica nor a leadership that it has lost within the averaging window. This keeps
-/// partitions from moving back and forth. From level 3 of the cluster on, both are notes in the metadata, from which the
+/// partitions from moving back and forth. Both are notes in the metadata, from which the
 /// next controller begins.
 struct MoveHistory {
     /// When something has happened, by this process's clock and as it is stored.
@@ -103,7 +103,6 @@ struct MoveHistory {
 
     /// Writes what has changed; of the moves, only the newest that fit.
     mutating func store(in draft: inout Draft) {
-        guard draft.image.clusterVersion >= 3 else { return }
         func note(_ entries: [String], as name: String) {
             draft.note(entries.isEmpty ? nil : entries.joined(separator: " "), ofBalancer: name)
         }

@@ -255,9 +255,9 @@ struct RestCatalog: Sendable {
         // The file is not parsed: with a thousand snapshots, that would cost more than all else.
         let start = JSON.object(members).text.utf8.dropLast()
         let isDuckDB: Bool = request.header("user-agent")?.lowercased().contains("duckdb") ?? false
-        var file: [UInt8] = metadata.bytes.backdated(
-            withSnapshots: isLive(request) && isDuckDB, nowMs: Timestamp.now().rawValue)
-        if broker.image.clusterVersion >= 2 { file = file.forbiddingCleanUp() }
+        let file: [UInt8] = metadata.bytes.backdated(
+            withSnapshots: isLive(request) && isDuckDB, nowMs: Timestamp.now().rawValue
+        ).forbiddingCleanUp()
         let body: [UInt8] = Array(start) + Array(#","metadata":"#.utf8) + file + [0x7d]
         var answer = HttpAnswer(200, type: HttpAnswer.jsonType, body)
         answer.headers = [("Cache-Control", "no-store")]

@@ -84,7 +84,7 @@ package final class DerivingService: Service {
     /// Starts a follower for each broker from which a partition that this one leads is derived.
     private func followSources(on broker: BrokerCore) {
         let image: MetadataImage = broker.image
-        guard !image.derivedTopics.isEmpty, broker.isServing else { return }
+        guard !image.derivedTopics.isEmpty, broker.isServing, !image.awaitsUpgrade else { return }
         for name in image.derivedTopics.sorted() {
             guard let derivation = image.topics[name].flatMap({ Derivation($0.id, in: image) })
             else { continue }
@@ -122,6 +122,7 @@ package final class DerivingService: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask { [self] _ in
+                guard !broker.image.awaitsUpgrade else { return }
                 followSources(on: broker)
                 context.proceed(on: broker)
             }

@@ -75,7 +75,7 @@ struct KeyAuditJob {
         var isRecorded: Bool {
             broker.configuration(of: topic).definition.state.divergedKeys == keys
         }
-        guard broker.image.clusterVersion >= 3, !isRecorded else { return }
+        guard broker.image.usesOwnRecords, !isRecorded else { return }
         broker.report(keys, of: topic.name)
         for _ in 0..<Self.reportWaitMs / 5 where !isRecorded && !broker.isStopping {
             Thread.sleep(milliseconds: 5)

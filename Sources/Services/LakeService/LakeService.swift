@@ -57,6 +57,7 @@ package final class LakeService: Service {
 
     private func lake(on broker: BrokerCore) throws(LakeError) -> Lake {
         if let lake = running.withLock({ $0 }) { return lake }
+        guard !broker.image.awaitsUpgrade else { throw .transient(MetadataImage.awaitedUpgrade) }
         let store =
             if let shared { shared } else {
                 try LakeStore(in: context.configuration, clusterID: broker.image.clusterID)
@@ -141,7 +142,8 @@ package final class LakeService: Service {
 
     private func proceed(on broker: BrokerCore, _ round: SchedulerRound) {
         running.withLock { $0 }?.cache?.tidy()
-        guard !committers.isEmpty || !broker.image.lakeTables.isEmpty || broker.image.hasUpserts
+        guard !broker.image.awaitsUpgrade,
+            !committers.isEmpty || !broker.image.lakeTables.isEmpty || broker.image.hasUpserts
         else { return }
         do throws(LakeError) {
             let lake = try lake(on: broker)

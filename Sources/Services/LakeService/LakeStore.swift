@@ -77,9 +77,9 @@ package struct LakeStore: Sendable {
     /// Throws if a folder lacks the marker that the table's committer has put there.
     ///
     /// The same path can be another folder on each machine. The tables of an external catalog have no commit markers,
-    /// and their committers call ``markShared(_:)`` from level 3 of the cluster on.
-    func checkShared(_ location: String, by node: Int32, clusterVersion: Int16) throws(LakeError) {
-        guard url.hasPrefix("file:"), catalog == nil || clusterVersion >= 3 else { return }
+    /// and their committers call ``markShared(_:)``.
+    func checkShared(_ location: String, by node: Int32) throws(LakeError) {
+        guard url.hasPrefix("file:") else { return }
         let folder = TableFolder(objects, prefix: try prefix(at: location))
         guard try CommitMarkers(in: folder).keys.isEmpty,
             (try? objects.size(of: Self.sharedKey(folder.prefix))) == nil

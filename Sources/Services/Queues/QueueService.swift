@@ -147,7 +147,7 @@ package final class QueueService: Service {
         else { return }
         search.add(
             PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue))
-        guard image.clusterVersion == 0,
+        guard !image.usesOwnRecords,
             partition.leaderRecoveryState == PartitionImage.isRecovering
         else { return }
         // A leader of Apache Kafka stores no epochs with a group's state, so the two logs cannot be compared.

@@ -221,7 +221,7 @@ package final class SharePartition: Sendable {
         }
         var epochs = EpochHistory()
         // A leader of Apache Kafka would move the offsets on, without updating the epochs.
-        if image.clusterVersion >= 1 {
+        if image.usesOwnRecords {
             epochs = EpochHistory(log.epochs) ?? epochs
             epochs.assign(leaderEpoch, at: log.end)
         }
@@ -232,7 +232,7 @@ package final class SharePartition: Sendable {
             let isFirst: Bool = $0.checks.done == 0
             $0.cut = cut
             $0.rules = DeliveryRules(settings)
-            if isFirst, image.countsLosses { $0.unstoredLossCount = log.lossCount }
+            if isFirst, image.usesOwnRecords { $0.unstoredLossCount = log.lossCount }
             $0.take(stored, check: check, logEnd: log.end.rawValue, epochs: epochs)
             if isFirst, isNewLeader { $0.inFlight?.restartDelays(now: now) }
             // The fetch may be over, and a later one would find a later end.

@@ -73,7 +73,7 @@ package final class RelayLinks: Sendable {
 
     /// Follows the brokers of an image, and begins the rounds once all of them can answer probes.
     func follow(_ image: MetadataImage, on broker: BrokerCore) {
-        guard image.allowsVirtualBrokers, image.clusterVersion >= 4, image.hasRelays,
+        guard image.allowsVirtualBrokers, image.hasRelays,
             image.brokers[nodeID]?.incarnation == broker.incarnation
         else { return }
         state.withLock { state in

@@ -155,15 +155,7 @@ package final class RelayService: Service {
     // MARK: Alerts
 
     private func review(_ image: MetadataImage, at now: Instant) {
-        var crossing: [NodeAlert] = traffic.review(in: image, at: now)
-        if image.clusterVersion < 3, !context.configuration.diskless.relayPorts.ranges.isEmpty {
-            crossing = [
-                NodeAlert(
-                    .crossingZones, subject: "0", problem: "strom.relay.ports has no effect yet",
-                    advice: "Run `strom cluster upgrade` when all nodes have the new version.")
-            ]
-        }
-        context.alerts.set(crossing, of: .crossingZones)
+        context.alerts.set(traffic.review(in: image, at: now), of: .crossingZones)
         let flaw: (problem: String, advice: String)? = flaw(in: image)
         context.alerts.set(
             .unfitRelay, subject: RelayPorts.setting, problem: flaw?.problem,
@@ -174,7 +166,7 @@ package final class RelayService: Service {
     private func flaw(in image: MetadataImage) -> (problem: String, advice: String)? {
         let ports: RelayPorts = context.configuration.diskless.relayPorts
         guard !ports.ranges.isEmpty, let own = image.brokers[context.configuration.nodeID],
-            own.isUsable, image.clusterVersion >= 3
+            own.isUsable, image.usesOwnRecords
         else { return nil }
         guard own.relayPorts == ports else {
             return (

@@ -41,7 +41,7 @@ extension TopicImage {
 
 extension MetadataImage {
     /// Whether every broker understands virtual brokers, and there may be partitions for them.
-    package var allowsVirtualBrokers: Bool { usesWals && clusterVersion >= 3 }
+    package var allowsVirtualBrokers: Bool { usesWals && !awaitsUpgrade }
 
     /// Returns what a client asks for in its id.
     package func route(of clientID: String) -> ClientRoute {

@@ -153,7 +153,7 @@ struct TieredPartition: Sendable {
         return withWork { work, view in
             let children: [Int32] =
                 view.configuration.definition.state.scaling?.children(of: index) ?? []
-            let sweeps: Bool = !children.isEmpty && image.clusterVersion >= 4
+            let sweeps: Bool = !children.isEmpty
             if view.configuration.removalOfMovedKeys(in: index, now: now) != nil,
                 children.contains(where: {
                     image.topics[replica.topicID]?.awaitsUpload(of: $0) != false

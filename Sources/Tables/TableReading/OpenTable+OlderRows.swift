@@ -48,8 +48,6 @@ extension OpenTable {
                 "strom.api.masked.fields applies to the topic"
             } else if stored.upperBound < logStart.rawValue || snapshot.hasLostOffsets {
                 "records were deleted before the table had them"
-            } else if isKeyed && source.clusterVersion < 3 {
-                "reading them needs `strom cluster upgrade`"
             } else {
                 nil
             }

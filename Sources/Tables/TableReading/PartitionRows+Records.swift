@@ -21,7 +21,7 @@ extension PartitionRows {
             next = start
             return try answer { _ in }
         }
-        if origin == nil, request.snapshot == nil, table.hasOrigins {
+        if origin == nil, request.snapshot == nil, table.isKeyed {
             let log: Range<Offset> = try logRange()
             // Only a reader who has seen nothing yet can begin with the rows of the upsert table.
             let last: Offset = min(end, log.upperBound)

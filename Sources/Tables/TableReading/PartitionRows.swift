@@ -68,7 +68,7 @@ final class PartitionRows {
         try table.require(id: table.source.topicID())
         return PartitionPage(
             rows: rows, next: next, end: max(last, next), leader: leaders.leaders[Int(partition)],
-            version: version, origin: table.hasOrigins ? origin : nil,
+            version: version, origin: table.isKeyed ? origin : nil,
             missedOffsetCount: missedCount, prunedOffsetCount: prunedCount, warningOfKeys: warning)
     }
 

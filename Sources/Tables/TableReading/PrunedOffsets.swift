@@ -48,9 +48,8 @@ final class PrunedOffsets {
         -> PrunedOffsets?
     {
         let table: OpenTable = page.table
-        // After a loss the table may have other records than the log. Losses are counted from level 2 on.
+        // After a loss the table may have other records than the log.
         guard !table.query.filter.isEmpty, let lake = table.lakeTable, lake.state == .active,
-            table.source.clusterVersion >= 2,
             page.leaders.versions[Int(page.partition)].lossCount == 0,
             !lake.pointer.shape.unwraps, !table.topic.isRescaled, table.masks.isEmpty
         else { return nil }

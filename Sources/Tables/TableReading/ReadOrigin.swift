@@ -23,8 +23,3 @@ extension ReadOrigin {
         self.init(compactedEnd: numbers[0], log: numbers[1]..<numbers[2])
     }
 }
-
-extension OpenTable {
-    /// Whether its readers get a ``ReadOrigin``, which a broker of 0.3.0 would refuse.
-    var hasOrigins: Bool { isKeyed && source.clusterVersion >= 3 }
-}

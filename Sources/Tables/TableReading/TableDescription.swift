@@ -179,7 +179,7 @@ struct TableDescription {
                 atTime = Offset(rawValue: first)
             }
             let origin: ReadOrigin? =
-                table.hasOrigins
+                table.isKeyed
                 ? ReadOrigin(
                     compactedEnd: Offset(rawValue: facts[partition]?.compactedOffset ?? 0), log: log
                 ) : nil

@@ -31,25 +31,25 @@ extension TopicSettings {
         ),
         Setting(
             "strom.lake.unwrap", .string, "none", in: .oneOf(["none", "debezium"]),
-            update: .clusterWide, from: 2,
+            update: .clusterWide, from: 4,
             "debezium makes an upsert table with the columns of the source table, from Debezium's change events. It is fixed when the table is made."
         ),
         Setting(
-            "strom.lake.unwrap.placeholder", .string, "", update: .clusterWide, from: 3,
+            "strom.lake.unwrap.placeholder", .string, "", update: .clusterWide, from: 4,
             "The unavailable.value.placeholder of the topic's connector, which Debezium sends for a large value that has not changed. An empty value means Debezium's default."
         ),
         Setting(
             "strom.lake.numeric.scale", .int, "-1", in: .between(-1, 38), update: .clusterWide,
-            from: 3,
+            from: 4,
             "Digits after the point for decimals whose schema has no scale, such as PostgreSQL's plain numeric. They become decimals of 38 digits. -1 makes them text."
         ),
         Setting(
-            "strom.lake.vectors", .list, "", in: .columnLengths, update: .clusterWide, from: 3,
+            "strom.lake.vectors", .list, "", in: .columnLengths, update: .clusterWide, from: 4,
             "Columns whose lists of floats have a fixed length, such as embedding:384. The copy to Lance makes them vector columns."
         ),
         Setting(
             "strom.lake.mapping", .string, "auto", in: .oneOf(["auto", "1", "2"]),
-            update: .clusterWide, from: 2,
+            update: .clusterWide, from: 4,
             "Version of the rules by which fields become columns. 1 is that of Strom 0.2, and auto the newest that the cluster's feature level allows. It is fixed when the table is made."
         ),
         Setting(
@@ -78,11 +78,11 @@ extension TopicSettings {
             "If true, the broker merges small files of the lake table, and deletes old snapshots and files."
         ),
         Setting(
-            "strom.lake.maintenance.merge", .boolean, "true", update: .clusterWide, from: 2,
+            "strom.lake.maintenance.merge", .boolean, "true", update: .clusterWide, from: 4,
             "If false, the broker merges no small files of the table. It still rewrites files to remove rows or to fill in defaults."
         ),
         Setting(
-            "strom.lake.maintenance.expiry", .boolean, "true", update: .clusterWide, from: 2,
+            "strom.lake.maintenance.expiry", .boolean, "true", update: .clusterWide, from: 4,
             "If false, the broker lets no snapshot of the lake table expire, so the files of removed rows stay in the store."
         ),
     ]

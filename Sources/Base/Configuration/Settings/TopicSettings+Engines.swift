@@ -13,17 +13,17 @@ extension TopicSettings {
 
     static let engines: [Setting] = [
         Setting(
-            changesName, .boolean, "false", update: .clusterWide, from: 2,
+            changesName, .boolean, "false", update: .clusterWide, from: 4,
             "If true, readers of rows can also get the old row of each update. It needs cleanup.policy=compact, keeps an index of keys, and makes one day the default of min.compaction.lag.ms."
         ),
         Setting(
             deletesName, .string, "allow",
             in: .oneOf(TopicDefinition.Deletes.allCases.map(\.rawValue)),
-            update: .clusterWide, from: 2,
+            update: .clusterWide, from: 4,
             "Whether producers may write records without a value, which delete their keys. With ignore, a merged table accepts deletes and keeps its rows."
         ),
         Setting(
-            mergeName, .string, "", update: .clusterWide, from: 3,
+            mergeName, .string, "", update: .clusterWide, from: 4,
             "Makes a new topic a merged table, whose rows the brokers build from the changes in the topic TOPIC__in: \(MergeEngine.forms)."
         ),
         Setting(
@@ -42,11 +42,11 @@ extension TopicSettings {
         Setting(
             partitionerName, .string, "auto",
             in: .oneOf(TopicDefinition.Partitioning.allCases.map(\.rawValue)),
-            update: .clusterWide, from: 3,
+            update: .clusterWide, from: 4,
             "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone. With custom, a key may be in several partitions without an alert."
         ),
         Setting(
-            definitionName, .string, "", update: .clusterWide, from: 2,
+            definitionName, .string, "", update: .clusterWide, from: 4,
             "The definition of the topic's SQL table, as Flink's catalog has stored it. Brokers do not interpret it."
         ),
         Setting(

@@ -25,13 +25,13 @@ package enum TopicSettings {
 
     static let lookups: [Setting] = [
         Setting(
-            IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide, from: 1,
+            IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide, from: 4,
             "key makes brokers keep an index for lookups by key. Each further item allows lookups by that field. An empty list means no index."
         ),
         Setting(
             KeyFormat.setting, .string, "auto",
             in: .oneOf(["auto"] + KeyFormat.allCases.map(\.rawValue)), update: .clusterWide,
-            from: 2,
+            from: 4,
             "How the command line, the HTTP API and the console read and write keys without a schema."
         ),
     ]
@@ -177,7 +177,7 @@ package enum TopicSettings {
             "When the broker confirms a write with acks=all: after the records are on the disk (sync) or in the page cache (async)."
         ),
         Setting(
-            BalanceConfiguration.pinSetting, .boolean, "false", update: .clusterWide, from: 2,
+            BalanceConfiguration.pinSetting, .boolean, "false", update: .clusterWide, from: 4,
             "If true, only a reassignment that names the topic moves its replicas. The balancer and strom cluster rebalance leave it alone, also when a broker is dead."
         ),
         Setting(

@@ -43,7 +43,7 @@ extension Controller {
         -> Decision<ConfigResults>
     {
         try decide(now: now) { draft in
-            if draft.image.clusterVersion >= 3, let known = draft.image.topics[topic],
+            if draft.image.usesOwnRecords, let known = draft.image.topics[topic],
                 known.definition.state.divergedKeys.text != keys.text
             {
                 draft.set(.divergedKeys(keys), of: known)

@@ -35,6 +35,21 @@ enum ControllerTasks {
         return [unclean, growth, demotion] + (replication.returnsLeaders ? [preferred] : [])
     }
 
+    /// Returns the task that raises a retired level of `strom.cluster.version`, and logs what it waits for.
+    static func forLevel(_ broker: BrokerCore) -> [PeriodicTask] {
+        let logged: Lock<String?> = Lock(nil)
+        return [
+            PeriodicTask { round in
+                guard broker.image.awaitsUpgrade, broker.controller.isActive,
+                    let reason = try? broker.controller.replaceRetiredLevel(
+                        members: broker.quorum.members, now: round.wallTime),
+                    logged.withLock({ exchange(&$0, with: reason) }) != reason
+                else { return }
+                broker.brokerLog.log.info("\(MetadataImage.awaitedUpgrade)", ["reason": reason])
+            }
+        ]
+    }
+
     /// Returns the task that opens the topics again whose tables have not got their last records in time.
     static func forClosings(_ broker: BrokerCore) -> [PeriodicTask] {
         let firstSeen = Lock<[Int64: Instant]>([:])

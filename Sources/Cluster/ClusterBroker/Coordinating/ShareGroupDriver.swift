@@ -212,9 +212,9 @@ package final class ShareGroupDriver: Sendable {
         }
     }
 
-    /// Returns the epoch that fences this coordinator's calls, or -1 while the cluster may have older nodes.
+    /// Returns the epoch that fences this coordinator's calls, or -1 while the cluster may have nodes of Apache Kafka.
     private func coordinatorEpoch(of partition: OffsetsPartition) -> Int32 {
-        core.image.clusterVersion >= 2 ? partition.epoch.rawValue : -1
+        core.image.usesOwnRecords ? partition.epoch.rawValue : -1
     }
 
     private var topics: TopicDirectory { groups.topicDirectory(of: core.image) }

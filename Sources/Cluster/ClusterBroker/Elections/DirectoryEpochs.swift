@@ -110,7 +110,7 @@ extension DirectoryEpochs {
     private static func noteProgress(of broker: BrokerCore, in round: SchedulerRound) {
         let image: MetadataImage = broker.image
         // The metadata of a lone node goes back with its snapshot. In an object store each record costs a request.
-        guard image.clusterVersion >= 3, broker.isServing, broker.isClustered,
+        guard image.usesOwnRecords, broker.isServing, broker.isClustered,
             !broker.configuration.diskless.isMetadataInTier,
             broker.storage.directories.allSatisfy(\.isOnline),
             let service = image.lastUnfenced[broker.nodeID], service.epoch == broker.epoch

@@ -23,8 +23,8 @@ struct MovedReplica: Sendable {
     init?(_ name: TopicPartition, on node: Int32, before: MetadataImage, now: MetadataImage) {
         guard let topic = before.topics[name.topic] else { return nil }
         key = PartitionKey(topic: topic.id, partition: name.partition.rawValue)
-        // Below level 1 the metadata does not tell of unclean elections.
-        guard now.clusterVersion >= 1, let old = before.topics[partition: key],
+        // Kafka's records do not tell of unclean elections.
+        guard now.usesOwnRecords, let old = before.topics[partition: key],
             old.replicas.contains(node)
         else { return nil }
         if let new = now.topics[partition: key] {

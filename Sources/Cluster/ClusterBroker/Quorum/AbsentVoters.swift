@@ -19,7 +19,7 @@ struct AbsentVoters: Sendable {
             image.brokers[$0.rawValue]?.isFenced == true && image.mode(of: $0.rawValue) == .active
         }
         since = Dictionary(uniqueKeysWithValues: down.map { ($0, since[$0] ?? now) })
-        guard let settings, settings.moves, settings.replaceAfterMs >= 0, image.clusterVersion >= 1,
+        guard let settings, settings.moves, settings.replaceAfterMs >= 0, image.usesOwnRecords,
             image.nodes(listedBy: NodeMode.leavingSetting).isEmpty
         else { return [] }
         return since.filter { now.milliseconds(since: $0.value) >= settings.replaceAfterMs }.keys

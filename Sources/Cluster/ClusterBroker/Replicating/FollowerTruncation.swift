@@ -70,12 +70,12 @@ final class FollowerTruncation: Sendable {
 
     /// Refuses a truncation of committed records, and asks the controller to depose the leader.
     ///
-    /// Below `strom.cluster.version` 1 nothing tells whether an unclean election has allowed it.
+    /// Without `strom.cluster.version` nothing tells whether an unclean election has allowed it.
     ///
     /// - Returns: whether it is refused.
     private func refuse(_ truncation: Truncation) -> Bool {
         let replica = truncation.replica
-        guard core.image.clusterVersion >= 1,
+        guard core.image.usesOwnRecords,
             let refusal = replica.refusal(of: truncation.divergence, from: truncation.position)
         else { return false }
         if core.undecided.withLock({

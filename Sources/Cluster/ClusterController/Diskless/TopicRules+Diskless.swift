@@ -46,7 +46,6 @@ extension PartitionBacking {
     var feature: RequiredLevel? {
         guard self == .wal else { return nil }
         return RequiredLevel(
-            name: SupportedFeature.disklessVersion, level: 1, cause: TopicSettings.disklessName,
-            clusterLevel: 2)
+            name: SupportedFeature.disklessVersion, level: 1, cause: TopicSettings.disklessName)
     }
 }

@@ -99,8 +99,7 @@ extension TopicRules {
             if let name = takenName(for: wanted, of: topic) {
                 throw .conflict([], "\(name) would name both a history and the table of a topic")
             }
-            guard wanted.isUpsert, draft.configuration.lake.catalog != nil else { return }
-            return try draft.checkUpgraded(for: "an upsert table in strom.lake.catalog", to: 2)
+            return
         }
         // A changed default of `cleanup.policy` can imply another shape. That must not block unrelated settings.
         let changesTable: Bool = change.overrides.keys.contains {

@@ -9,27 +9,23 @@ package struct RequiredLevel {
     package let level: Int16
     /// What has asked for it, for messages.
     let cause: String
-    /// The level of `strom.cluster.version` that finalizing it needs.
-    let clusterLevel: Int16
 
     /// Returns the levels that a topic with these settings needs, with the lower ones first.
     package static func all(of topic: TopicConfiguration) -> [RequiredLevel] {
         var all: [RequiredLevel] = PartitionBacking(topic.definition).feature.map { [$0] } ?? []
-        func add(_ name: String, level: Int16 = 1, for cause: String, from clusterLevel: Int16) {
-            all.append(
-                RequiredLevel(name: name, level: level, cause: cause, clusterLevel: clusterLevel))
+        func add(_ name: String, level: Int16 = 1, for cause: String) {
+            all.append(RequiredLevel(name: name, level: level, cause: cause))
         }
         if topic.validation.isOn {
             let part: String = topic.validation.checksValues ? "value" : "key"
             add(
-                SupportedFeature.validationVersion, for: "confluent.\(part).schema.validation",
-                from: 1)
+                SupportedFeature.validationVersion, for: "confluent.\(part).schema.validation")
         }
         if topic.definition.lakeSettings != nil {
-            add(SupportedFeature.lakeVersion, for: TopicSettings.lakeName, from: 1)
+            add(SupportedFeature.lakeVersion, for: TopicSettings.lakeName)
         }
         if topic.tableShape?.isUpsert == true {
-            add(SupportedFeature.lakeVersion, level: 2, for: "an upsert table", from: 0)
+            add(SupportedFeature.lakeVersion, level: 2, for: "an upsert table")
         }
         return all
     }
@@ -46,16 +42,13 @@ extension TopicRules {
                     [feature.cause],
                     "\(feature.cause) needs a newer version of Strom on all nodes. \(reason)")
             }
-            try draft.checkUpgraded(for: feature.cause, to: feature.clusterLevel)
+            try draft.checkUpgraded(for: feature.cause)
         }
         for (name, value) in change.overrides.sorted(by: { $0.key < $1.key }) {
             guard let row = TopicSettings.row(name), value.lowercased() != row.fallback else {
                 continue
             }
             try draft.checkUpgraded(for: name, to: row.clusterLevel)
-        }
-        if change.new.definition.index?.fields.contains(where: { $0.path[0] == "key" }) == true {
-            try draft.checkUpgraded(for: IndexedField.setting, to: 2)
         }
     }
 
@@ -79,7 +72,9 @@ extension TopicRules {
 
 extension Draft {
     /// Refuses a setting that would prevent a downgrade, or that nodes of the previous version would ignore.
-    func checkUpgraded(for setting: String, to level: Int16 = 1) throws(SettingError) {
+    func checkUpgraded(for setting: String, to level: Int16 = SupportedFeature.oldestClusterVersion)
+        throws(SettingError)
+    {
         guard image.clusterVersion < level else { return }
         throw .conflict(
             [setting],

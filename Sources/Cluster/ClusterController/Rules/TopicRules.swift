@@ -45,9 +45,7 @@ struct TopicRules {
             draft.configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
         if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
             defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
-            if image.clusterVersion >= 4 {
-                defaults.append((TopicSettings.mergeValidationName, "true"))
-            }
+            defaults.append((TopicSettings.mergeValidationName, "true"))
         }
         do throws(SettingError) {
             let overrides: [String: String] = try TopicSettings.check(
@@ -101,8 +99,8 @@ struct TopicRules {
         let definition: TopicDefinition = topic.definition
         let present: Int = topic.partitions.count
         let obstacle: String? =
-            if image.clusterVersion < 3 {
-                "Rescaling needs `strom cluster upgrade`, after which no node can return to the previous version."
+            if !image.usesOwnRecords {
+                "Rescaling needs `strom cluster upgrade`, after which no node can return to Apache Kafka."
             } else if let attempt = topic.scaling?.attempt {
                 "The topic is being rescaled to \(attempt.children.upperBound) partitions. Wait for that, or cancel it."
             } else if topic.isInternal || topic.name == SchemasTopic.name {

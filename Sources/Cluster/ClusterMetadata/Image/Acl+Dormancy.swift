@@ -76,15 +76,6 @@ extension Acl {
 }
 
 extension SupportedFeature {
-    /// The level of ``clusterVersion`` from which all brokers enforce ACLs for networks and groups.
-    package static let clusterVersionWithNetworks: Int16 = 3
-    /// The same for networks and Apache Kafka's ``metadataVersion``: 4.4-IV1.
+    /// The level of ``metadataVersion`` from which Apache Kafka enforces ACLs for networks: 4.4-IV1.
     package static let metadataVersionWithNetworks: Int16 = 32
-}
-
-extension MetadataImage {
-    /// Whether all brokers enforce ACLs for networks and groups.
-    package var enforcesAllAcls: Bool {
-        clusterVersion >= SupportedFeature.clusterVersionWithNetworks
-    }
 }

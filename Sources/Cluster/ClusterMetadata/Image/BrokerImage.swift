@@ -125,13 +125,16 @@ package struct SupportedFeature: Sendable, Hashable {
     /// to an older version.
     package static let tierVersion = "strom.tier.version"
 
-    /// At level 1 nodes use records and requests of Strom's own, which keep records safe from an operator's mistakes.
+    /// Above level 0 nodes use records and requests of Strom's own; level 4 is that of version 0.5.0.
     ///
-    /// At level 2 the metadata counts the losses of each partition. At level 3 nodes use the records and requests that
-    /// version 0.4.0 has added.
+    /// Level 5 has created tables, and the rules that keep their rows right.
     package static let clusterVersion = "strom.cluster.version"
+    /// The levels of ``clusterVersion`` that the controller replaces by ``oldestClusterVersion``.
+    package static let retiredClusterVersions: Range<Int16> = 1..<oldestClusterVersion
+    /// The lowest level of ``clusterVersion`` above 0 at which this build works.
+    package static let oldestClusterVersion: Int16 = 4
     /// The highest level of ``clusterVersion`` that this build knows.
-    package static let newestClusterVersion: Int16 = 4
+    package static let newestClusterVersion: Int16 = 5
 
     /// At level 1 every leader validates the schemas of records; an older one would ignore the settings.
     ///

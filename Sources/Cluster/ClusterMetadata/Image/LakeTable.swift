@@ -26,7 +26,7 @@ package struct LakeTable: Sendable, Equatable {
         package var positions: [Position]
         /// The same in all versions.
         package var shape: TableShape
-        /// How often rows or keys were erased from it; both this and the next need level 3 of the cluster.
+        /// How often rows or keys were erased from it.
         package var erasureCount: Int32 = 0
         /// Whether its older files may have a narrower type for a column, which only Iceberg can read.
         package var isWidened: Bool = false

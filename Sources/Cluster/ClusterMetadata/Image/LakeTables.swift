@@ -48,7 +48,7 @@ extension MetadataImage {
 
     /// Whether a table gets no more rows, because its topic is gone or has no `strom.lake`, but still takes commits.
     package func isResting(_ table: LakeTable) -> Bool {
-        guard clusterVersion >= 2, table.state == .active else { return false }
+        guard table.state == .active else { return false }
         guard let topic = topics[table.topicID] else { return true }
         return topic.definition.lake == nil
     }

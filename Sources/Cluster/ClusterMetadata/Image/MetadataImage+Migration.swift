@@ -5,7 +5,7 @@
 extension MetadataImage {
     /// Whether Apache Kafka may take part, so that the metadata must get nothing of Strom's own.
     package var isMigrating: Bool {
-        guard clusterVersion == 0 else { return false }
+        guard !usesOwnRecords else { return false }
         // A single broker that has taken over Kafka's directory does not register as a controller again.
         return brokers.values.contains { $0.features.keepMigrationOpen }
             || controllers.values.contains {

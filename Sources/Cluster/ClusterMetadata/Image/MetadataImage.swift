@@ -45,7 +45,7 @@ package struct MetadataImage: Sendable {
     package internal(set) var wals: [Uuid: WalImage] = [:]
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
-    /// The mark of the cluster's founding; nil below level 1 of ``SupportedFeature/clusterVersion``.
+    /// The mark of the cluster's founding; nil without ``SupportedFeature/clusterVersion``.
     package var birth: ClusterIncarnation?
     /// The first producer id that was given to no broker.
     package internal(set) var nextProducerID: Int64 = 0
@@ -67,8 +67,19 @@ package struct MetadataImage: Sendable {
     /// The finalized level of ``SupportedFeature/clusterVersion``.
     package var clusterVersion: Int16 { features[SupportedFeature.clusterVersion, default: 0] }
 
-    /// Whether the controller keeps ``PartitionImage/lossCount``; otherwise all counts stay 0.
-    package var countsLosses: Bool { clusterVersion >= 2 }
+    /// Whether nodes use records and requests of Strom's own; they do not while Apache Kafka must be able to return.
+    package var usesOwnRecords: Bool { clusterVersion > 0 }
+
+    /// Whether the level is one that only releases before 0.5.0 work at; the controller raises it once all nodes can.
+    ///
+    /// No node of such a release runs meanwhile. Lakes, catalogs, derived logs and relays wait.
+    package var awaitsUpgrade: Bool {
+        SupportedFeature.retiredClusterVersions.contains(clusterVersion)
+    }
+
+    /// What a cluster that ``awaitsUpgrade`` waits for, for messages.
+    package static let awaitedUpgrade: String =
+        "the cluster waits until all its nodes have started with this version"
 
     /// What is set for a resource.
     package func overrides(of resource: ConfigResource) -> [String: String] {

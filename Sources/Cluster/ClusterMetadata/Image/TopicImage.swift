@@ -95,7 +95,7 @@ package struct PartitionImage: Sendable, Equatable {
     package var formerMembers: [Int32] = []
     /// The last epoch whose leader may have lacked committed records when it was elected.
     package var uncleanEpoch = LeaderEpoch.none
-    /// How many events may have taken committed records from it; see ``MetadataImage/countsLosses``.
+    /// How many events may have taken committed records from it; always 0 without ``MetadataImage/usesOwnRecords``.
     ///
     /// It rises before a leader serves the log that lacks them, and never within a leader's epoch. It says that there
     /// was a loss, and the leader epochs say where. A restored backup brings an older count back, so compare it with `!=`.

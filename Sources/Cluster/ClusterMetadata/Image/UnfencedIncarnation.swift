@@ -48,7 +48,7 @@ extension MetadataImage {
 
     /// Adds the last service to a registration in a snapshot, which omits the records that it was derived from.
     func withLastUnfenced(_ record: RegisterBrokerRecord) -> RegisterBrokerRecord {
-        guard clusterVersion >= 1, let service = lastUnfenced[record.brokerId] else {
+        guard usesOwnRecords, let service = lastUnfenced[record.brokerId] else {
             return record
         }
         var record = record
@@ -63,7 +63,7 @@ extension MetadataImage {
     ///
     /// Such a broker may still be the last member of an in-sync set, and return from a backup.
     var formerServices: [MetadataRecord] {
-        guard clusterVersion >= 1 else { return [] }
+        guard usesOwnRecords else { return [] }
         return lastUnfenced.keys.filter { brokers[$0] == nil }.sorted().flatMap { id in
             var registration = RegisterBrokerRecord()
             var end = UnregisterBrokerRecord()

@@ -14,8 +14,6 @@ package struct PrimaryKeyResolver {
     package private(set) var mark: String = ""
     private let schemas: ListedSchemas = ListedSchemas()
     private let keys: TopicKeys
-    private var comparesEncodings: Bool = false
-    private var hasChangedInlineSchema: Bool = false
     private let headerName: [UInt8] = Array(RecordPart.key.header.utf8)
 
     private final class ListedSchemas: SchemaSupplier {
@@ -37,25 +35,16 @@ package struct PrimaryKeyResolver {
     package init() { keys = TopicKeys(schemas) }
 
     /// Compiles the table's key schemas, and throws what the supplier throws.
-    ///
-    /// Without `comparesEncodings` it decodes only the keys whose name has several schemas, as version 0.3.0 does. Brokers
-    /// exchange hashes of keys, so they must agree on that.
-    package init(of table: TableColumns, _ supplier: any TableSupplier, comparesEncodings: Bool)
-        throws
-    {
+    package init(of table: TableColumns, _ supplier: any TableSupplier) throws {
         self.init()
-        self.comparesEncodings = comparesEncodings
         let changed: [KeySchema] = table.changedKeySchemas
         let listed: [KeySchema] = table.keySchemas ?? []
         keys.firstName = listed.first { $0.use.identifier == nil && !$0.name.isEmpty }?.name ?? ""
-        var known: [JSON] = comparesEncodings ? [JSON(keys.firstName)] : []
-        for key in comparesEncodings ? listed : changed {
-            guard let identifier = key.use.identifier else {
-                hasChangedInlineSchema = true
-                if !comparesEncodings { known.append(key.json) }
-                continue
-            }
-            guard let schema = try supplier.schema(for: key.use) else { continue }
+        var known: [JSON] = [JSON(keys.firstName)]
+        for key in listed {
+            guard let identifier = key.use.identifier,
+                let schema = try supplier.schema(for: key.use)
+            else { continue }
             let lineage: Lineage? = try table.lineage(for: key.use, from: supplier)
             guard
                 let identity = try? KeyIdentity(schema, message: key.use.message, lineage: lineage),
@@ -64,7 +53,7 @@ package struct PrimaryKeyResolver {
             schemas.all.append((identifier, schema, lineage))
             known.append(key.json)
         }
-        if !known.isEmpty { mark = "/" + KeySchema.digest(of: JSON.array(known).text) }
+        mark = "/" + KeySchema.digest(of: JSON.array(known).text)
     }
 
     /// Whether the header that names a key's schema matters.
@@ -88,11 +77,6 @@ package struct PrimaryKeyResolver {
         guard !mark.isEmpty, let identity = try? keys.identity(of: bytes, header: header) else {
             return bytes
         }
-        guard !comparesEncodings else { return keys.rowKey(of: key, identity) }
-        if !keys.form.frame.isEmpty, let end = identity.firstIndex(of: 0) {
-            return [0xff] + Array(identity[..<end]) + [0xff] + identity[(end + 1)...]
-        }
-        guard hasChangedInlineSchema, let name = keys.structName else { return bytes }
-        return [0xff] + Array(name.utf8) + [0xff] + identity
+        return keys.rowKey(of: key, identity)
     }
 }

@@ -88,7 +88,7 @@ enum TopicCalls {
     private static func delete(_ call: ApiCall) throws -> JSON {
         let name = try call.subject()
         let warning = try StorageCalls.withLake(call) {
-            try $0.filledTables()[name] == nil ? nil : $0.finishTable(of: name)
+            $0.filledTables()[name] == nil ? nil : LakeClient.notice(ofDeleted: name)
         }
         try call.client.deleteTopic(name)
         return .object([("topic", .string(name)), ("warning", JSON(warning))])

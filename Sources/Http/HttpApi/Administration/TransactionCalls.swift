@@ -50,7 +50,7 @@ enum TransactionCalls {
     }
 
     private static func prepare(_ call: ApiCall) throws -> JSON {
-        guard call.broker.image.clusterVersion >= 2 else {
+        guard call.broker.image.usesOwnRecords else {
             throw ApiError(409, "a transaction can be prepared only after `strom cluster upgrade`")
         }
         var request: PrepareTxnRequest = PrepareTxnRequest()

@@ -190,14 +190,7 @@ enum DefinitionCalls {
         var alteration: TableAlteration = try TableAlteration(of: table)
         for column in try columns("modify", in: json) { try alteration.modify(column) }
         for column in try columns("add", in: json) { try alteration.add(column) }
-        for name in try names("drop", in: json) ?? [] {
-            guard call.broker.image.clusterVersion >= 4 else {
-                throw ApiError(
-                    409, "an older broker would still show a dropped column",
-                    advice: "Run `strom cluster upgrade`.")
-            }
-            try alteration.drop(name)
-        }
+        for name in try names("drop", in: json) ?? [] { try alteration.drop(name) }
         var changes: [(key: String, value: String?)] = try (body["configs"].given?.entries() ?? [])
             .map {
                 (key: $0, value: try $1.unlessNull?.text())

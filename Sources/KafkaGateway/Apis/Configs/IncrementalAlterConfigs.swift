@@ -39,7 +39,7 @@ package enum IncrementalAlterConfigs: Api {
                 alterElsewhere(type, name, changes, validateOnly: request.validateOnly, context)
             }, validationError: validationError
         ) { changes throws(ClusterError) in
-            if let logout = request.logout, context.image.clusterVersion >= 2 {
+            if let logout = request.logout, context.image.usesOwnRecords {
                 return try context.broker.controller.recordLogout(
                     logout, now: context.loop.wallTime)
             }

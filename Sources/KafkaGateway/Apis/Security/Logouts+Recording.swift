@@ -14,7 +14,7 @@ extension Logouts {
     ///
     /// The request is an IncrementalAlterConfigs that appends to the user's fact, and needs CLUSTER_ACTION.
     package static func record(_ token: Token, of user: Principal, on broker: BrokerCore) -> Bool {
-        guard broker.image.clusterVersion >= 2 else { return false }
+        guard broker.image.usesOwnRecords else { return false }
         var change = IncrementalAlterConfigsRequest.Resources.Configs()
         change.name = key(of: user)
         change.configOperation = ConfigChange.Operation.append.rawValue

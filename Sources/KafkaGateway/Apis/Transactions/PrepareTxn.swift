@@ -15,8 +15,8 @@ enum PrepareTxn: Api {
     static func begin(
         _ request: PrepareTxnRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        // An older coordinator would abort the transaction after its timeout.
-        guard context.image.clusterVersion >= 2 else {
+        // A coordinator of Apache Kafka would abort the transaction after its timeout.
+        guard context.image.usesOwnRecords else {
             return .reply(context.reply(PrepareTxnResponse(.unsupportedVersion)))
         }
         do throws(TransactionError) {

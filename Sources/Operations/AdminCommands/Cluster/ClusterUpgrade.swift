@@ -14,9 +14,9 @@ struct ClusterUpgrade: ParsableCommand {
             Run it when all brokers run the new version. Without options it raises each
             feature to the highest level that the brokers support. All levels are
             changed, or none. A single broker raises new features when it starts,
-            unless strom.feature.upgrade.enable is false. strom.cluster.version and
-            strom.tier.version 2 cannot be lowered again, and older versions of Strom
-            cannot join a cluster with them.
+            unless strom.feature.upgrade.enable is false. strom.cluster.version
+            cannot be lowered again, and older versions of Strom cannot join a cluster
+            with its new level.
 
             EXAMPLES
               strom cluster upgrade --dry-run
@@ -45,15 +45,7 @@ struct ClusterUpgrade: ParsableCommand {
     /// What changes: --feature may also lower a level, the others only raise them.
     static func steps(_ options: FeatureOptions, from features: [ClusterFeature]) -> [FeatureStep] {
         guard options.feature.isEmpty else {
-            // A script for an older version may ask for that version's levels. The current ones include them, so
-            // these steps are skipped.
-            return FeatureStep.steps(to: options.feature, from: features).filter { step in
-                switch step.feature {
-                case SupportedFeature.clusterVersion: step.to < 1 || step.to > step.from
-                case SupportedFeature.metadataVersion: step.to != 29 || step.to > step.from
-                default: true
-                }
-            }
+            return FeatureStep.steps(to: options.feature, from: features)
         }
         let highest = features.filter(\.followsUpgrades).map {
             FeatureLevel(name: $0.name, level: $0.highest)

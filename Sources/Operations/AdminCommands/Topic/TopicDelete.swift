@@ -45,13 +45,11 @@ struct TopicDelete: ParsableCommand {
         let client = try options.client()
         let names = try matching.map { try TopicPattern.names(matching: $0, by: client) } ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
-        let lake = try LakeClient(beside: client)
-        let tables = lake?.filledTables() ?? [:]
+        let tables = try LakeClient(beside: client)?.filledTables() ?? [:]
         try Each.delete(names, asJSON: options.json) { name in
             do {
-                let notice = try tables[name] == nil ? nil : lake?.finishTable(of: name)
                 try client.deleteTopic(name)
-                if let notice { Notice.print(notice) }
+                if tables[name] != nil { Notice.print(LakeClient.notice(ofDeleted: name)) }
                 return true
             } catch ClientError.noSuchTopic where ifExists {
                 return false

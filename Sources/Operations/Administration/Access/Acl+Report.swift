@@ -45,8 +45,7 @@ extension KafkaClient {
         guard acls.contains(where: \.canBeDormant) else { return acls }
         let features: [ClusterFeature] = try features()
         let enforcesAll: Bool =
-            features.level(of: SupportedFeature.clusterVersion)
-            >= SupportedFeature.clusterVersionWithNetworks
+            features.level(of: SupportedFeature.clusterVersion) > 0
         let isKafkaWithNetworks: Bool =
             features.level(of: SupportedFeature.metadataVersion)
             >= SupportedFeature.metadataVersionWithNetworks

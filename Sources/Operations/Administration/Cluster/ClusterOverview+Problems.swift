@@ -106,14 +106,9 @@ extension ClusterOverview {
         let gains = [
             (
                 name: SupportedFeature.clusterVersion,
-                text: "With it, partitions return after a power cut without waiting for every "
-                    + "node, restored backups and second clusters are recognized, and losses of "
-                    + "records are counted. "
-            ),
-            (
-                name: SupportedFeature.tierVersion,
                 text:
-                    "Manifests get pages, so a new tiered segment no longer moves the whole list. "
+                    "With it, created tables check their records, keep the columns that a load lacks, "
+                    + "and refuse a key in the wrong partition. "
             ),
             (name: SupportedFeature.shareVersion, text: "Share groups can read topics as queues. "),
         ].filter { upgradableFeatures.contains($0.name) }

@@ -17,20 +17,28 @@ extension KafkaClient {
         try describedNode()?.decommissionedNodes ?? []
     }
 
-    /// Fails unless all nodes support maintenance and decommissioning.
-    ///
-    /// An older controller would store the mode and then ignore it.
-    package func requireModes() throws {
+    /// Fails unless all nodes know Strom's own records; another controller would store a setting and then ignore it.
+    package func requireClusterVersion(meanwhile: String = "") throws {
         let features = try features()
-        guard features.level(of: SupportedFeature.clusterVersion) < 1 else { return }
+        guard
+            features.level(of: SupportedFeature.clusterVersion)
+                < SupportedFeature.oldestClusterVersion
+        else { return }
         let first =
             features.showOpenMigration || !features.contains(where: \.isStrom)
             ? "`strom migrate finish` when Strom has replaced Apache Kafka on all nodes"
             : "`strom cluster upgrade` when all nodes have this version"
         throw Failure(
             "the cluster has not raised \(SupportedFeature.clusterVersion)",
-            advice: "Run \(first). Until then, "
-                + "`strom cluster drain` empties a node, and a stop hands over what it leads.")
+            advice: "Run \(first).\(meanwhile)")
+    }
+
+    /// Fails unless all nodes support maintenance and decommissioning.
+    package func requireModes() throws {
+        try requireClusterVersion(
+            meanwhile:
+                " Until then, `strom cluster drain` empties a node, and a stop hands over what it leads."
+        )
     }
 
     /// Adds nodes to one of ``NodeMode/settings``, or takes them from it.

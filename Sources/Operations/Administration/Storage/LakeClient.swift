@@ -57,19 +57,9 @@ package struct LakeClient {
         return Dictionary(filled.map { ($0.topic, $0) }) { first, _ in first }
     }
 
-    /// Prepares the deletion of a topic with a table, and returns a notice for the user.
-    ///
-    /// From level 2 of the cluster on, the brokers commit the last records themselves.
-    package func finishTable(of topic: String) throws -> String {
-        if try client.features().level(of: SupportedFeature.clusterVersion) < 2,
-            (try? ask(.flush, about: topic)) == nil, try status(of: topic)?.lag != 0
-        {
-            throw Failure(
-                "the topic \(topic) is kept, because its lake table has not got the last records",
-                advice: "Run `strom lake flush \(topic)`, or give them up with "
-                    + "`strom config delete --topic \(topic) strom.lake`. Then delete it again.")
-        }
-        return "the table of \(topic) stays; `strom lake drop \(topic)` deletes it"
+    /// The notice for a user who deletes a topic with a table.
+    package static func notice(ofDeleted topic: String) -> String {
+        "the table of \(topic) stays; `strom lake drop \(topic)` deletes it"
     }
 
     /// Flushes the upsert tables of topics whose records are to be deleted; one that misses them raises an alert.

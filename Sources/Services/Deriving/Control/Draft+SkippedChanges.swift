@@ -7,7 +7,7 @@ import KafkaMessages
 extension Draft {
     /// Adds what leaders have skipped to their partitions' notes.
     mutating func note(_ skipped: [ControlTableRequest.Skipped], of derivation: Derivation) {
-        guard let input = derivation.input, image.clusterVersion >= 4 else { return }
+        guard let input = derivation.input else { return }
         for entry in skipped where room > 0 && derivation.partition(entry.index) != nil {
             let known: SkippedChanges? = input.skipped[entry.index]
             guard let new = SkippedChanges(entry.changes), new.last > known?.last ?? -1 else {

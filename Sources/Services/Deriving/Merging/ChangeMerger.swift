@@ -48,14 +48,13 @@ final class ChangeMerger {
     /// Tells the controller of skipped changes, and returns the alerts of some partitions.
     func conclude(_ partitions: [Int32], of derivation: Derivation) -> [NodeAlert] {
         guard let input = derivation.input else { return [] }
-        let image: MetadataImage = runner.broker.image
-        if let request = notes.request(about: derivation.topic, input, image, now: runner.now),
+        if let request = notes.request(about: derivation.topic, input, now: runner.now),
             context.control.answer(request, on: runner.broker) == nil
         {
             runner.broker.askController(request) { _ in }
         }
         let table: String = input.table
-        var alerts: [NodeAlert] = partitions.compactMap { notes.alert(of: $0, input, image) }
+        var alerts: [NodeAlert] = partitions.compactMap { notes.alert(of: $0, input) }
         if let conflict = rule?.rule.conflict {
             alerts.append(
                 NodeAlert(
@@ -166,7 +165,7 @@ final class ChangeMerger {
             }
             if let failure = old.failure { throw failure }
         }
-        return merged.skipped.map { notes.admit($0, in: partition, input, runner.broker.image) }
+        return merged.skipped.map { notes.admit($0, in: partition, input) }
             ?? true
     }
 

@@ -26,11 +26,9 @@ struct SkipNotes {
     private static let pauseMs: (urgent: Int64, usual: Int64) = (100, 2000)
 
     /// Returns whether a page that skips these changes may be appended.
-    mutating func admit(
-        _ skipped: SkippedChanges, in partition: Int32, _ input: MergeInput, _ image: MetadataImage
-    ) -> Bool {
-        // An older controller cannot store a note, so the alert lasts only until a restart.
-        guard input.skipped[partition] == nil, image.clusterVersion >= 4 else { return true }
+    mutating func admit(_ skipped: SkippedChanges, in partition: Int32, _ input: MergeInput) -> Bool
+    {
+        guard input.skipped[partition] == nil else { return true }
         var unsaved: Unsaved = partitions[partition] ?? Unsaved()
         unsaved.sent = unsaved.sent ?? unsaved.later.take() ?? skipped
         partitions[partition] = unsaved
@@ -47,9 +45,9 @@ struct SkipNotes {
 
     /// Returns the request for the controller if one is due.
     mutating func request(
-        about table: TopicImage, _ input: MergeInput, _ image: MetadataImage, now: Instant
+        about table: TopicImage, _ input: MergeInput, now: Instant
     ) -> ControlTableRequest? {
-        guard !partitions.isEmpty, image.clusterVersion >= 4 else { return nil }
+        guard !partitions.isEmpty else { return nil }
         for (index, var unsaved) in partitions {
             if let sent = unsaved.sent, sent.last <= input.skipped[index]?.last ?? -1 {
                 unsaved.sent = nil
@@ -73,11 +71,8 @@ struct SkipNotes {
     }
 
     /// Returns the alert of a partition; nil if it has skipped nothing since the last acknowledgement.
-    func alert(of partition: Int32, _ input: MergeInput, _ image: MetadataImage) -> NodeAlert? {
-        guard
-            let all = input.skipped[partition]
-                ?? (image.clusterVersion < 4 ? partitions[partition]?.later : nil)
-        else { return nil }
+    func alert(of partition: Int32, _ input: MergeInput) -> NodeAlert? {
+        guard let all = input.skipped[partition] else { return nil }
         let name: String = "\(input.table)-\(partition)"
         let others: String =
             all.count > 1 ? "; so were \(all.count - 1) more, the last at offset \(all.last)" : ""

@@ -22,11 +22,9 @@ struct ValueSample {
     private static let maxPartitions: Int = 16
     private static let maxOffsets: Int64 = 1000
 
-    /// Nil if there is nothing to compare, or a leader may not know the question.
+    /// Nil if there is nothing to compare.
     init?(_ inspection: Inspection) throws(LakeError) {
-        guard inspection.topic != nil, inspection.table.history == nil,
-            inspection.lake.broker.image.clusterVersion >= 3
-        else { return nil }
+        guard inspection.topic != nil, inspection.table.history == nil else { return nil }
         self.inspection = inspection
         snapshot = try TableSnapshot(of: inspection.table, in: inspection.lake)
         guard let columns = snapshot.columns else { return nil }

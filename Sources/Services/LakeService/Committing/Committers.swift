@@ -17,14 +17,12 @@ struct LedTable: Sendable {
     let table: LakeTable?
     /// The shape that the table has, or will get with its first commit.
     let shape: TableShape
-    let clusterVersion: Int16
 
     /// - Throws: if there is no table to commit, or another broker commits it.
     init(_ topicID: Uuid, on broker: BrokerCore, isResting: Bool = false) throws(LakeError) {
         let image = broker.image
         table = image.lakeTables[topic: topicID]
         overrides = image.topics[topicID].map { image.overrides(of: .topic($0.name)) } ?? [:]
-        clusterVersion = image.clusterVersion
         if isResting, let table, image.isResting(table), image.committer(of: table) == broker.nodeID
         {
             topic = image.topic(of: table)

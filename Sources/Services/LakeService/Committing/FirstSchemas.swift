@@ -16,7 +16,7 @@ struct FirstSchemas {
 
     /// Asks the registry, if the table can use its schemas.
     init(of led: LedTable, in lake: Lake) async throws {
-        let columns = TableColumns(for: led, in: lake.broker.image)
+        let columns = TableColumns(for: led)
         let schemas = TableSchemas(of: led.topic.id, for: columns, in: lake)
         for part in lake.broker.image.partsAwaitingSchemas(of: led.topic) {
             let all: [any Schema] = try await schemas.use {
@@ -27,9 +27,7 @@ struct FirstSchemas {
                 }
             }
             let modes = try ColumnModes(key: led.settings.key, value: led.settings.value)
-            let followsAll: Bool =
-                lake.broker.image.clusterVersion >= 3 && !modes[part].isPlainJSON(newest: all.last)
-            let followed: Int = followsAll ? all.count : 1
+            let followed: Int = modes[part].isPlainJSON(newest: all.last) ? 1 : all.count
             if !all.isEmpty { versions.append((part, all.suffix(followed))) }
         }
     }
@@ -54,7 +52,7 @@ extension MetadataImage {
 
     fileprivate func partsAwaitingSchemas(of topic: TopicImage) -> [RecordPart] {
         let positions = lakeTables[topic: topic.id]?.pointer.positions ?? []
-        guard clusterVersion >= 2, topics[SchemasTopic.name] != nil,
+        guard topics[SchemasTopic.name] != nil,
             let settings = topic.definition.lake, positions.allSatisfy({ $0.lastEpoch == .none })
         else { return [] }
         return [RecordPart.value, .key].filter { part in

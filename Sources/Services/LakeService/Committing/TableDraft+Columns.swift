@@ -24,10 +24,10 @@ extension TableColumns {
         try self.init(text: Array(text.utf8))
     }
 
-    /// Creates the columns of a new table; brokers that know only mapping 1 may run until the cluster's level is 2.
-    init(for led: LedTable, in image: MetadataImage) {
+    /// Creates the columns of a new table.
+    init(for led: LedTable) {
         self.init(
-            mapping: led.settings.mapping ?? (image.clusterVersion >= 2 ? 2 : 1),
+            mapping: led.settings.mapping ?? 2,
             isUpsert: led.shape.isUpsert, unwraps: led.shape.unwraps)
     }
 }

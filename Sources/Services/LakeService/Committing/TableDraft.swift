@@ -86,12 +86,9 @@ struct TableDraft {
             throw LakeError(error)
         }
         loaded = metadata
-        // An older committer would expire no snapshot of such a table.
-        if led.clusterVersion >= 2 {
-            if external == nil { metadata.forbidCleanUp() }
-            for index in histories.indices { histories[index].metadata.forbidCleanUp() }
-        }
-        if led.clusterVersion >= 2 { led.shareSettings(with: &metadata) }
+        if external == nil { metadata.forbidCleanUp() }
+        for index in histories.indices { histories[index].metadata.forbidCleanUp() }
+        led.shareSettings(with: &metadata)
         if led.shape.isUpsert { metadata.properties[TableMetadata.modeName] = led.shape.mode }
         if led.isResting, led.shape.isUpsert, let pointer = led.table?.pointer {
             metadata.endBacklog(at: pointer.positions)
@@ -101,7 +98,7 @@ struct TableDraft {
             $0 + $1.metadata.roundByteCount
         }
         let stored = try TableColumns(of: metadata)
-        let columns = stored ?? TableColumns(for: led, in: lake.broker.image)
+        let columns = stored ?? TableColumns(for: led)
         let expected = stored?.fields ?? ExternalTable.firstFields
         guard external == nil || metadata.has(expected) else {
             throw .permanent(
@@ -147,7 +144,7 @@ struct TableDraft {
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
             partitionBy: led.shape.isUpsert ? [] : led.settings.partitioning)
-        if external != nil, led.clusterVersion >= 3 { metadata.noteSpec(after: loaded) }
+        if external != nil { metadata.noteSpec(after: loaded) }
         for index in histories.indices { histories[index].follow(columns) }
         let expires: Bool = led.settings.isMaintained && led.settings.expiresSnapshots
         let pinning: String? = expires ? metadata.expiryWarning : nil
@@ -219,13 +216,11 @@ struct TableDraft {
         var pointer = LakeTable.Pointer(
             location: metadata.location, version: (led.table?.pointer.version ?? 0) + 1,
             metadataKey: commit.key, positions: positions, shape: led.shape)
-        if led.clusterVersion >= 3 {
-            pointer.isWidened = columns.widenedColumn != nil
-            pointer.erasureCount = led.table?.pointer.erasureCount ?? 0
-            // The index of an upsert table also has the keys of rows that have left long ago.
-            if case .seal? = change.purge, led.shape.isUpsert || metadata[.erasedRows] > 0 {
-                pointer.erasureCount &+= 1
-            }
+        pointer.isWidened = columns.widenedColumn != nil
+        pointer.erasureCount = led.table?.pointer.erasureCount ?? 0
+        // The index of an upsert table also has the keys of rows that have left long ago.
+        if case .seal? = change.purge, led.shape.isUpsert || metadata[.erasedRows] > 0 {
+            pointer.erasureCount &+= 1
         }
         if let fault = try await replacePointer(with: pointer) { return Outcome(fault: fault) }
         notes.withLock { $0.newID = nil }
@@ -346,7 +341,6 @@ struct TableDraft {
             $0.lacksDefaults = lacksDefaults
             $0.fillsDefaults = lacksDefaults && isAlone && led.settings.isMaintained
             $0.settings = led.settings
-            $0.clusterVersion = led.clusterVersion
             $0.expiry = expiry
             $0.purge = purge
             $0.columnWarning = warning

@@ -12,8 +12,6 @@ struct TableNotes: Sendable {
     /// The version whose other formats are known to be written, and the settings that it follows.
     var version: Int64 = 0
     var settings: LakeTableConfiguration?
-    /// The cluster's feature level when that version was checked.
-    var clusterVersion: Int16 = 0
     /// The next time at which a snapshot of that version expires, or its objects are due for deletion.
     var expiry: Timestamp?
     /// Whether the committer is one of ``DetachedTables``, which raise an alert only while they owe a purge.

@@ -133,7 +133,6 @@ final class TableSync {
             known.version == led.table?.pointer.version && known.settings == led.settings
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
-            && known.clusterVersion == led.clusterVersion
             && !(isUrgent && !led.partsOfNewestSchema.isEmpty)
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
@@ -304,7 +303,7 @@ final class TableSync {
         let modes: ColumnModes = draft.modes
         var columns = draft.columns
         func evolve(_ use: SchemaUse) throws {
-            if lake.broker.image.clusterVersion >= 3, columns[use.part].isEmpty,
+            if columns[use.part].isEmpty,
                 let identifier = use.identifier,
                 let lineage = try schemas.supplier(of: use.part).lineage(
                     of: identifier, recordName: nil),
@@ -387,9 +386,9 @@ final class TableSync {
 }
 
 extension LedTable {
-    /// The parts for which a new version of the subject may give columns to older rows; an older broker would not fill them.
+    /// The parts for which a new version of the subject may give columns to older rows.
     fileprivate var partsOfNewestSchema: [RecordPart] {
-        guard clusterVersion >= 4, !settings.unwraps else { return [] }
+        guard !settings.unwraps else { return [] }
         return RecordPart.allCases.filter {
             ($0 == .key ? settings.key : settings.value) == ColumnMode.latest.rawValue
         }

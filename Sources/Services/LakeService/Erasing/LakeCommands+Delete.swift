@@ -40,8 +40,6 @@ extension LakeCommands {
         if table.state != .active {
             return "the table belongs to the cluster from which this one was restored"
         }
-        return image.clusterVersion >= 2
-            ? nil
-            : "deleting rows needs level 2 of strom.cluster.version; upgrade all nodes, and run `strom cluster upgrade`"
+        return nil
     }
 }

@@ -59,8 +59,8 @@ extension ExternalTable {
             throw .permanent("the catalog has other tables with the name \(plain)")
         }
         let table = try Self(spare, loaded, in: catalog)
-        // A table with commits may have readers, and an older broker would not find a renamed one.
-        guard table.positions == nil, image.clusterVersion >= 2 else { return table }
+        // A table with commits may have readers.
+        guard table.positions == nil else { return table }
         if let holder {
             let known = image.lakeTables.all.first { holder.isOf($0.topicID) }
             let isEarlier: Bool =

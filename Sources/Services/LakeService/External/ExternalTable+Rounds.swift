@@ -18,10 +18,6 @@ extension ExternalTable {
             if let table = led.table { return try ExternalTable(table, in: lake.store.catalog) }
             guard let catalog = lake.store.catalog else { return nil }
             let image = lake.broker.image
-            guard !led.shape.isUpsert || image.clusterVersion >= 2 else {
-                throw .permanent(
-                    "an upsert table in strom.lake.catalog needs `strom cluster upgrade`")
-            }
             let location = lake.store.location(of: led.topic.name, id)
             return try make(for: led.topic, of: image, in: catalog, orAt: location)
         }

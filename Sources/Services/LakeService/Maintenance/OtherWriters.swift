@@ -37,7 +37,7 @@ final class OtherWriters: Sendable {
     func proceed(in lake: Lake, isResponsible: Bool) {
         let image = lake.broker.image
         let now = lake.now
-        let marks = isResponsible && Self.hasMarks(lake) && !image.lakeTables.isEmpty
+        let marks = isResponsible && !lake.store.isServed && !image.lakeTables.isEmpty
         let isDue = state.withLock { state in
             state.firstVersions =
                 state.firstVersions
@@ -63,8 +63,9 @@ final class OtherWriters: Sendable {
     /// Whether a table may belong to a cluster of which this one is a copy; nothing shows that while the other is stopped.
     ///
     /// A table to which this cluster has committed since this broker's start is its own: the first to commit keeps it.
+    /// No other cluster shares a table in the data directory.
     func mayShare(_ table: LakeTable, in lake: Lake) -> Bool {
-        Self.hasMarks(lake)
+        !lake.store.isServed
             && state.withLock { $0.firstVersions?[table.id] } == table.pointer.version
     }
 
@@ -74,14 +75,6 @@ final class OtherWriters: Sendable {
         let waitedMs = state.withLock { $0.since }.map { lake.now.milliseconds(since: $0) } ?? 0
         guard try renewMark(in: lake) else { return .absent }
         return waitedMs > Self.freshMs + Self.intervalMs ? .running : .unknown
-    }
-
-    /// Whether this cluster uses marks.
-    ///
-    /// Older cluster versions write none, and tables in the data directory need none because no other cluster shares
-    /// it.
-    private static func hasMarks(_ lake: Lake) -> Bool {
-        lake.broker.image.clusterVersion >= 2 && !lake.store.isServed
     }
 
     /// Stores the mark, and deletes old ones; all ages are by the store's clock.

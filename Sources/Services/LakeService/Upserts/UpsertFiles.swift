@@ -298,6 +298,6 @@ final class UpsertFiles: RoundOutput {
 extension MetadataImage {
     /// Whether a truncation empties the table of a topic; with several partitions, nothing says which rows are older than it.
     func appliesTruncations(of topic: Uuid) -> Bool {
-        clusterVersion >= 3 && topics[topic]?.partitions.count == 1
+        topics[topic]?.partitions.count == 1
     }
 }

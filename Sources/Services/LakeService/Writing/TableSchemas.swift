@@ -39,10 +39,7 @@ struct TableSchemas {
 
     /// Returns the identities of an upsert table's keys.
     func keys() async throws -> PrimaryKeyResolver {
-        let comparesEncodings: Bool = lake.broker.image.clusterVersion >= 3
-        return try await use {
-            try PrimaryKeyResolver(of: columns, key, comparesEncodings: comparesEncodings)
-        }
+        try await use { try PrimaryKeyResolver(of: columns, key) }
     }
 
     /// Returns what a ``DefaultFiller`` needs for keys; nil unless the keys of this table or history lack a default.

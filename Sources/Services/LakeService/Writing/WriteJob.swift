@@ -69,8 +69,7 @@ final class WriteJob {
         }
         if lake.broker.image.topics[request.topicId]?.partition(0)?.leader != lake.broker.nodeID {
             try lake.store.checkShared(
-                order.location, by: lake.broker.nodeID,
-                clusterVersion: lake.broker.image.clusterVersion)
+                order.location, by: lake.broker.nodeID)
             expiry = now.advanced(byMilliseconds: Int64(request.timeoutMs) + 1000)
         } else {
             expiry = nil

@@ -161,7 +161,7 @@ package struct ClusterRestorer {
                         ConfigRecord(
                             .topic(SchemasTopic.name), name: "remote.storage.enable",
                             value: config.value)))
-            case .accessControlEntry(var entry) where !broker.image.enforcesAllAcls:
+            case .accessControlEntry(var entry) where !broker.image.usesOwnRecords:
                 entry.isAwake = false
                 records.append(.accessControlEntry(entry))
             default: records.append(record)
@@ -226,7 +226,7 @@ package struct ClusterRestorer {
             leaderEpoch: max(epoch, LeaderEpoch(rawValue: uploaded.rawValue + 1)),
             partitionEpoch: 0,
             directories: [image.directoryOfNewReplica(on: nodeID)])
-        if image.countsLosses {
+        if image.usesOwnRecords {
             new.lossCount =
                 (old.image.topics[topic]?.anyPartition(index.rawValue)?.lossCount ?? 0) + 1
         }

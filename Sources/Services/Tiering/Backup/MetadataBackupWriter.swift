@@ -196,7 +196,7 @@ private struct WrittenPages: Sendable {
     }
 
     private mutating func writeGroups(_ target: Target) throws(ObjectStoreError) {
-        let inOnePage = target.image.tierVersion >= 2 || target.image.clusterVersion >= 1
+        let inOnePage = target.image.tierVersion >= 2 || target.image.usesOwnRecords
         var sections: [GroupsPage.Section] = []
         for partition in target.broker.groups.all {
             let status = partition.replica.status

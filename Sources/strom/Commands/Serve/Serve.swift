@@ -152,6 +152,7 @@ extension Serve {
             var startup = try Startup(sources)
             try startup.checkPeerCertificates()
             while !startup.findCluster() { Thread.sleep(milliseconds: 200) }
+            try startup.checkOtherReleases()
             let broker = try Broker(startup)
             let signals = try Signals()
             broker.announce()

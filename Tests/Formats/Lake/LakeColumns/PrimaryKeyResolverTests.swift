@@ -7,7 +7,7 @@ struct PrimaryKeyResolverTests {
 
     /// The keys of a table that has seen these schemas; 1 and 2 are versions of one record, and 3 is another.
     private func keys(
-        _ identifiers: [SchemaIdentifier], mapping: Int = 2, comparesEncodings: Bool = false
+        _ identifiers: [SchemaIdentifier], mapping: Int = 2
     ) throws -> PrimaryKeyResolver {
         let subject = try SubjectFixture(
             .avro,
@@ -21,12 +21,12 @@ struct PrimaryKeyResolverTests {
             try columns.evolve(for: SchemaUse(.key, identifier), by: subject)
         }
         return try PrimaryKeyResolver(
-            of: #require(TableColumns(columns.json)), subject, comparesEncodings: comparesEncodings)
+            of: #require(TableColumns(columns.json)), subject)
     }
 
-    @Test func `keys are their bytes until a record has a second schema`() throws {
-        #expect(try keys([.id(1), .id(3)]).mark.isEmpty)
-        #expect(try keys([.id(1), .id(2)], mapping: 1).mark.isEmpty)
+    @Test func `the mark stays until a record has a second schema`() throws {
+        #expect(try keys([.id(1), .id(3)]).mark == keys([]).mark)
+        #expect(try keys([.id(1), .id(2)], mapping: 1).mark == keys([], mapping: 1).mark)
         #expect(try keys([.id(1), .id(2)]).mark != keys([.id(1), .id(2), Self.guid]).mark)
     }
 
@@ -44,13 +44,12 @@ struct PrimaryKeyResolverTests {
         #expect(identity([0, 0, 0, 0, 1, 14, 0]) == [0, 0, 0, 0, 1, 14, 0])
     }
 
-    @Test(arguments: [false, true])
-    func `spellings of JSON are one key only when all brokers compare them`(compares: Bool) throws {
-        let keys = try keys([], comparesEncodings: compares)
+    @Test func `spellings of JSON are one key`() throws {
+        let keys = try keys([])
         let identities = [#"{"a":1,"b":2}"#, #"{"b": 2, "a": 1}"#].map { text in
             let key = Array(text.utf8)
             return unsafe keys.identity(of: key.span.bytes, header: nil)
         }
-        #expect((identities[0] == identities[1]) == compares)
+        #expect(identities[0] == identities[1])
     }
 }

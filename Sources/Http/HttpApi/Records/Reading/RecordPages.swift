@@ -91,7 +91,7 @@ final class RecordPages {
         pollMs = min(200 + 2 * partitions.count, 2000)
         let scan = TopicScan(
             from: start, isBackward: query.isBackward, limit: query.limit,
-            countsLosses: call.broker.image.countsLosses, source, query.decoder,
+            countsLosses: call.broker.image.usesOwnRecords, source, query.decoder,
             query.writer, budget)
         let stop = try scan.run(
             ScanScope(partitions, query.filter, until: query.until), isFirstPage: cursor == nil)

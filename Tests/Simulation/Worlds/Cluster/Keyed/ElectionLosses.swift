@@ -52,7 +52,7 @@ final class ElectionLosses {
 
     /// R10: a leader whose log ends before committed records has a higher count of losses.
     func checkCount(at life: SimulatedProcess) throws(Breach) {
-        guard life.broker.image.countsLosses,
+        guard life.broker.image.usesOwnRecords,
             let image = life.broker.image.topics[topic]?.anyPartition(partition),
             let status = life.broker.replica(of: topic, partition)?.status, status.isOnline,
             status.isLeader, status.leaderEpoch == image.leaderEpoch,
