@@ -152,9 +152,10 @@ CHECK = [
 
 def nearest_tests(files: Sequence[str]) -> list[str]:
     """The tests from outside for a change to these files; a folder of tests also runs after a change to itself."""
-    folders = {test.parent.relative_to(TESTS) for depth in ("*", "*/*") for test in TESTS.glob(f"{depth}/test_*.py")}
-    own = {f"compat-tests/{folder}": str(folder) for folder in folders}
-    found = {path for folder, paths in (NEAREST | own).items() if touches(files, folder) for path in paths.split()}
+    # A group's own tests stand beside the folders of its parts, so only the deepest folder counts.
+    folders = sorted({test.parent.relative_to(TESTS) for depth in ("*", "*/*") for test in TESTS.glob(f"{depth}/test_*.py")}, reverse=True)
+    own = {next((str(folder) for folder in folders if touches([file], f"compat-tests/{folder}")), "") for file in files}
+    found = (own - {""}) | {path for folder, paths in NEAREST.items() if touches(files, folder) for path in paths.split()}
     # kcat always runs. A folder may have only long tests, and pytest fails if it selects nothing.
     return ["gateway/test_clients.py::test_a_client_has_its_features[kcat]", *sorted(found)]
 

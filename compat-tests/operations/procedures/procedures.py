@@ -12,10 +12,10 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 
-from lib.operator.console import PATIENCE, Console, NotYet
-from lib.operator.load import Load
-from lib.operator.machines import MOST_MACHINES, Machine
-from lib.operator.replicas import replicas_of
+from lib.operating.console import PATIENCE, Console, NotYet
+from lib.operating.load import Load
+from lib.operating.machines import MOST_MACHINES, Machine
+from lib.operating.replicas import replicas_of
 from lib.proxy import Proxy
 from lib.strom import NotReady
 

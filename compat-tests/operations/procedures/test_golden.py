@@ -19,9 +19,9 @@ from contextlib import contextmanager
 import pytest
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from lib import clients
-from lib.operator.console import PATIENCE, Console, NotYet
-from lib.operator.machines import Fleet
-from lib.operator.replicas import replicas_of
+from lib.operating.console import PATIENCE, Console, NotYet
+from lib.operating.machines import Fleet
+from lib.operating.replicas import replicas_of
 from lib.strom import ROOT
 
 from .trial import reported

@@ -22,7 +22,7 @@ from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.diskless import WITHOUT_VOLUMES, Nodes
 from lib.lake import attached
-from lib.operator.console import strom
+from lib.operating.console import strom
 from lib.strom import ROOT, Broker
 
 pytestmark = pytest.mark.smoke

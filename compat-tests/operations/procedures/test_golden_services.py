@@ -16,7 +16,7 @@ import tarfile
 import pytest
 from lib import power
 from lib.lake import attached
-from lib.operator.console import strom
+from lib.operating.console import strom
 from lib.strom import ROOT, Broker
 
 pytestmark = pytest.mark.smoke

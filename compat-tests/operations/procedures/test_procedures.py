@@ -10,7 +10,7 @@ import random
 import time
 
 import pytest
-from lib.operator.machines import Fleet
+from lib.operating.machines import Fleet
 
 from .procedures import PROCEDURES, WITH_JOINED_VOTERS, Procedure
 from .trial import trial

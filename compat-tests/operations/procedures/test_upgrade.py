@@ -9,8 +9,8 @@ import os
 import subprocess
 
 import pytest
-from lib.operator.console import NotYet, run
-from lib.operator.machines import Fleet, Machine
+from lib.operating.console import NotYet, run
+from lib.operating.machines import Fleet, Machine
 from lib.strom import binary, level_before
 
 from . import procedures

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import pytest
-from lib.operator.console import Console, run
-from lib.operator.load import Load
-from lib.operator.machines import Fleet
+from lib.operating.console import Console, run
+from lib.operating.load import Load
+from lib.operating.machines import Fleet
 
 from .procedures import Operator, Procedure
 

@@ -17,7 +17,7 @@ from lib.faults.java_writer import JavaWriter
 from lib.faults.rounds import Round
 from lib.faults.series import run_rounds
 from lib.faults.workload import Client, Tail, Watch
-from lib.operator.load import EAGER, EagerTransactor, EagerWriter
+from lib.operating.load import EAGER, EagerTransactor, EagerWriter
 from lib.stores import Ceph
 
 from services.tier.link import Link
