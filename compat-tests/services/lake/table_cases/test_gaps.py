@@ -2,7 +2,6 @@
 
 import concurrent.futures
 import itertools
-import json
 import os
 import signal
 import tempfile
@@ -140,8 +139,7 @@ def test_no_gap_is_hidden_from_a_follower(broker):
         assert producer.flush(60) == 0
 
     def read(start):
-        (batch,) = lake.follow(f"http://{broker.admin}", "t", start=start and lake.Position(*json.loads(json.dumps(start))), wait=False)
-        assert len(batch.position) == 6
+        (batch,) = lake.follow(f"http://{broker.admin}", "t", start=start and lake.Position.from_properties(start.to_properties()), wait=False)
         return batch.rows["value"].to_pylist(), batch.position
 
     def missed(start, words):

@@ -102,8 +102,6 @@ class _Reader:
 
     def rows(self, columns: Optional[Sequence[str]], condition: str, only_current: bool, end: Bound) -> Iterator[Any]:
         """Yields at least one table for each partition; without `columns`, each has all that the broker knows by then."""
-        if only_current and not (self.table.get("snapshots") or self.table["changes"]):
-            raise ApiError(409, "the current rows of a topic without strom.changes=true need brokers of version 0.4.0")
         query: Dict[str, object] = {"filter": condition} if columns is None else {"filter": condition, "columns": self._listed(columns)}
         numbers = [each["partition"] for each in self.table["partitions"]]
         for bound in self._start, end:

@@ -75,12 +75,7 @@ class _Import:
         # Empty unless this import has created the table.
         self._subjects: List[str] = []
         self._may_be_committed = False
-        try:
-            self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
-        except ApiError as error:
-            if error.status not in (400, 404):
-                raise
-            raise ApiError(error.status, f"strom.write needs the HTTP API of a broker of version 0.5.0 or newer; this one says: {error}") from None
+        self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
 
     def _call(self, method: str, path: str, body: Optional[bytes], **query: object) -> bytes:
         headers = {**self._broker.headers, "Content-Type": "application/json"}

@@ -56,7 +56,7 @@ class Copier:
         self._copy = LanceCopy(given.path, properties_in(given.storage))
         self._source = Source(given.url, given.topic, properties_in(given.properties))
         start = self._copy.position()
-        self._appends = Follower(self._source, start.with_counts(()) if start and given.skip_missed else start, given.batch_rows)
+        self._appends = Follower(self._source, start._replace(counts=None) if start and given.skip_missed else start, given.batch_rows)
         self._upserts: Optional[UpsertFollower] = None
 
     def run(self) -> Iterator[str]:

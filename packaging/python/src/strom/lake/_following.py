@@ -70,7 +70,7 @@ def check_history(position: Position, table: Any, topic: str) -> None:
         raise LakeError(f"{topic} is another table than the one that was read so far. Begin anew.")
     # A broker that has just started may be behind for a moment.
     is_behind = table.metadata.last_sequence_number < position.sequence
-    if is_behind or position.mark and committer_of(position.sequence, table) not in ("", position.mark):
+    if is_behind or position.committer and committer_of(position.sequence, table) not in ("", position.committer):
         raise LakeError(f"{topic} lacks commits that were read, as after a restored backup. Begin anew.", may_pass=is_behind)
 
 
@@ -88,7 +88,7 @@ def including(position: Position, places: Any) -> Position:
     new = rows_behind(position, places)
     lasts = new.group_by([PARTITION, EPOCH]).aggregate([(OFFSET, "max")]).to_pylist()
     position = position.behind(sorted((row[PARTITION], row[EPOCH], row[f"{OFFSET}_max"]) for row in lasts))
-    return position.with_counts(position.counts._replace(passed=position.counts.passed + new.num_rows) if position.counts else ())
+    return position._replace(counts=position.counts._replace(passed=position.counts.passed + new.num_rows)) if position.counts else position
 
 
 class Follower:
@@ -120,13 +120,13 @@ class Follower:
         order = [(name, "ascending") for name in (PARTITION, *commit, EPOCH, OFFSET)] + [(CHANGE, "descending")] * len(commit)
         stretches = self._stretches(table, files, position)
         counts = self._count(position, table, sum(task.file.record_count for task in files.values()) - sum(each.count for each in stretches))
-        self._position = position.with_counts(counts)
+        self._position = position._replace(counts=counts)
         for group in self._groups(stretches):
             paths = sorted({path for stretch in group for path in stretch.paths})
             rows = self._source.rows(table, [files[path] for path in paths], self._filter(group))
             position = position.behind((each.partition, each.epoch, each.last) for each in group)
             counts = counts._replace(passed=counts.passed + rows.num_rows)
-            self._position = position = position._replace(sequence=sequence, committer=committer_of(sequence, table)).with_counts(counts)
+            self._position = position = position._replace(sequence=sequence, committer=committer_of(sequence, table), counts=counts)
             yield Batch(rows.sort_by(order), position)
         self._snapshot, self._finished = table.metadata.current_snapshot_id, set(files)
 
@@ -141,7 +141,7 @@ class Follower:
         reasons = [f"{missed} rows of {topic} {fate} before they were read."] * (missed > 0)
         reasons += [f"{lost - known.lost} offsets were removed before the table {topic} had them."] * (lost > known.lost)
         if reasons:
-            raise MissedRows(" ".join(reasons), position.with_counts(counts))
+            raise MissedRows(" ".join(reasons), position._replace(counts=counts))
         return counts
 
     def _stretches(self, table: Any, files: Mapping[str, Any], position: Position) -> List[Stretch]:
@@ -209,7 +209,7 @@ def follow(
     """
     source = Source(url, topic, properties)
     # A position that went through JSON has texts for its partitions.
-    follower = Follower(source, start and Position.from_properties(start.to_properties()), batch_rows)
+    follower = Follower(source, start, batch_rows)
     yield from watch(source, follower.new_batches, wait=wait, interval=interval, live=live, patience=patience)
 
 

@@ -23,6 +23,7 @@ class Position(NamedTuple):
     A consumer can go on at `offsets`. The epochs tell rows apart whose offsets repeat after an unclean election.
     `sequence` is the number of the snapshot that was read, and `committer` tells it from that of a restored backup.
     `left` has, by partition, the offsets at which other epochs were left: a later election can bring more of their rows.
+    `counts` show later whether rows were missed; without them, `follow` goes on with the rows that are left.
     """
 
     table_id: str
@@ -31,21 +32,7 @@ class Position(NamedTuple):
     sequence: int = 0
     committer: str = ""
     left: Mapping[int, Mapping[int, int]] = {}
-
-    @property
-    def mark(self) -> str:
-        """The mark of the committer, without the counts."""
-        return self.committer.partition(" ")[0]
-
-    @property
-    def counts(self) -> Optional[Counts]:
-        """They show later whether rows were missed; without them, `follow` goes on with the rows that are left."""
-        numbers = self.committer.split(" ")[1:]
-        return Counts(*map(int, numbers)) if numbers else None
-
-    def with_counts(self, counts: Iterable[int]) -> Position:
-        """The counts follow the mark in `committer`, because programs unpack and store a position as six fields."""
-        return self._replace(committer=" ".join([self.mark, *map(str, counts)]))
+    counts: Optional[Counts] = None
 
     def first_unread(self, partition: int, epoch: int) -> Optional[int]:
         """The offset from which rows of an epoch are new; None if the epoch is older than all that are remembered."""
@@ -73,7 +60,7 @@ class Position(NamedTuple):
             "strom.offsets": json.dumps(dict(self.offsets), separators=(",", ":")),
             "strom.epochs": json.dumps(dict(self.epochs), separators=(",", ":")),
             "strom.epochs.left": json.dumps(dict(self.left), separators=(",", ":")),
-            "strom.snapshot": f"{self.sequence}:{self.mark}",
+            "strom.snapshot": f"{self.sequence}:{self.committer}",
             "strom.counts": json.dumps(self.counts, separators=(",", ":")),
         }
 
@@ -86,7 +73,7 @@ class Position(NamedTuple):
         left = {int(partition): _numbers(ends) for partition, ends in json.loads(properties.get("strom.epochs.left", "{}")).items()}
         sequence, _, committer = properties.get("strom.snapshot", "0").partition(":")
         counts = json.loads(properties.get("strom.counts", "null"))
-        return Position(properties["strom.table.id"], offsets, epochs, int(sequence), committer, left).with_counts(counts or ())
+        return Position(properties["strom.table.id"], offsets, epochs, int(sequence), committer, left, Counts(*counts) if counts else None)
 
 
 def _numbers(texts: Mapping[str, int]) -> Dict[int, int]:

@@ -10,7 +10,7 @@ public final class PageReader {
         public final List<Object[]> rows;
         public final RowRange rest;
 
-        /** That of the partition, or 0 if the broker is older than 0.4.0. */
+        /** That of the partition. */
         public final long end;
 
         public final long skippedRows;
@@ -102,7 +102,7 @@ public final class PageReader {
         return new Page(
                 new ArrowBatch(answer.body, splits).rows(scan.fields),
                 range,
-                answer.headers.firstValueAsLong("Strom-End-Offset").orElse(0),
+                Long.parseLong(header.apply("Strom-End-Offset")),
                 Long.parseLong(header.apply("Strom-Skipped-Rows")),
                 answer.headers.firstValueAsLong("Strom-Missed-Offsets").orElse(0),
                 answer.body.length,

@@ -55,7 +55,6 @@ public final class RecordEncoder implements Serializable {
         ownPositions = OWN.stream().map(each -> each.path).mapToInt(paths::lastIndexOf).toArray();
         keyPositions = key.stream().mapToInt(fields::indexOf).toArray();
         if (table.isKeyed()) {
-            table.requireSnapshots("Writing to");
             if (!fields.containsAll(key)) {
                 throw new StromException(
                         "Rows for "

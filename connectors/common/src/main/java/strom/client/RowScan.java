@@ -65,9 +65,6 @@ public final class RowScan extends Value implements Serializable {
         this.condition = condition;
         this.limit = limit;
         this.options = options;
-        if (options.skipsLostOffsets || !options.group.isEmpty()) {
-            table.requireSnapshots("The option group.id or scan.lost-offsets for");
-        }
     }
 
     @Override
@@ -130,9 +127,6 @@ public final class RowScan extends Value implements Serializable {
 
     /** Returns the ranges for a description from {@link #locate}. */
     public List<RowRange> plan(TopicTable located, long start, boolean isBounded) {
-        if (mode == Mode.CURRENT && !table.keepsChanges()) {
-            located.requireSnapshots("Reading the current rows of");
-        }
         Condition bounds = bounds();
         Map<Integer, Long> committed = start == GROUP ? committedOffsets() : Map.of();
         List<RowRange> ranges = new ArrayList<>();

@@ -12,7 +12,6 @@ public enum Statement {
 
     /** Throws unless a table allows it, so that a statement fails before it has read a row. */
     public void check(TopicTable table) {
-        table.requireWriter(name());
         if (!table.isKeyed()) {
             throw new StromException(
                     this

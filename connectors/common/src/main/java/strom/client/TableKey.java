@@ -51,23 +51,12 @@ final class TableKey {
         return !member.get("twin").text().isEmpty();
     }
 
-    private List<Column.Kind> kindsOfNamesakes(Json member) {
-        return table.columns("value").stream()
-                .filter(each -> each.name.equals(member.get("name").text()))
-                .map(column -> column.kind)
-                .collect(Collectors.toList());
-    }
-
-    /** Brokers before 0.4.0 name no twins, so there the same name and type are enough. */
     private Column column(Json member) {
         Column field = Column.of(member);
         if (hasTwin(member)) {
             return table.shown(field.named(member.get("twin").text()));
         }
-        boolean clashes =
-                table.servesSnapshots()
-                        ? Column.find(table.columns("value"), field.name) >= 0
-                        : kindsOfNamesakes(member).stream().anyMatch(kind -> kind != field.kind);
+        boolean clashes = Column.find(table.columns("value"), field.name) >= 0;
         return clashes ? field.named("__key_" + field.name) : field;
     }
 }

@@ -120,7 +120,7 @@ public final class Tables {
             return true;
         } catch (StromException error) {
             if (error.status() != 409) {
-                throw error.status() == 405 ? TopicTable.tooOld("CREATE TABLE", "0.5.0") : error;
+                throw error;
             }
             return false;
         }
@@ -192,7 +192,6 @@ public final class Tables {
      */
     public void alter(
             TopicTable table, NewTable changed, List<String> dropped, Map<String, String> before) {
-        table.requireWriter("ALTER TABLE");
         Map<String, String> after = changed.options;
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {

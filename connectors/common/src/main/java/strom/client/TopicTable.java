@@ -19,7 +19,7 @@ public final class TopicTable implements Serializable {
     /**
      * The offsets of a partition's rows; compaction has removed none from `compacted` on, and
      * `atTime` is the first that may have the time which was asked for, or 0. A reader that begins
-     * now may keep `origin` in the place of a log version; brokers before 0.4.0 leave it empty.
+     * now may keep `origin` in the place of a log version.
      */
     public static final class Partition {
         public final int index;
@@ -132,13 +132,10 @@ public final class TopicTable implements Serializable {
 
     /**
      * Asks for estimates of the plain fields, by their paths. A query works without them, so a
-     * broker that is older or too busy gives none.
+     * broker that is too busy gives none.
      */
     public Map<String, Statistics> statistics() {
         Map<String, Statistics> found = new HashMap<>();
-        if (!new Json(description).has("statistics")) {
-            return found;
-        }
         try {
             String path = Api.topicPath(topic()) + "/table?statistics=true";
             for (Json each : api().getOnce(path).get("statistics").items()) {
@@ -165,34 +162,6 @@ public final class TopicTable implements Serializable {
                             + " was deleted and created again, so the offsets of the checkpoint"
                             + " mean nothing in it.");
         }
-    }
-
-    /** Whether the brokers find the current rows, the twins and the places of a keyed topic. */
-    boolean servesSnapshots() {
-        return get("snapshots").isTrue();
-    }
-
-    /** Refuses an action, such as "Writing to", that the brokers are too old for. */
-    public void requireSnapshots(String action) {
-        if (!servesSnapshots()) {
-            throw tooOld(
-                    action + (isKeyed() ? " the keyed topic " : " the topic ") + topic(), "0.4.0");
-        }
-    }
-
-    /** Refuses a statement that needs the brokers to encode rows or to change schemas. */
-    void requireWriter(String statement) {
-        if (!new Json(description).has("format")) {
-            throw tooOld(statement, "0.5.0");
-        }
-    }
-
-    static StromException tooOld(String action, String version) {
-        return new StromException(
-                action
-                        + " needs brokers of version "
-                        + version
-                        + " or later. Upgrade them, or use the connector of their version.");
     }
 
     /** The option `format` of a table that a statement has created; empty for any other topic. */

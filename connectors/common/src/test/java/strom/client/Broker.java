@@ -54,17 +54,17 @@ final class Broker extends ExternalResource {
         server.stop(0);
     }
 
-    /** Describes the topic as version 0.3.0 does, unless it serves snapshots. */
-    TopicTable table(boolean servesSnapshots, String twin) {
+    /** Describes the topic, with the column of the value that is the twin of its key, or null. */
+    TopicTable table(String twin) {
         description =
                 String.format(
                         "{\"topic\": \"t\", \"topicId\": \"x\", \"key\": [\"__key_decoded.id\"],"
-                                + " \"snapshots\": %s,\"indexes\": [[\"__key_decoded.id\"]],"
+                                + " \"indexes\": [[\"__key_decoded.id\"]],"
                                 + " \"columns\": [{\"name\": \"id\", \"type\": \"long\", \"part\":"
                                 + " \"value\"},{\"name\": \"__key_decoded\", \"type\": \"struct\","
                                 + " \"part\": \"key\",\"fields\": [{\"name\": \"id\", \"type\":"
                                 + " \"long\", \"twin\": %s}]}]}",
-                        servesSnapshots, new Json(twin));
+                        new Json(twin));
         String url = "127.0.0.1:" + server.getAddress().getPort();
         return TopicTable.find(new Connection(Map.of("url", url)), "t").orElseThrow();
     }

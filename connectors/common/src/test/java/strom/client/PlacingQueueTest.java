@@ -29,7 +29,7 @@ public class PlacingQueueTest {
     public void open() {
         queue =
                 new PlacingQueue(
-                        new KeyPlaces(broker.table(true, "id")),
+                        new KeyPlaces(broker.table("id")),
                         (place, value) -> partitions.add(place.partition),
                         failures::add);
     }

@@ -13,7 +13,7 @@ public class RowLookupTest {
 
     /** Counts the rows for pairs of id and n. Only id has an index. */
     private List<Integer> counts(Object[]... wanted) {
-        TopicTable table = broker.table(true, "id");
+        TopicTable table = broker.table("id");
         List<TableField> fields =
                 List.of(table.key().get(0), new TableField("n", Column.of("n", Column.Kind.LONG)));
         var options = new ScanOptions(false, false, "", false);

@@ -2,12 +2,10 @@ package strom.client;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
-import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
 import org.junit.Rule;
 import org.junit.Test;
-import org.junit.function.ThrowingRunnable;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,7 +35,7 @@ public class TopicTableTest {
 
     @Test
     public void twinsAreOneFieldWhichTheBrokerIsAskedToCheck() {
-        TopicTable table = broker.table(true, "id");
+        TopicTable table = broker.table("id");
         assertEquals(List.of("id=__key_decoded.id"), fields(table));
         assertTrue(asksForTwins(table, table.fields()));
         assertFalse(asksForTwins(table, List.of(TableField.KEY)));
@@ -45,29 +43,8 @@ public class TopicTableTest {
 
     @Test
     public void otherFieldsOfOneNameStayApart() {
-        TopicTable table = broker.table(true, null);
+        TopicTable table = broker.table(null);
         assertEquals(List.of("__key_id=__key_decoded.id", "id=id"), fields(table));
         assertFalse(asksForTwins(table, table.fields()));
-    }
-
-    @Test
-    public void withAnOlderBrokerFieldsOfOneNameAndTypeAreOne() {
-        TopicTable table = broker.table(false, null);
-        assertEquals(List.of("id=__key_decoded.id"), fields(table));
-        assertFalse(asksForTwins(table, table.fields()));
-    }
-
-    @Test
-    public void anOlderBrokerServesNeitherCurrentRowsNorPlaces() {
-        TopicTable table = broker.table(false, null);
-        for (ThrowingRunnable action :
-                List.<ThrowingRunnable>of(
-                        () -> scan(table).plan(RowScan.EARLIEST, true),
-                        () -> new RecordEncoder(table, table.fields()))) {
-            assertTrue(
-                    assertThrows(StromException.class, action)
-                            .getMessage()
-                            .contains("version 0.4.0"));
-        }
     }
 }
