@@ -137,6 +137,8 @@ def test_a_query_gets_the_topics_that_it_names(url, api):
     Topic(api, "shop.items", {"id": "long", "name": "string"}, "cleanup.policy=compact", key=["id"]).write({"id": 1, "name": name} for name in ("t", "tea"))
     strom.write(url, "sales", [{"id": 1, "price": 2}, {"id": 1, "price": 3}])
     query = 'WITH sales AS (FROM sales WHERE price > ?), named AS (FROM "shop.items") SELECT name, sum(price) FROM sales JOIN named USING (id) GROUP BY ALL'
+    if duckdb.__version__.startswith("1.1."):  # It has no WITH clause that hides its own table.
+        query = query.replace("WITH sales", "WITH paid").replace("sales JOIN", "paid JOIN")
     assert tuples(strom.sql(url, query, parameters=[0])) == [("tea", 5)]
     assert tuples(strom.sql(url, "SELECT price FROM sales WHERE __offset = 1")) == [(3,)]
     create(api, "raw")

@@ -9,6 +9,7 @@ import os
 from datetime import datetime
 from decimal import Decimal
 from typing import Any, Dict, Iterable, List, Mapping, NamedTuple
+from uuid import UUID
 
 import pyarrow
 from pyarrow import types
@@ -78,21 +79,24 @@ def _column(name: str, values: Any) -> Any:
 def _array(values: Any) -> Any:
     try:
         array = pyarrow.array(values)
-    except OverflowError:
-        array = pyarrow.array([_with_decimals(value) for value in values], from_pandas=not isinstance(values, list))
+    except (OverflowError, pyarrow.ArrowInvalid) as error:
+        is_large = isinstance(error, OverflowError)
+        array = pyarrow.array([_plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
     # Arrow would drop the time.
     if types.is_date(array.type) and any(isinstance(value, datetime) and value == value for value in values):
         raise ValueError("it has both dates and timestamps")
     return array
 
 
-def _with_decimals(value: Any) -> Any:
-    """Only a decimal holds an integer beyond 64 bits."""
+def _plain(value: Any, is_large: bool) -> Any:
+    """Only a decimal holds an integer beyond 64 bits, and older versions of pyarrow take a UUID only as text."""
     if isinstance(value, dict):
-        return {name: _with_decimals(member) for name, member in value.items()}
+        return {name: _plain(member, is_large) for name, member in value.items()}
     if isinstance(value, list):
-        return [_with_decimals(item) for item in value]
-    return Decimal(value) if type(value) is int else value
+        return [_plain(item, is_large) for item in value]
+    if isinstance(value, UUID):
+        return str(value)
+    return Decimal(value) if is_large and type(value) is int else value
 
 
 def is_text(kind: Any) -> bool:

@@ -107,8 +107,11 @@ def _texts(array: Any, name: str, column: Column) -> Any:
     kind, parts = array.type, column.get("fields") or [{}]
     if is_text(kind):
         return _quoted(array.cast(_TEXT))
-    if types.is_integer(kind) or types.is_boolean(kind) or types.is_decimal(kind):
+    if types.is_integer(kind) or types.is_boolean(kind):
         return array.cast(_TEXT)
+    if types.is_decimal(kind):
+        # pyarrow 17 spells small decimals as 1.E-10, which is no JSON.
+        return compute.replace_substring(array.cast(_TEXT), ".E", "E")
     if types.is_floating(kind):
         return _numbers(array.cast(pyarrow.float64()))
     if types.is_timestamp(kind):
@@ -163,4 +166,4 @@ def _regrouped(items: Any, lists: Any) -> Any:
     """Puts commas between the texts of the items that belong to the same list."""
     ends = compute.cumulative_sum(compute.list_value_length(lists).fill_null(0)).cast(pyarrow.int32())
     offsets = pyarrow.concat_arrays([pyarrow.array([0], pyarrow.int32()), ends])
-    return compute.binary_join(pyarrow.ListArray.from_arrays(offsets, items, mask=lists.is_null()), ",")
+    return compute.if_else(lists.is_valid(), compute.binary_join(pyarrow.ListArray.from_arrays(offsets, items), ","), None)
