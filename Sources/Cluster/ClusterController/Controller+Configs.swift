@@ -29,6 +29,8 @@ extension Controller {
     }
 
     /// Replaces the whole set of configs of each resource: what is left out falls back.
+    ///
+    /// A topic keeps its ``ImpliedValues``.
     package func alterConfigs(
         _ resources: [ResourceChange<(name: String, value: String?)>], validateOnly: Bool = false,
         now: Timestamp
@@ -36,11 +38,10 @@ extension Controller {
         try alter(resources, validateOnly: validateOnly, now: now) {
             draft, resource throws(ClusterError) in
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
-            let left = draft.image.overrides(of: resource.resource).keys
-                .filter { $0 != TopicSettings.disklessName && !TopicState.owns($0) }
-                .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
+            let left = draft.image.storedOverrides(of: resource.resource)
+                .filter { given[$0.key] == nil }
             let changes =
-                left.map { ConfigChange($0, .delete, nil) }
+                left.flatMap { draft.changes(omitting: $0, $1, of: resource.resource) }
                 + given.values.map { .init($0.name, .set, $0.value) }
             return try draft.changed(changes, of: resource.resource)
         }
@@ -84,16 +85,30 @@ extension Draft {
         add(.config(ConfigRecord(.topic(topic.name), name: name, value: value)))
     }
 
+    /// Returns what becomes of a config that a request to replace all configs leaves out.
+    fileprivate func changes(omitting name: String, _ value: String, of resource: ConfigResource)
+        -> [ConfigChange]
+    {
+        guard resource.kind == .topic else {
+            return mustStay(name, of: resource) ? [] : [ConfigChange(name, .delete, nil)]
+        }
+        return ImpliedValues.changes(
+            omitting: name, value, of: image.definition(of: resource.name), at: image.clusterVersion
+        )
+    }
+
     /// Adds a record for each value that is not what it was.
-    fileprivate mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
-        let present = image.overrides(of: resource)
+    mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
+        let present = image.storedOverrides(of: resource)
         if resource.kind == .topic {
             prepare(
                 resource.name, for: values.reduce(into: present) { $0[$1.0] = $1.1 }, from: present)
         }
-        for (name, value) in values.sorted(by: { $0.0 < $1.0 }) where present[name] != value {
+        // Removals come last, so that a value which becomes implied is never missing.
+        let sorted = values.sorted { ($0.1 == nil ? 1 : 0, $0.0) < ($1.1 == nil ? 1 : 0, $1.0) }
+        for (name, value) in sorted where present[name] != value {
             add(.config(ConfigRecord(resource, name: name, value: value)))
-            noteChange(of: name, for: resource)
+            noteChange(of: ImpliedValues.setting(of: name), for: resource)
         }
         for (name, _) in values { noteAdministered(name, of: resource) }
     }
@@ -126,7 +141,7 @@ extension Draft {
         guard changes.count <= room else {
             throw .policyViolation("Excessively large number of changes per request.")
         }
-        let present = image.overrides(of: resource)
+        let present = image.storedOverrides(of: resource)
         let values: [String: String]
         do throws(SettingError) {
             values = try after(changes, of: resource, from: present)
@@ -136,7 +151,9 @@ extension Draft {
         if resource.kind == .topic { try rules.checkAlteration(of: resource.name, to: values) }
         try checkCordon(values, of: resource)
         try checkRoom(for: values, of: resource)
-        return changes.map { ($0.name, values[$0.name]) }
+        let names: Set<String> = Set(changes.map(\.name)).union(
+            present.keys.filter { values[$0] == nil })
+        return names.sorted().map { ($0, values[$0]) }
     }
 
     private func checkDeadLetterTopic(_ name: String) throws(SettingError) {

@@ -37,7 +37,7 @@ extension Draft {
     func checkRoom(
         for values: [String: String], of resource: ConfigResource
     ) throws(ClusterError) {
-        let present = image.overrides(of: resource)
+        let present = image.storedOverrides(of: resource)
         let more = resource.byteCount(of: values) - resource.byteCount(of: present)
         let isThere = resource.kind == .topic || resource.kind == .broker || !present.isEmpty
         try checkRoom(for: more, isNew: !isThere || more > Self.smallChange)

@@ -102,7 +102,7 @@ extension Draft {
     fileprivate mutating func create(_ topic: NewTopic) throws(ClusterError) -> CreatedTopic {
         try checkName(topic.name)
         let overrides = try rules.overrides(ofNew: topic.name, topic.configs)
-        let definition: TopicDefinition = TopicDefinition(overrides)
+        let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
         let backing: PartitionBacking = PartitionBacking(definition)
         let replicas =
             topic.assignments.isEmpty

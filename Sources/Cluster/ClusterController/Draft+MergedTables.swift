@@ -18,10 +18,12 @@ extension Draft {
 
     /// Returns the value that the input gets for one of its table's settings.
     private static func shared(_ name: String, _ value: String?) -> (String, String?)? {
-        guard TopicSettings.row(name) != nil, !ownSettings.contains(where: name.hasPrefix) else {
+        let setting: String = ImpliedValues.setting(of: name)
+        guard TopicSettings.row(setting) != nil, !ownSettings.contains(where: setting.hasPrefix)
+        else {
             return nil
         }
-        return (name, name == TopicSettings.deletesName && value == "ignore" ? nil : value)
+        return (name, setting == TopicSettings.deletesName && value == "ignore" ? nil : value)
     }
 
     static func overrides(ofInputOf table: String, _ overrides: [String: String]) -> [String:

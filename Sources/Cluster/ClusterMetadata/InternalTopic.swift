@@ -13,6 +13,11 @@ package struct InternalTopic: Sendable {
     /// The configs that say how its old records go.
     package var cleanup: [(name: String, value: String?)] = [("cleanup.policy", "compact")]
 
+    /// The values that the topic implies.
+    package var values: [(name: String, value: String?)] {
+        cleanup + configs.map { (name: $0.name, value: String($0.setting.value)) }
+    }
+
     /// One row for each coordinator.
     package static func all(_ configuration: BrokerConfiguration) -> [InternalTopic] {
         let offsets = configuration.offsets

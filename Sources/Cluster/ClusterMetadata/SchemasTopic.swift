@@ -1,3 +1,4 @@
+import Configuration
 import KafkaMessages
 package import Syscalls
 
@@ -14,6 +15,14 @@ package enum SchemasTopic {
         ("cleanup.policy", "compact"), ("strom.durability", "sync"),
         ("unclean.leader.election.enable", "false"),
     ]
+
+    /// Returns ``configs`` under the names with which a cluster at this level stores them.
+    ///
+    /// `cleanup.policy` is also the topic's own, because MirrorMaker copies no default, and a copy must be compacted.
+    package static func storedConfigs(at level: Int16) -> [String: String] {
+        let implied = configs.map { (ImpliedValues.name(for: $0.name, at: level), $0.value) }
+        return Dictionary(implied + [("cleanup.policy", "compact")]) { $1 }
+    }
 
     /// Whether the topic has all of ``configs``, by which the brokers know the one that they have made.
     package static func isOwn(in image: MetadataImage) -> Bool {
@@ -51,10 +60,17 @@ package enum SchemasTopic {
             (change.uncleanEpoch >= 0 || change.leaderRecoveryState == PartitionImage.isRecovering)
                 && image.topics[change.topicId]?.name == name
         case .config(let config):
-            config.resourceName == name && config.name == "cleanup.policy"
+            config.resourceName == name
                 && config.resourceType == ConfigResource.Kind.topic.rawValue
-                && image.overrides(of: .topic(name))[config.name] == "compact"
+                && endsCompaction(config, in: image)
         default: false
         }
+    }
+
+    private static func endsCompaction(_ config: ConfigRecord, in image: MetadataImage) -> Bool {
+        var stored: [String: String] = image.storedOverrides(of: .topic(name))
+        stored[config.name] = config.value
+        return image.overrides(of: .topic(name))["cleanup.policy"] == "compact"
+            && ImpliedValues.applied(to: stored)["cleanup.policy"] != "compact"
     }
 }

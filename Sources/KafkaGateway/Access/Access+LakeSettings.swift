@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 import KafkaProtocol
 import Security
 
@@ -10,7 +11,7 @@ extension Access {
         -> String?
     {
         let wide = settings.first {
-            ["strom.lake.key", "strom.lake.value"].contains($0.name)
+            ["strom.lake.key", "strom.lake.value"].contains(ImpliedValues.setting(of: $0.name))
                 && $0.value?.lowercased().filter(\.isLetter) == "schema"
         }
         guard let wide, !has(.read(.topic), SchemasTopic.name, isAudited: isAudited) else {

@@ -1,5 +1,6 @@
 import Bytes
 import Commands
+import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -61,11 +62,11 @@ struct MirrorComparison {
                 if let warning = originals[topic].flatMap(MirroredTopics.warning) {
                     gaps.append(warning)
                 }
-                let changes = try MirroredSettings(of: topic, in: source) { _ in }
+                let changes = try MirroredSettings(of: topic, in: source, for: target) { _ in }
                     .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }
                 guard !changes.isEmpty else { continue }
                 gaps.append(
-                    "topic \(topic) differs from its original in \(changes.map(\.key).joined(separator: ", ")); "
+                    "topic \(topic) differs from its original in \(changes.map { ImpliedValues.setting(of: $0.key) }.joined(separator: ", ")); "
                         + "`strom mirror` copies settings")
             }
             return gaps

@@ -1,3 +1,5 @@
+import Administration
+import struct ClusterMetadata.SupportedFeature
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -9,16 +11,22 @@ struct MirroredSettings {
 
     private let configs: [Config]
     private let isMerged: Bool
+    /// The level of `strom.cluster.version` in the new cluster.
+    private let level: Int16
 
     /// Reads the topic's settings, and reports each override that will not be copied.
-    init(of topic: String, in source: KafkaClient, _ notify: (String) -> Void) throws(ClientError) {
+    init(
+        of topic: String, in source: KafkaClient, for target: KafkaClient,
+        _ notify: (String) -> Void
+    ) throws(ClientError) {
+        level = try target.features().level(of: SupportedFeature.clusterVersion)
         let all = try MirrorSide.old.needing("DESCRIBE_CONFIGS on topic \(topic)") {
             () throws(ClientError) in try source.configs(of: .topic(topic))
         }
         isMerged = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
         let known: Set<String> = Self.known.union(isMerged ? Self.merging : [])
         let copied = known.union(MirroredValidation.keys + Self.ofTable)
-        for config in all where config.isOfTopic && !copied.contains(config.name) {
+        for config in all where config.isOwn && !copied.contains(config.name) {
             notify("the setting \(config.name) of topic \(topic) is not copied")
         }
         configs = all.filter {
@@ -34,19 +42,30 @@ struct MirroredSettings {
             $0.isOfTopic
                 && (!Self.ofTable.contains($0.name) || isMerged && Self.merging.contains($0.name))
         }
-        .compactMap { config in config.value.map { (config.name, $0) } }
+        .flatMap(overrides).compactMap { key, value in value.map { (key, $0) } }
+    }
+
+    /// Returns the overrides that give a copy the original's value; it implies what no user has set on the original.
+    private func overrides(of config: Config) -> [(key: String, value: String?)] {
+        let implied: String = ImpliedValues.name(for: config.name, at: level)
+        guard config.isOwn else { return [(implied, config.value)] }
+        guard implied != config.name, let value = config.impliedValue else {
+            return [(config.name, config.value)]
+        }
+        return [(config.name, config.value), (implied, value)]
     }
 
     /// Returns the changes that give the copy the original's settings; a nil value removes an override.
     func changes(from copy: [Config]) -> [(key: String, value: String?)] {
-        configs.compactMap { config in
+        configs.flatMap { config -> [(key: String, value: String?)] in
             guard let present = copy.first(where: { $0.name == config.name }),
                 present.value != config.value
-            else { return nil }
-            guard !config.isOfTopic, Self.yields(config, to: present) else {
-                return (config.name, config.value)
+            else { return [] }
+            guard config.isOfTopic || !Self.yields(config, to: present) else {
+                return present.isOfTopic ? [(config.name, nil)] : []
             }
-            return present.isOfTopic ? (config.name, nil) : nil
+            let new: [(key: String, value: String?)] = overrides(of: config)
+            return present.isOwn && new[0].key != config.name ? new + [(config.name, nil)] : new
         }
     }
 
@@ -87,7 +106,8 @@ struct MirroredSettings {
         ]
         .map { "\(TopicSettings.lakeName).\($0)" } + [
             IndexedField.setting, TopicSettings.changesName, TopicSettings.deletesName,
-            TopicSettings.partitionerName, TopicSettings.protectionName, "strom.table.definition",
+            TopicSettings.partitionerName, TopicSettings.protectionName,
+            TopicSettings.definitionName, TopicSettings.createdName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
             TopicSettings.rememberDeletesName,
         ]
@@ -103,8 +123,8 @@ struct MirroredSettings {
 }
 
 extension MirroredSettings.Config {
-    /// Whether the topic has the setting of its own (KIP-226).
-    fileprivate var isOfTopic: Bool { configSource == ConfigSource.topic.rawValue }
+    /// Whether a user has set it on the topic (KIP-226).
+    fileprivate var isOwn: Bool { configSource == ConfigSource.topic.rawValue }
 }
 
 extension KafkaClient {

@@ -150,7 +150,7 @@ struct MirroredTopics {
         _ name: String, like original: MetadataResponse.Topics, _ notify: (String) -> Void
     ) throws(ClientError) -> Uuid {
         try MirrorSide.new.checkMissing(name, in: target)
-        let configs = try MirroredSettings(of: name, in: source, notify).initial
+        let configs = try MirroredSettings(of: name, in: source, for: target, notify).initial
         compared[name] = nil
         return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
             try target.createTopic(
@@ -164,7 +164,7 @@ struct MirroredTopics {
     {
         let now = Instant.now()
         if let last = compared[name], now.milliseconds(since: last) < Self.compareMs { return }
-        let settings = try MirroredSettings(of: name, in: source, notify)
+        let settings = try MirroredSettings(of: name, in: source, for: target, notify)
         // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
         differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
             () throws(ClientError) in

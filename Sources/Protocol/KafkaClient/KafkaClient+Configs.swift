@@ -79,6 +79,7 @@ extension KafkaClient {
         var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
         for batch in topics.batches {
             var request = DescribeConfigsRequest()
+            request.includeSynonyms = true
             request.resources = batch.map { name in
                 var resource = DescribeConfigsRequest.Resources()
                 resource.resourceType = ConfigResource.topic(name).type

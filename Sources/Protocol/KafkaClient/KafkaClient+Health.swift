@@ -35,8 +35,11 @@ extension KafkaClient {
         var found: [String: (count: Int, isOfTopic: Bool)] = [:]
         for (topic, configs) in try configs(["min.insync.replicas"], ofTopics: topics) {
             guard let config = configs.first, let count = Int(config.value ?? "") else { continue }
-            // 1 is DYNAMIC_TOPIC_CONFIG.
-            found[topic] = (count, config.configSource == 1)
+            // 1 is DYNAMIC_TOPIC_CONFIG. A value that the topic implies has a synonym of another name.
+            found[topic] = (
+                count,
+                config.configSource == 1 || config.synonyms.contains { $0.name != config.name }
+            )
         }
         return found
     }

@@ -6,6 +6,7 @@ package import SchemaFormats
 package struct NewTable {
     package let generator: SchemaGenerator
     package private(set) var schemas: [(part: RecordPart, schema: RegisteredSchema)] = []
+    /// The values that the table implies.
     package private(set) var settings: [String: String] = [:]
 
     /// `key` and `index` name some of the columns; the value repeats those of the key.
@@ -30,6 +31,7 @@ package struct NewTable {
         }
         settings["cleanup.policy"] = key.isEmpty ? "delete" : "compact"
         if generator == .plainJSON { settings["strom.lake.value"] = "latest" }
+        if !key.isEmpty { settings["strom.keys.partitioner"] = "murmur2" }
         guard !key.isEmpty || !index.isEmpty else { return }
         settings["strom.index"] = try Self.indexSetting(
             for: index.map(column).map {

@@ -1,7 +1,8 @@
 extension TopicSettings {
     /// The settings of a topic with value, source and what would hold otherwise.
     ///
-    /// Those named; nil for all. Unknown names are left out.
+    /// Those named; nil for all. Unknown names are left out. The overrides are the stored ones; an implied value is a
+    /// default whose synonym has ``ImpliedValues/prefix``.
     package static func describe(
         _ names: [String]?, overrides: [String: String], broker: BrokerLayers
     ) -> [ResolvedSetting] {
@@ -39,15 +40,20 @@ extension ClientMetricsSettings {
 private func describe(
     _ settings: [Setting], overrides: [String: String], source: ConfigSource, broker: BrokerLayers
 ) -> [ResolvedSetting] {
-    let definition: TopicDefinition = TopicDefinition(overrides)
+    let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
     return settings.map { setting in
-        let own = overrides[setting.name].map { text in
-            Candidate(name: setting.name, text: text, isConverted: false, source: source)
-        }
-        let implied = definition.impliedDefault(of: setting.name).map { text in
-            Candidate(name: setting.name, text: text, isConverted: false, source: .fallback)
-        }
-        let all = [own, implied].compactMap { $0 } + candidates(setting.synonyms, in: broker)
+        let name: String = setting.name
+        let implied: String = ImpliedValues.prefix + name
+        let isKept: Bool = definition.keeps(name)
+        let own: [(name: String, text: String?, source: ConfigSource)] = [
+            (isKept ? implied : name, overrides[name], isKept ? .fallback : source),
+            (implied, overrides[implied], .fallback),
+            (name, definition.impliedDefault(of: name), .fallback),
+        ]
+        let all: [Candidate] =
+            own.compactMap { name, text, source in
+                text.map { Candidate(name: name, text: $0, isConverted: false, source: source) }
+            } + candidates(setting.synonyms, in: broker)
         return ResolvedSetting(setting, candidates: all, fallback: setting.fallback)
     }
 }

@@ -7,24 +7,40 @@ extension TopicSettings {
     {
         var result: [String: String] = [:]
         for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
-            let setting = try known(name)
+            let setting = try row(ofOverride: name)
             guard let value else {
                 throw .badValue(name, value: nil, allowed: setting.allowedInWords)
             }
             result[name] = try setting.check(value)
         }
+        for name in ImpliedValues.lasting where result[name] != nil {
+            result[ImpliedValues.prefix + name] = nil
+        }
         return result
     }
 
-    /// A topic's overrides after the changes.
+    /// A topic's stored overrides after the changes.
     package static func apply(
         _ changes: [ConfigChange], to overrides: [String: String],
         broker: BrokerLayers = BrokerLayers()
     ) throws(SettingError) -> [String: String] {
-        try ConfigChange.apply(
-            changes, to: overrides,
-            row: { name throws(SettingError) in try known(name) },
-            inherited: { name in row(name).flatMap { fallback(of: $0, broker: broker) } })
+        var kept: [String: String] = overrides
+        for change in changes where ImpliedValues.isRemoved(by: change, from: overrides) {
+            kept[ImpliedValues.prefix + change.name] = nil
+        }
+        return try ConfigChange.apply(
+            changes, to: kept,
+            row: { name throws(SettingError) in try row(ofOverride: name) },
+            inherited: { name in
+                overrides[ImpliedValues.prefix + name]
+                    ?? row(name).flatMap { fallback(of: $0, broker: broker) }
+            })
+    }
+
+    /// The row of a setting, or that of the setting whose implied value has this name.
+    private static func row(ofOverride name: String) throws(SettingError) -> Setting {
+        let setting: String = ImpliedValues.setting(of: name)
+        return try known(ImpliedValues.name(for: setting) == name ? setting : name)
     }
 
     /// The row of that name.

@@ -32,14 +32,6 @@ package struct TopicState: Sendable, Equatable {
         scaling = TopicScaling(overrides: overrides)
     }
 
-    /// Whether an override holds a part of the state.
-    package static func owns(_ name: String) -> Bool {
-        [closingName, divergedKeysName, mergedTableName, attemptName, epochName, erasedName]
-            .contains(name)
-            || [stepPrefix, resumptionPrefix, skippedPrefix, passPrefix].contains(
-                where: name.hasPrefix)
-    }
-
     /// A new value for one part of the state.
     package enum Change {
         case closing(Int64?)

@@ -79,7 +79,9 @@ extension BrokerCore {
     /// The schema registry's topic, with as many replicas as `__consumer_offsets` gets.
     fileprivate var schemasTopic: NewTopic {
         var topic = NewTopic(name: SchemasTopic.name, partitionCount: 1, replicationFactor: -1)
-        topic.configs = SchemasTopic.configs.map { (name: $0.name, value: $0.value) }
+        topic.configs = SchemasTopic.storedConfigs(at: image.clusterVersion).sorted {
+            $0.key < $1.key
+        }.map { ($0, $1) }
         topic.placeAsOwn(
             replicas: configuration.offsets.replicationFactor, minInSync: nil, configuration,
             image, onlyVoter: onlyVoter)
@@ -128,8 +130,9 @@ extension NewTopic {
         var topic = NewTopic(
             name: name, partitionCount: Int32(wanted.partitionCount.value),
             replicationFactor: -1,
-            configs: wanted.cleanup
-                + wanted.configs.map { (name: $0.name, value: String($0.setting.value)) })
+            configs: wanted.values.map {
+                (ImpliedValues.name(for: $0, at: image.clusterVersion), $1)
+            })
         topic.placeAsOwn(
             replicas: wanted.replicationFactor,
             minInSync: wanted.configs.first { $0.name == ClusterMinInSync.name }?.setting.value,

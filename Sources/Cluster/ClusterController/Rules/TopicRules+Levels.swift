@@ -45,6 +45,9 @@ extension TopicRules {
             try draft.checkUpgraded(for: feature.cause)
         }
         for (name, value) in change.overrides.sorted(by: { $0.key < $1.key }) {
+            if name.hasPrefix(ImpliedValues.prefix) {
+                try draft.checkUpgraded(for: name, to: ImpliedValues.clusterLevel)
+            }
             guard let row = TopicSettings.row(name), value.lowercased() != row.fallback else {
                 continue
             }

@@ -14,6 +14,7 @@ struct TopicRules {
     /// The settings that a topic is to have.
     struct Proposal {
         let topic: String
+        /// Its implied values are applied.
         let overrides: [String: String]
         /// The overrides that they replace; nil for a new topic.
         let replaced: [String: String]?
@@ -40,16 +41,15 @@ struct TopicRules {
         for (name, value) in configs {
             if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
         }
-        // The default is stored with the topic, which must keep its kind when the default changes.
-        var defaults: [(String, String?)] =
-            draft.configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
-        if configs.contains(where: { $0.name == TopicSettings.mergeName && $0.value != "" }) {
-            defaults += TopicSettings.defaultsOfMerged.map { ($0, $1) }
-            defaults.append((TopicSettings.mergeValidationName, "true"))
-        }
+        let given: [String: String?] = Dictionary(configs.map { ($0.name, $0.value) }) { $1 }
         do throws(SettingError) {
+            let wanted: TopicDefinition = TopicDefinition(
+                ImpliedValues.applied(to: try TopicSettings.check(given)))
+            let implied: [(String, String?)] = impliedValues(ofNew: wanted).map {
+                (ImpliedValues.name(for: $0, at: image.clusterVersion), $1)
+            }
             let overrides: [String: String] = try TopicSettings.check(
-                Dictionary(defaults + configs.map { ($0.name, $0.value) }) { _, later in later })
+                given.merging(implied) { given, _ in given })
             try check(proposal(overrides, for: topic, replacing: nil))
             return overrides
         } catch {
@@ -57,13 +57,25 @@ struct TopicRules {
         }
     }
 
-    /// Throws unless an existing topic may get these overrides.
+    /// Returns the values that a new topic implies, unless its request names others.
+    private func impliedValues(ofNew topic: TopicDefinition) -> [String: String] {
+        var values: [String: String] = [:]
+        if topic.isMerged {
+            values = TopicSettings.defaultsOfMerged
+            values[TopicSettings.mergeValidationName] = "true"
+        }
+        // The topic must keep its kind when the brokers' default changes.
+        if draft.configuration.diskless.isDefault { values[TopicSettings.disklessName] = "true" }
+        return values
+    }
+
+    /// Throws unless an existing topic may get these stored overrides.
     func checkAlteration(of topic: String, to overrides: [String: String]) throws(ClusterError) {
         let present: [String: String] = image.overrides(of: .topic(topic))
         let change: Proposal = proposal(overrides, for: topic, replacing: present)
         do throws(SettingError) { try check(change) } catch { throw .invalidConfig(error.message) }
         if let table = change.new.definition.mergeInput?.table,
-            Set(present.keys).union(overrides.keys).contains(where: {
+            Set(present.keys).union(change.overrides.keys).contains(where: {
                 change.changes($0) && !Draft.separateSettings.contains(where: $0.hasPrefix)
             })
         {
@@ -139,14 +151,16 @@ struct TopicRules {
 
     /// Returns the settings of a topic with these overrides, by the controller's own defaults.
     func resolve(_ overrides: [String: String]) -> TopicConfiguration {
-        TopicConfiguration(overrides: overrides, broker: draft.brokerLayers)
+        TopicConfiguration(
+            overrides: ImpliedValues.applied(to: overrides), broker: draft.brokerLayers)
     }
 
     private func proposal(
         _ overrides: [String: String], for topic: String, replacing present: [String: String]?
     ) -> Proposal {
         Proposal(
-            topic: topic, overrides: overrides, replaced: present, new: resolve(overrides),
+            topic: topic, overrides: ImpliedValues.applied(to: overrides), replaced: present,
+            new: resolve(overrides),
             old: present.map(resolve))
     }
 }

@@ -28,7 +28,7 @@ extension MetadataImage {
             }
         }
         for resource in configs.keys.sorted() {
-            for (name, value) in overrides(of: resource).sorted(by: { $0.key < $1.key }) {
+            for (name, value) in storedOverrides(of: resource).sorted(by: { $0.key < $1.key }) {
                 try body(.config(ConfigRecord(resource, name: name, value: value)))
             }
         }

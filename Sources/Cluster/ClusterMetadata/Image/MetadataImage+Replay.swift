@@ -179,7 +179,7 @@ extension MetadataImage {
     private mutating func set(_ record: ConfigRecord) -> MetadataChange {
         guard let kind = ConfigResource.Kind(rawValue: record.resourceType) else { return .nothing }
         let resource = ConfigResource(kind, record.resourceName)
-        var values = overrides(of: resource)
+        var values = storedOverrides(of: resource)
         values[record.name] = record.value
         let before: TopicImage? = kind == .topic ? topics[resource.name] : nil
         set(values, for: resource)

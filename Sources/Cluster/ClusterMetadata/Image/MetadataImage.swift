@@ -81,18 +81,24 @@ package struct MetadataImage: Sendable {
     package static let awaitedUpgrade: String =
         "the cluster waits until all its nodes have started with this version"
 
-    /// What is set for a resource.
+    /// What is set for a resource; for a topic, its implied values count as set.
     package func overrides(of resource: ConfigResource) -> [String: String] {
+        let stored: [String: String] = storedOverrides(of: resource)
+        return resource.kind == .topic ? ImpliedValues.applied(to: stored) : stored
+    }
+
+    /// The overrides as the records have them, in which implied values differ from a user's by their names.
+    package func storedOverrides(of resource: ConfigResource) -> [String: String] {
         configs[resource] ?? [:]
     }
 
     /// Sets what is set for a resource.
     mutating func set(_ values: [String: String], for resource: ConfigResource) {
-        configsByteCount -= resource.byteCount(of: overrides(of: resource))
+        configsByteCount -= resource.byteCount(of: storedOverrides(of: resource))
         configsByteCount += resource.byteCount(of: values)
         configs[resource] = values.isEmpty ? nil : values
         guard resource.kind == .topic else { return }
-        let definition: TopicDefinition = TopicDefinition(values)
+        let definition: TopicDefinition = TopicDefinition(overrides(of: resource))
         if let topic = topics[resource.name], topic.definition != definition {
             _ = topics.change(topic.id) { $0.definition = definition }
         }

@@ -66,13 +66,15 @@ struct SettingPreview {
             // Most topics have the same settings.
             var known: [[String: String]: [RecordLoss]] = [:]
             for each in topics {
-                let own = image.overrides(of: .topic(each.name))
+                let own = image.storedOverrides(of: .topic(each.name))
                 let losses =
                     known[own]
                     ?? RecordLoss.all(
-                        from: TopicConfiguration(overrides: own, broker: old),
+                        from: TopicConfiguration(
+                            overrides: image.overrides(of: .topic(each.name)), broker: old),
                         to: TopicConfiguration(
-                            overrides: topic == nil ? own : changed(own), broker: new))
+                            overrides: ImpliedValues.applied(
+                                to: topic == nil ? own : changed(ofTopic: own)), broker: new))
                 known[own] = losses
                 for index in each.allPartitions.indices
                 where each.allPartitions[index].replicas.contains(id) {
@@ -100,6 +102,12 @@ struct SettingPreview {
             }
         }
         return given
+    }
+
+    /// Changes that the controller would refuse change nothing.
+    private func changed(ofTopic stored: [String: String]) -> [String: String] {
+        let all: [ConfigChange] = changes.map { ConfigChange($0, $1 == nil ? .delete : .set, $1) }
+        return (try? TopicSettings.apply(all, to: stored)) ?? stored
     }
 
     private func changed(_ settings: [String: String]) -> [String: String] {

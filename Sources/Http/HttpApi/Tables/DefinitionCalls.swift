@@ -45,7 +45,11 @@ enum DefinitionCalls {
             columns: columns("columns", in: json), key: names("key", in: json) ?? [],
             index: names("index", in: json) ?? [],
             by: body["format"].given?.choice(of: SchemaGenerator.allCases, \.rawValue) ?? .avro)
-        var settings: [String: String] = table.settings
+        let level: Int16 = call.broker.image.clusterVersion
+        var settings: [String: String] = [:]
+        for (name, value) in table.settings {
+            settings[ImpliedValues.name(for: name, at: level)] = value
+        }
         for (name, value) in try body["configs"].given?.entries() ?? [] {
             settings[name] = try value.text()
         }
@@ -68,6 +72,11 @@ enum DefinitionCalls {
         let adopts: Bool = try exists && body["adopt"].given?.flag() == true
         for part in RecordPart.allCases where !exists || adopts {
             try requireNoSubject(part.subject(of: topic), in: registry)
+        }
+        if level >= ImpliedValues.clusterLevel {
+            settings[TopicSettings.createdName] = try [RecordPart.key, .value].map {
+                "\(try versions(of: $0.subject(of: topic), deleted: true, in: registry).max().map { $0 + 1 } ?? 1)"
+            }.joined(separator: ",")
         }
         if adopts {
             try adopt(topic, with: settings, call)
@@ -100,19 +109,32 @@ enum DefinitionCalls {
                 advice: "`strom schema infer \(topic)` proposes a schema for JSON.")
         }
         let present: [String: String] = call.broker.image.overrides(of: .topic(topic))
-        let wantsKey: Bool = settings["cleanup.policy"] == "compact"
+        let wantsKey: Bool = ImpliedValues.applied(to: settings)["cleanup.policy"] == "compact"
         guard
             wantsKey
                 || call.broker.image.topics[topic].map(call.broker.configuration)?.isKeyed != true
         else {
             throw ApiError(409, "topic \(topic) is keyed, so its table needs a primary key")
         }
-        let changes: [(key: String, value: String?)] = settings.sorted { $0.key < $1.key }.filter {
-            name, _ in
-            name == "cleanup.policy"
-                ? wantsKey && present[name]?.contains("compact") != true : present[name] == nil
+        var changes: [(key: String, value: String?)] = settings.sorted { $0.key < $1.key }.filter {
+            let name: String = ImpliedValues.setting(of: $0.key)
+            return name == "cleanup.policy"
+                ? wantsKey && (name != $0.key || present[name]?.contains("compact") != true)
+                : present[name] == nil
         }.map { ($0, $1) }
-        if !changes.isEmpty { try call.client.change(.topic(topic), changes) }
+        // The topic's own policy would win over the implied one.
+        if wantsKey, settings["cleanup.policy"] == nil,
+            present["cleanup.policy"]?.contains("compact") == false
+        {
+            changes.append(("cleanup.policy", nil))
+        }
+        // Declaring columns needs only WRITE, so the mark alone is no reason to refuse.
+        guard
+            changes.contains(where: { $0.key != TopicSettings.createdName })
+                || !changes.isEmpty
+                    && call.request.permissions.allows(.alterConfigs, onTopic: topic)
+        else { return }
+        try call.client.change(.topic(topic), changes)
     }
 
     /// Throws unless a topic could be created, once one of the same name has been deleted for its replacement.
@@ -134,11 +156,20 @@ enum DefinitionCalls {
         }
     }
 
-    private static func requireNoSubject(_ subject: String, in registry: RegistryClient) throws {
-        do throws(RegistryError) { _ = try registry.versions(of: subject, deleted: false) } catch {
+    /// Returns the version numbers of a subject, which need not exist.
+    private static func versions(of subject: String, deleted: Bool, in registry: RegistryClient)
+        throws -> [Int]
+    {
+        do throws(RegistryError) {
+            return try registry.versions(of: subject, deleted: deleted)
+        } catch {
             guard error.isMissing else { throw error }
-            return
+            return []
         }
+    }
+
+    private static func requireNoSubject(_ subject: String, in registry: RegistryClient) throws {
+        guard try !versions(of: subject, deleted: false, in: registry).isEmpty else { return }
         throw ApiError(
             422, "the subject \(subject) exists without its topic",
             advice:
@@ -198,7 +229,10 @@ enum DefinitionCalls {
         if let index = try names("index", in: json),
             !changes.contains(where: { $0.key == "strom.index" })
         {
-            changes.append(("strom.index", try alteration.indexSetting(for: index)))
+            let implied: String = ImpliedValues.name(
+                for: "strom.index", at: call.broker.image.clusterVersion)
+            changes.append((implied, try alteration.indexSetting(for: index)))
+            if implied != "strom.index" { changes.append(("strom.index", nil)) }
         }
         func applySettings(onlyValidating: Bool) throws {
             guard !changes.isEmpty else { return }

@@ -78,7 +78,7 @@ package enum DescribeConfigs: Api {
             }
             guard context.image.topics[name] != nil else { throw .unknownTopic(name: nil) }
             return TopicSettings.describe(
-                names, overrides: context.image.overrides(of: .topic(name)),
+                names, overrides: context.image.storedOverrides(of: .topic(name)),
                 broker: context.brokerLayers)
         case .broker where name.isEmpty:
             return BrokerSettings.describeDefaults(

@@ -88,7 +88,7 @@ struct BundleCollector {
         for topic in topics.sorted(by: { $0.name ?? "" < $1.name ?? "" }) {
             let name: String = topic.name ?? ""
             let own: [SettingReport] = settings[name, default: []].filter {
-                $0.isSet(for: .topic(name))
+                $0.isOfTopic
             }
             lines.append(([name] + own.map(Redaction.line(of:))).joined(separator: " "))
             lines += topic.partitions.map {

@@ -167,7 +167,7 @@ struct ProductionChecklist {
 
     private var ownSettings: [Gap?] {
         func value(_ key: String, of topic: String, isOwn: Bool = false) -> String? {
-            topics[topic]?.first { $0.name == key && (!isOwn || $0.isSet(for: .topic(topic))) }?
+            topics[topic]?.first { $0.name == key && (!isOwn || $0.isOfTopic) }?
                 .value?.lowercased()
         }
         let classic: [TopicSummary] = overview.topics.filter {

@@ -1,3 +1,4 @@
+import Configuration
 package import Encoding
 package import KafkaClient
 package import KafkaMessages
@@ -41,7 +42,17 @@ extension SettingReport {
         ])
     }
 
-    /// Whether the value is set for the resource itself.
+    /// The value that the topic implies, or its mark; a user's value may override it.
+    package var impliedValue: String? {
+        synonyms.first { $0.name.hasPrefix(ImpliedValues.prefix) }?.value
+    }
+
+    /// Whether a topic has the value as its own or implies it, so that it is not the brokers'.
+    package var isOfTopic: Bool {
+        configSource == ConfigSource.topic.rawValue || impliedValue != nil
+    }
+
+    /// Whether a user has set the value for the resource itself.
     package func isSet(for resource: ConfigResource) -> Bool {
         switch resource {
         case .topic: configSource == 1

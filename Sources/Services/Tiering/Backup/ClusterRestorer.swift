@@ -154,12 +154,15 @@ package struct ClusterRestorer {
             case .config(let config) where config.name == TopicState.closingName: return
             case .config(let config)
             where config.resourceName == SchemasTopic.name
-                && config.name == TopicSettings.disklessName && stored.movesSchemasToDisk:
+                && ImpliedValues.setting(of: config.name) == TopicSettings.disklessName
+                && stored.movesSchemasToDisk:
                 // The restore can append the metadata backup's schemas only to a log that needs no replay.
                 records.append(
                     .config(
                         ConfigRecord(
-                            .topic(SchemasTopic.name), name: "remote.storage.enable",
+                            .topic(SchemasTopic.name),
+                            name: ImpliedValues.name(
+                                for: "remote.storage.enable", at: stored.image.clusterVersion),
                             value: config.value)))
             case .accessControlEntry(var entry) where !broker.image.usesOwnRecords:
                 entry.isAwake = false
@@ -173,7 +176,8 @@ package struct ClusterRestorer {
         let kept = stored.keptRetention(beside: broker.configuration.layers.given)
         for topic in kept.keys.sorted() {
             for (name, value) in kept[topic, default: [:]].sorted(by: { $0.key < $1.key }) {
-                records.append(.config(ConfigRecord(.topic(topic), name: name, value: value)))
+                let implied: String = ImpliedValues.name(for: name, at: stored.image.clusterVersion)
+                records.append(.config(ConfigRecord(.topic(topic), name: implied, value: value)))
             }
         }
         let epoch = DeclaredRestore.epoch(after: stored.image, now: now)
