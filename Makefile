@@ -40,7 +40,7 @@ build: ## Makes the quick build, which is for trying and testing, and links .bui
 release: dependencies ## Makes the optimized build, .build/release/strom, and links .build/strom to it.
 	scripts/static-libraries
 	@touch $(RELEASE_STAMP).new
-	FOUNDATION_STAND_IN=.build/static-libraries/FoundationEssentials.o $(RELEASE_BUILD) --disable-local-rpath --product strom
+	$(RELEASE_BUILD) --disable-local-rpath --product strom
 	@mv $(RELEASE_STAMP).new $(RELEASE_STAMP) && ln -sfn release/strom .build/strom
 
 # The runner needs Python, and its parts have no terminal in which sudo could ask for a password.

@@ -28,7 +28,7 @@ let table: [Row] = [
     .c("COpenSSL", in: "Sources/System/COpenSSL", imports: "CLoader"),
     .c("CCurl", in: "Sources/System/CCurl", imports: "CLoader"),
     .c("CKerberos", in: "Sources/System/CKerberos", imports: "CLoader"),
-    .c("CCodecs", in: "Sources/System/CCodecs", imports: "CLoader"),
+    .c("CCodecs", in: "Sources/System/CCodecs"),
     .c("CRocks", in: "Sources/System/CRocks", imports: "CLoader"),
     .c("Console", in: "Sources/Http/Console", without: "console openapi list.inc"),
     .c("CAllocations", in: "Tools/CAllocations"),
@@ -43,7 +43,7 @@ let table: [Row] = [
     .library("Syscalls", in: "Base/Syscalls", [optimized], imports: "CShims"),
     .library("Scheduling", in: "Base/Scheduling", imports: "Syscalls"),
     .library("Telemetry", in: "Base/Telemetry", imports: "Syscalls Encoding Logging"),
-    .library("UserInput", in: "Base/UserInput", [small], imports: "Encoding Syscalls Telemetry"),
+    .library("UserInput", in: "Base/UserInput", [small], imports: "Encoding Syscalls"),
     .library("Security", in: "Security/Security", [optimized], imports: "Encoding CRE2"),
     .library("Kerberos", in: "Security/Kerberos", [small], imports: "Security CKerberos"),
     .library("Configuration", in: "Base/Configuration", [small], imports: "Encoding Syscalls Security"),
@@ -249,7 +249,7 @@ var withoutRegex: SwiftSetting {
 /// Decision 21 has the measurements behind each option.
 var releaseLinking: [LinkerSetting] {
     let root = Context.packageDirectory
-    var options = [
+    let options = [
         // scripts/static-libraries has put the C and C++ libraries here, so that a broker needs only libc.
         "-L", "\(root)/.build/static-libraries", "-use-ld=lld", "-Xlinker", "--no-export-dynamic",
         // Swift's Glibc module refers to hypotf, which would need glibc 2.35. No code of ours calls it.
@@ -261,10 +261,6 @@ var releaseLinking: [LinkerSetting] {
         "-Xlinker", "--defsym=strom_constants_start=ADDR(.rodata)",
         "-Xlinker", "--defsym=strom_constants_end=ADDR(.rodata)+SIZEOF(.rodata)",
     ]
-    // `make release` names the object file that takes the place of Foundation.
-    if let standIn = Context.environment["FOUNDATION_STAND_IN"] {
-        options.append("\(root)/\(standIn)")
-    }
     return [.unsafeFlags(options, .when(configuration: .release))]
 }
 

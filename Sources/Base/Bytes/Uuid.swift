@@ -62,15 +62,8 @@ extension Uuid: CustomStringConvertible, LosslessStringConvertible {
 
     /// The identifier in hexadecimal with hyphens, as Java writes it.
     package var hyphenated: String {
-        let digits = [high, low].map { half in
-            let text = String(half, radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
-        }.joined()
-        var text = ""
-        for (index, digit) in digits.enumerated() {
-            if [8, 12, 16, 20].contains(index) { text.append("-") }
-            text.append(digit)
-        }
-        return text
+        [high, low].flatMap { half in
+            (0..<8).reversed().map { UInt8(truncatingIfNeeded: half >> (8 * $0)) }
+        }.uuidText
     }
 }

@@ -15,7 +15,7 @@ extension StringProtocol {
             case "a"..."z", "A"..."Z", "0"..."9", "-", ".", "_", keptMark:
                 text.unicodeScalars.append(Unicode.Scalar(byte))
             case " " where isForm: text += "+"
-            default: text += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+            default: text += "%" + [byte].hexadecimal.uppercased()
             }
         }
         return text

@@ -154,7 +154,11 @@ package enum FileSystem {
 
     /// The bytes of a whole small file.
     package static func contents(of path: String) throws(Errno) -> [UInt8] {
-        let file = try FileDescriptor.open(path)
+        try contents(of: FileDescriptor.open(path))
+    }
+
+    /// All that is left to read in an open file or a pipe.
+    package static func contents(of file: borrowing FileDescriptor) throws(Errno) -> [UInt8] {
         // Files of /proc have no size, so it only says how much to read at once.
         var chunk = [UInt8](repeating: 0, count: max(try file.status().size, 4095) + 1)
         var bytes: [UInt8] = []

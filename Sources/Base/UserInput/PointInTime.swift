@@ -17,15 +17,59 @@ package struct PointInTime: Equatable, Sendable {
     package init(_ text: String, now: Timestamp = .now()) throws(InputError) {
         if let relative = Self.relative(text, to: now.rawValue) {
             milliseconds = max(0, relative)
-        } else if text.utf8.count == 8, let date = try? DateReader.milliseconds(of: text), date > 0
-        {
+        } else if text.utf8.count == 8, let date = Self.compactDate(text), date > 0 {
             // 20261201 is a date, not a morning in 1970.
             milliseconds = date
         } else if let number = Self.sinceEpoch(text.hasPrefix("@") ? text.dropFirst() : text[...]) {
             milliseconds = number
         } else {
-            milliseconds = max(0, try DateReader.milliseconds(of: text))
+            milliseconds = max(0, try Self.date(text))
         }
+    }
+
+    private static func compactDate(_ text: String) -> Int64? {
+        var rest: Substring = text[...]
+        let date: Timestamp? = Timestamp.take("%Y%m%d", from: &rest)
+        return rest.isEmpty ? date?.rawValue : nil
+    }
+
+    /// The forms of ISO 8601, each before those that it begins with.
+    private static let formats: [String] = [
+        "T%H:%M:%S", " %H:%M:%S", "T%H:%M", " %H:%M", "T%H", "",
+    ].map { "%Y-%m-%d" + $0 }
+
+    /// Reads a date, which a time of day and then an offset or the name of a zone may follow.
+    private static func date(_ text: String) throws(InputError) -> Int64 {
+        var rest: Substring = text.drop { $0 == " " }
+        // strptime would take 26-12-01 for a day of the first century.
+        guard rest.prefix(while: \.isNumber).count == 4, rest.dropFirst(4).first == "-",
+            rest.count(where: { $0 == "-" }) >= 2
+        else { throw .notDate }
+        for format in formats {
+            guard let shown = Timestamp.take(format, from: &rest) else { continue }
+            let zone: Substring = rest.split(separator: " ").joined(separator: " ")[...]
+            if ["", "UTC", "GMT"].contains(zone) { return shown.rawValue }
+            if let time = shown.shown(atOffset: zone) { return time.rawValue }
+            guard rest.first == " ", zone.first?.isLetter == true else { throw .notDate }
+            return shown.rawValue - (try secondsAhead(of: String(zone), when: shown)) * 1000
+        }
+        throw .noSuchTime
+    }
+
+    private static func secondsAhead(
+        of zone: String, when shown: Timestamp
+    ) throws(InputError) -> Int64 {
+        if let seconds = LocalTime.secondsAhead(of: zone, when: shown.rawValue / 1000) {
+            return seconds
+        }
+        guard FileSystem.exists(LocalTime.zoneDirectory) else {
+            throw InputError(
+                "\(LocalTime.zoneDirectory) is missing, where time zones are; write an offset such as +01:00"
+            )
+        }
+        throw InputError(
+            "\(LocalTime.zoneDirectory) has no time zone \(zone); write one such as Europe/Berlin or +01:00"
+        )
     }
 
     /// Reads `now`, `now-1h`, `-1h`, `1 hour ago`, `today` and `yesterday`.
@@ -70,7 +114,7 @@ package struct PointInTime: Equatable, Sendable {
     }
 
     /// The first three digits after the point.
-    static func thousandths(_ digits: Substring) -> Int64? {
+    private static func thousandths(_ digits: Substring) -> Int64? {
         guard !digits.isEmpty, digits.utf8.allSatisfy({ 0x30...0x39 ~= $0 }) else { return nil }
         return Int64((digits + "00").prefix(3))
     }

@@ -31,11 +31,8 @@ package struct DebeziumPlaceholder: Sendable {
 
     /// Reads Debezium's form `hex:5f00`; nil for any other text.
     private static func bytes(inHex setting: String) -> [UInt8]? {
-        let digits: [UInt8] = setting.dropFirst(4).compactMap { $0.hexDigitValue.map(UInt8.init) }
-        guard setting.hasPrefix("hex:"), digits.count == setting.count - 4, !digits.isEmpty,
-            digits.count.isMultiple(of: 2)
-        else { return nil }
-        return stride(from: 0, to: digits.count, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
+        guard setting.hasPrefix("hex:"), setting != "hex:" else { return nil }
+        return [UInt8](hexadecimal: setting.dropFirst(4))
     }
 
     private static func plain(_ number: some FixedWidthInteger) -> [UInt8] {

@@ -1,3 +1,5 @@
+import Encoding
+
 /// The name in a certificate, as Kafka writes it: `CN=alice,OU=Users,O=Example` (RFC 2253, S-9).
 ///
 /// The text is the one of Java's `X500Principal.getName()`, since access control compares it.
@@ -32,8 +34,10 @@ package struct DistinguishedName: Equatable, Sendable, CustomStringConvertible {
     ///
     /// A key without a short name is written as a dotted OID. Its value, like any that is not a string, is hexadecimal.
     private static func text(of key: ArraySlice<UInt8>, _ value: DERReader.Element) -> String {
-        guard let name = names[Array(key)] else { return "\(dotted(key))=#\(hex(value.all))" }
-        guard textTags.contains(value.tag) else { return "\(name)=#\(hex(value.all))" }
+        guard let name = names[Array(key)] else {
+            return "\(dotted(key))=#\(value.all.hexadecimal)"
+        }
+        guard textTags.contains(value.tag) else { return "\(name)=#\(value.all.hexadecimal)" }
         return "\(name)=\(escaped(String(decoding: value.bytes, as: UTF8.self)))"
     }
 
@@ -80,11 +84,6 @@ package struct DistinguishedName: Equatable, Sendable, CustomStringConvertible {
             number = 0
         }
         return numbers.map(String.init).joined(separator: ".")
-    }
-
-    private static func hex(_ bytes: ArraySlice<UInt8>) -> String {
-        let digits = Array("0123456789abcdef")
-        return String(bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] })
     }
 }
 

@@ -45,7 +45,7 @@ package struct FirstStart {
     /// Applies the settings of the file, if it exists; settings that were already given take precedence.
     static func adopt(_ given: inout GivenSettings, from directory: String, on host: any NodeHost) {
         guard let text = host.contents(of: "\(directory)/\(fileName)") else { return }
-        for entry in PropertiesFile.parse(FileText.decode(text)) {
+        for entry in PropertiesFile.parse(String(decoding: text, as: UTF8.self)) {
             switch entry.key {
             case clusterKey: if given.clusterID == nil { given.adopt(clusterID: entry.value) }
             case usersKey: given.adopt(firstUsers: entry.value)

@@ -17,8 +17,10 @@ enum ReadablePasswords {
 
     private static func hasPassword(_ path: String) -> Bool {
         // The permissions are checked first: a pipe is private, and must not be opened a second time.
-        guard isPublic(path), let bytes = try? FileSystem.contents(of: path) else { return false }
-        return PropertiesFile.parse(FileText.decode(bytes)).contains {
+        guard isPublic(path), let text = try? FileText.decode(FileSystem.contents(of: path)) else {
+            return false
+        }
+        return PropertiesFile.parse(text).contains {
             !$0.value.isEmpty && !ConfigProviders.mayRefer($0.value)
                 && BrokerSettings.row($0.key)?.isSensitive == true
         }

@@ -38,7 +38,7 @@ package struct SettingSources {
 
     static func contents(of path: String) throws(Failure) -> String {
         do {
-            return FileText.decode(try FileSystem.contents(of: path))
+            return try FileText.decode(FileSystem.contents(of: path))
         } catch {
             throw Failure("cannot read the configuration file \(path): \(error)")
         }

@@ -41,7 +41,7 @@ package enum ObjectStores {
             endpoint: configuration.endpoint ?? "https://storage.googleapis.com",
             usesPath: configuration.usesPath)
         return S3Store(
-            client: S3Client(
+            client: try S3Client(
                 bucket, region: configuration.region ?? "auto", http: http,
                 credentials: CredentialCache(credentials)),
             encryption: ServerEncryption(configuration))
@@ -69,7 +69,7 @@ package enum ObjectStores {
             name: name, prefix: prefix, endpoint: configuration.endpoint ?? found,
             usesPath: configuration.usesPath)
         return S3Store(
-            client: S3Client(
+            client: try S3Client(
                 bucket, region: region, http: http, credentials: CredentialCache(credentials)),
             encryption: ServerEncryption(configuration))
     }

@@ -1,4 +1,5 @@
 import Configuration
+import Encoding
 import RecordText
 import ServiceMessages
 package import UserInput
@@ -114,9 +115,7 @@ package struct KeySearch {
                 of: String(decoding: key, as: UTF8.self))
             return WantedKey(key, or: other.map { [$0] } ?? [])
         }
-        var text: [UInt8] = key.flatMap { String(256 + Int($0), radix: 16).utf8.dropFirst() }
-        for place in [8, 13, 18, 23] { text.insert(UInt8(ascii: "-"), at: place) }
-        return WantedKey(key, or: [text])
+        return WantedKey(key, or: [Array(key.uuidText.utf8)])
     }
 
     private func isNegative(_ key: [UInt8]) -> Bool { width != nil && key.first ?? 0 >= 0x80 }

@@ -1,4 +1,5 @@
 package import Configuration
+import Encoding
 import KafkaProtocol
 import SchemaCore
 package import UserInput
@@ -14,11 +15,12 @@ extension KeyFormat {
         case .text: return Array(text.utf8)
         case .int: return try require(Int32(text).map(Self.bytes), "a whole number of 32 bits")
         case .long: return try require(Int64(text).map(Self.bytes), "a whole number of 64 bits")
-        case .hex: return try require(Self.bytes(ofHex: text), "pairs of hexadecimal digits")
+        case .hex: return try require([UInt8](hexadecimal: text), "pairs of hexadecimal digits")
         case .uuid, .binaryUUID:
             let groups = text.split(separator: "-", omittingEmptySubsequences: false)
             let isGrouped = groups.map(\.utf8.count) == [8, 4, 4, 4, 12]
-            let bytes = try require(isGrouped ? Self.bytes(ofHex: groups.joined()) : nil, "a UUID")
+            let bytes = try require(
+                isGrouped ? [UInt8](hexadecimal: groups.joined()) : nil, "a UUID")
             return self == .uuid ? Array(text.lowercased().utf8) : bytes
         }
     }
@@ -51,11 +53,5 @@ extension KeyFormat {
 
     private static func bytes(_ number: some FixedWidthInteger) -> [UInt8] {
         (0..<number.bitWidth / 8).reversed().map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
-    }
-
-    private static func bytes(ofHex text: String) -> [UInt8]? {
-        let digits = text.compactMap(\.hexDigitValue)
-        guard digits.count == text.utf8.count, digits.count.isMultiple(of: 2) else { return nil }
-        return (0..<digits.count / 2).map { UInt8(digits[2 * $0] << 4 | digits[2 * $0 + 1]) }
     }
 }

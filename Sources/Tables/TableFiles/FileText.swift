@@ -60,7 +60,7 @@ struct FileText {
         Failure(
             "line \(line): the text is not UTF-8",
             advice:
-                "If Excel has saved it in Western Europe or the Americas, use --encoding windows-1252. Otherwise save it as UTF-8."
+                "If Excel has saved it in Western Europe or the Americas, use --encoding windows-1252. Otherwise name its encoding, or save it as UTF-8."
         )
     }
 }

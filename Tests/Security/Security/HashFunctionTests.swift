@@ -1,3 +1,4 @@
+import Encoding
 import Security
 import Testing
 
@@ -65,7 +66,7 @@ struct HashFunctionTests {
         ),
     ])
     func `hashes are those of the standard`(function: HashFunction, text: String, hash: String) {
-        #expect(hexadecimal(function.hash(Array(text.utf8))) == hash)
+        #expect(function.hash(Array(text.utf8)).hexadecimal == hash)
     }
 
     /// RFC 4231, test cases 2 and 6.
@@ -88,7 +89,7 @@ struct HashFunctionTests {
     func `codes are those of RFC 4231`(
         function: HashFunction, key: [UInt8], text: String, code: String
     ) {
-        #expect(hexadecimal(function.code(for: Array(text.utf8), key: key)) == code)
+        #expect(function.code(for: Array(text.utf8), key: key).hexadecimal == code)
     }
 
     /// RFC 7914, section 11, shortened to one block; SHA-512 was computed by OpenSSL.
@@ -112,11 +113,6 @@ struct HashFunctionTests {
     ) {
         let made = function.key(
             of: Array(password.utf8), salt: Array(salt.utf8), iterations: iterations)
-        #expect(hexadecimal(made) == key)
+        #expect(made.hexadecimal == key)
     }
-}
-
-/// The bytes in hexadecimal digits.
-func hexadecimal(_ bytes: [UInt8]) -> String {
-    bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
 }

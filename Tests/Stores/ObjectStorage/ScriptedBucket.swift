@@ -56,7 +56,7 @@ final class ScriptedBucket: Sendable {
         let bucket = S3Bucket(name: "bkt", prefix: "p", endpoint: server.url)
         let keys = Credentials(accessKey: "key", secretKey: "secret")
         return S3Store(
-            client: S3Client(
+            client: try S3Client(
                 bucket, region: "us-east-1", http: try HttpClient(timeouts: timeouts),
                 credentials: CredentialCache(.given(keys))))
     }

@@ -107,17 +107,3 @@ def test_the_private_copy_comes_first_unless_it_is_broken() -> None:
             with mock.patch.dict(os.environ, STROM=f"{home}/link"), Broker(HTTP) as broker:
                 maps = Path(f"/proc/{broker.pid}/maps").read_text()
             assert (private.name in maps, "libmicrohttpd.so" in maps) == (is_used, not is_used)
-
-
-@pytest.mark.parametrize("is_usable", [True, False])
-def test_gzip_is_read_with_libdeflate_and_without(is_usable: bool) -> None:
-    """The broker compresses the records again, since it only validates a batch that it keeps."""
-    lines = "".join(f"order {number}\n" for number in range(5000))
-    with in_front() as folder:
-        if not is_usable:
-            (folder / "libdeflate.so.0").touch()
-        with Broker(["compression.type=lz4"]) as broker:
-            kcat = ["kcat", "-b", broker.bootstrap, "-t", "packed"]
-            subprocess.run([*kcat, "-P", "-p", "0", "-z", "gzip"], input=lines, text=True, check=True)
-            assert subprocess.check_output([*kcat, "-C", "-e", "-q"], text=True) == lines
-            assert ("libdeflate" in Path(f"/proc/{broker.pid}/maps").read_text()) == is_usable

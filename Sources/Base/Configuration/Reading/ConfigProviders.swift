@@ -120,7 +120,7 @@ package struct ConfigProviders {
 
     private func contents(of path: String) throws(Problem) -> String {
         do {
-            return FileText.decode(try FileSystem.contents(of: path))
+            return try FileText.decode(FileSystem.contents(of: path))
         } catch {
             throw Problem("\(path) cannot be read: \(error)")
         }

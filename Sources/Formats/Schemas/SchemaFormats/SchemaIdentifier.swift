@@ -43,13 +43,7 @@ package enum SchemaIdentifier: Hashable, Sendable, CustomStringConvertible {
     package var text: String {
         switch self {
         case .id(let id): return String(id)
-        case .guid(let bits):
-            var text = ""
-            for (index, byte) in Self.bigEndian(bits, count: 16).enumerated() {
-                if [4, 6, 8, 10].contains(index) { text += "-" }
-                text += (byte < 16 ? "0" : "") + String(byte, radix: 16)
-            }
-            return text
+        case .guid(let bits): return Self.bigEndian(bits, count: 16).uuidText
         }
     }
 

@@ -70,9 +70,12 @@ struct Call {
         guard !request.body.isEmpty else {
             throw RegistryResponse(error: 422, "The request has no body")
         }
+        guard let text = try? FileText.decode(request.body) else {
+            throw RegistryResponse(error: 400, "The body is not valid text")
+        }
         let json: JSON
         do {
-            json = try JSON.read(Array(FileText.decode(request.body).utf8))
+            json = try JSON.read(Array(text.utf8))
         } catch {
             throw RegistryResponse(
                 error: 400, "The body is not JSON at line \(error.line), column \(error.column)")

@@ -4,7 +4,6 @@ import Commands
 internal import Encoding
 import KafkaClient
 import Syscalls
-import Telemetry
 import UserInput
 
 /// `strom debug bundle`.
@@ -57,7 +56,7 @@ struct DebugBundle: ParsableCommand {
 
     func run() throws {
         let now: Timestamp = .now()
-        let time: String = String(now.iso8601.prefix(19)).filter { $0 != "-" && $0 != ":" }
+        let time: String = now.formatted(as: "%Y%m%dT%H%M%S")
         let name: String = "strom-bundle-\(time)Z"
         let path: String? = try self.path(of: "\(name).tar.gz")
         let contents: BundleContents = try collect()

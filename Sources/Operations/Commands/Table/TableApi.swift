@@ -37,21 +37,13 @@ struct TableApi {
     }
 
     /// The path of the topic, or of something below it.
-    func path(_ rest: String = "") -> String { "/topics/\(Self.escaped(topic))\(rest)" }
-
-    private static func escaped(_ text: String) -> String {
-        text.utf8.map { byte in
-            let letter: Character = Character(Unicode.Scalar(byte))
-            return byte < 0x80 && (letter.isLetter || letter.isNumber)
-                ? String(letter) : "%" + String(Int(byte) | 0x100, radix: 16).dropFirst()
-        }.joined()
-    }
+    func path(_ rest: String = "") -> String { "/topics/\(topic.percentEncoded)\(rest)" }
 
     /// Returns the body of an answer; it asks again while the broker is busy, which means that it has done nothing.
     func bytes(
         _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil
     ) throws -> [UInt8] {
-        let parameters: String = query.map { "\($0)=\(Self.escaped($1))" }.joined(separator: "&")
+        let parameters: String = query.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&")
         let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
         while true {
             let reply: HttpReply = try connection.send(

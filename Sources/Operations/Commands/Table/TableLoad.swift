@@ -72,8 +72,8 @@ struct TableLoad: ParsableCommand {
             valueName: "order"))
     var dates: FileOptions.DateOrder?
 
-    @Option(help: "The encoding of a file without a byte-order mark.")
-    var encoding: TableFile.Encoding = .utf8
+    @Option(help: "The encoding of a file without a byte-order mark, from `iconv --list`.")
+    var encoding: String = "utf-8"
 
     @Option(
         help: ArgumentHelp(

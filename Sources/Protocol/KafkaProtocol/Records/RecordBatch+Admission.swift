@@ -92,8 +92,7 @@ extension RecordBatch {
         // Records are discarded once read, so a batch that expands far needs little memory at a time.
         var window = ByteBuffer(capacity: Decompression.stepByteCount)
         try Decompression.expand(
-            recordBytes, codec: validateCodec(), limit: rules.maxExpandedBytes, isStrict: true,
-            taking: memory,
+            recordBytes, codec: validateCodec(), limit: rules.maxExpandedBytes, taking: memory,
             through: &window
         ) { window throws(RecordBatchError) in
             window.consume(try inspection.read(window.bytes, moreFollows: true, of: schemas))

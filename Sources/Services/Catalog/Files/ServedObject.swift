@@ -98,16 +98,3 @@ extension StoredObject {
     /// The object's ETag, whose dash shows clients that it is no MD5 of the bytes.
     var tag: String { "\"\(String(modified.rawValue, radix: 16))-\(size)\"" }
 }
-
-extension Timestamp {
-    /// Such as `Wed, 25 Nov 2026 00:47:10 GMT`.
-    var httpDate: String {
-        let days = Int(rawValue).quotientAndRemainder(dividingByFloored: 86_400_000).quotient
-        let date = CivilDate(daysSinceEpoch: days)
-        let weekday = days.quotientAndRemainder(dividingByFloored: 7).remainder
-        let name = "ThuFriSatSunMonTueWed".dropFirst(3 * weekday).prefix(3)
-        let month = "JanFebMarAprMayJunJulAugSepOctNovDec".dropFirst(3 * (date.month - 1)).prefix(3)
-        let text = iso8601.suffix(16)
-        return "\(name), \(text.prefix(2)) \(month) \(date.year) \(text.dropFirst(3).prefix(8)) GMT"
-    }
-}

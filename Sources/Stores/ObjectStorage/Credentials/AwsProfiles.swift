@@ -18,8 +18,10 @@ struct AwsProfiles: Sendable {
     func read() -> [String: AwsProfile] {
         var profiles: [String: AwsProfile] = [:]
         for (path, prefix) in [(configFile, "profile "), (credentialsFile, "")] {
-            guard let path, let bytes = try? FileSystem.contents(of: path) else { continue }
-            for (section, values) in Self.sections(FileText.decode(bytes)) {
+            guard let path, let text = try? FileText.decode(FileSystem.contents(of: path)) else {
+                continue
+            }
+            for (section, values) in Self.sections(text) {
                 var name = section
                 if !prefix.isEmpty, section.hasPrefix(prefix) {
                     name = trimmed(section.dropFirst(prefix.count))

@@ -1,5 +1,6 @@
 import Encoding
 import Syscalls
+import Telemetry
 
 /// The credentials for an object store.
 ///
@@ -36,6 +37,6 @@ extension Credentials {
         self.init(
             accessKey: accessKey, secretKey: secretKey,
             token: text("Token") ?? text("SessionToken"),
-            expiry: text("Expiration").flatMap(Timestamp.init(rfc3339:)))
+            expiry: text("Expiration").flatMap(Timestamp.init(iso8601:)))
     }
 }

@@ -1,6 +1,7 @@
 import Encoding
 import HttpClient
 import Syscalls
+import Telemetry
 
 /// The server from which a machine in Google's cloud, or a pod with workload identity, gets access tokens.
 ///
@@ -31,6 +32,6 @@ extension HttpClient {
         return Credentials(
             accessToken: token,
             expiry: seconds.map { Timestamp(rawValue: now.rawValue + $0 * 1000) }
-                ?? json?["expireTime"]?.string.flatMap(Timestamp.init(rfc3339:)))
+                ?? json?["expireTime"]?.string.flatMap(Timestamp.init(iso8601:)))
     }
 }

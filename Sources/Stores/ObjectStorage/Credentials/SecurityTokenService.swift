@@ -1,7 +1,9 @@
 import Configuration
+import Encoding
 import HttpClient
 import Security
 import Syscalls
+import Telemetry
 
 /// Amazon's service that gives temporary keys for a role (STS).
 struct SecurityTokenService: Sendable {
@@ -71,6 +73,6 @@ struct SecurityTokenService: Sendable {
         }
         return Credentials(
             accessKey: accessKey, secretKey: secretKey, token: text["SessionToken"],
-            expiry: text["Expiration"].flatMap(Timestamp.init(rfc3339:)))
+            expiry: text["Expiration"].flatMap(Timestamp.init(iso8601:)))
     }
 }

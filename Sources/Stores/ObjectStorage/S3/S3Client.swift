@@ -1,8 +1,8 @@
 import Bytes
 import COpenSSL
+import Configuration
 import Encoding
 import HttpClient
-import Security
 import Syscalls
 
 /// Sends signed requests to a bucket, and retries them where that helps.
@@ -16,7 +16,6 @@ final class S3Client: Sendable {
     let credentials: CredentialCache
     let http: HttpClient
     private let state: Lock<State>
-    private let hasOpenSSL: Bool
 
     /// The state that requests share, including the corrections from earlier responses.
     private struct State {
@@ -47,13 +46,17 @@ final class S3Client: Sendable {
         }
     }
 
-    init(_ bucket: S3Bucket, region: String, http: HttpClient, credentials: CredentialCache) {
+    init(
+        _ bucket: S3Bucket, region: String, http: HttpClient, credentials: CredentialCache
+    ) throws(SettingError) {
         self.bucket = bucket
         self.http = http
         self.credentials = credentials
         state = Lock(State(region: region))
         var problem: UnsafePointer<CChar>? = nil
-        hasOpenSSL = unsafe tls_load(&problem) != 0
+        guard unsafe tls_load(&problem) == 0 else { return }
+        let reason: String = unsafe problem.map { unsafe String(cString: $0) } ?? ""
+        throw .conflict(["strom.tier"], "strom.tier: a bucket cannot be used: \(reason)")
     }
 
     /// The region for which requests are signed.
@@ -190,7 +193,7 @@ final class S3Client: Sendable {
                 headers.append((name: "x-goog-hash", value: Self.checksum(request.body)))
             }
         } else {
-            let hash = payload ?? hash(request.body)
+            let hash: String = if let payload { payload } else { try hash(request.body) }
             payload = hash
             headers = Signature(credentials: keys, region: region, service: "s3").headers(
                 request.method, host: host, path: path, query: request.query, others: headers,
@@ -221,16 +224,20 @@ final class S3Client: Sendable {
     }
 
     /// The hash of a body, which the server compares with what it receives.
-    private func hash(_ body: [UInt8]) -> String {
+    ///
+    /// OpenSSL has the processor's instructions for it, and takes a tenth of the time of `HashFunction`.
+    private func hash(_ body: [UInt8]) throws(ObjectStoreError) -> String {
         var hash = [UInt8](repeating: 0, count: 32)
-        if hasOpenSSL, unsafe tls_sha256(body, body.count, &hash) != 0 { return hash.hexadecimal }
-        return HashFunction.sha256.hash(body).hexadecimal
+        guard unsafe tls_sha256(body, body.count, &hash) != 0 else {
+            throw .refused("the settings of OpenSSL forbid SHA-256")
+        }
+        return hash.hexadecimal
     }
 
     /// Nil if OpenSSL has no MD5.
     func md5(_ body: [UInt8]) -> [UInt8]? {
         var hash = [UInt8](repeating: 0, count: 16)
-        guard hasOpenSSL, unsafe tls_md5(body, body.count, &hash) != 0 else { return nil }
+        guard unsafe tls_md5(body, body.count, &hash) != 0 else { return nil }
         return hash
     }
 

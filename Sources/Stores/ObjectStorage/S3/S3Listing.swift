@@ -1,5 +1,6 @@
 import HttpClient
 import Syscalls
+import Telemetry
 
 /// Lists what a bucket has under a prefix.
 ///
@@ -33,7 +34,7 @@ struct S3Listing {
                     (key ?? "").utf8.lexicographicallyPrecedes(own.utf8)
                 else { continue }
                 guard let size = entry["Size"].flatMap({ Int($0) }),
-                    let modified = entry["LastModified"].flatMap(Timestamp.init(rfc3339:))
+                    let modified = entry["LastModified"].flatMap(Timestamp.init(iso8601:))
                 else { throw .refused("the server lists \(own) without a size or a time") }
                 objects.append(StoredObject(key: own, size: size, modified: modified))
             }
@@ -63,7 +64,7 @@ struct S3Listing {
             let page = try page([(name: "uploads", value: "")] + place, with: nil)
             for entry in page.elements("Upload") {
                 guard let key = ownKey(entry), let id = entry["UploadId"],
-                    let begun = entry["Initiated"].flatMap(Timestamp.init(rfc3339:)), begun < time
+                    let begun = entry["Initiated"].flatMap(Timestamp.init(iso8601:)), begun < time
                 else { continue }
                 uploads.append((key, id))
             }

@@ -1,3 +1,4 @@
+import Encoding
 import HttpClient
 package import Syscalls
 

@@ -1,7 +1,6 @@
 import Encoding
 import Security
 import Syscalls
-import Telemetry
 
 /// Signs requests with AWS Signature Version 4.
 ///
@@ -22,7 +21,7 @@ struct Signature {
         _ method: String, host: String, path: String, query: [(name: String, value: String)],
         others: [(name: String, value: String)] = [], payload: String, at time: Timestamp
     ) -> [(name: String, value: String)] {
-        let stamp = time.iso8601.prefix(19).filter { $0 != "-" && $0 != ":" } + "Z"
+        let stamp: String = time.formatted(as: "%Y%m%dT%H%M%SZ")
         var headers = [
             (name: "host", value: host), (name: "x-amz-content-sha256", value: payload),
             (name: "x-amz-date", value: stamp),
@@ -78,13 +77,4 @@ extension [(name: String, value: String)] {
 func encodedPath(_ key: String) -> String {
     Array(key.utf8).split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         .map { String(decoding: $0, as: UTF8.self).percentEncoded }.joined(separator: "/")
-}
-
-extension [UInt8] {
-    /// Two digits for each byte.
-    package var hexadecimal: String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(
-            decoding: flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
-    }
 }

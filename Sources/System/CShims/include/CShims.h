@@ -141,6 +141,13 @@ void shims_report_crashes_as_json(void);
 /// Gives the calling thread a second stack for the report, which an overflow of the first one needs. It may be repeated.
 void shims_watch_stack(void);
 
+// Text.
+
+/// strptime(3) into a `struct tm`; returns how many bytes it has read, or -1.
+ssize_t shims_parse_time(const char *text, const char *format, void *fields);
+/// wcswidth(3) in the locale C.UTF-8, whatever the user's is.
+int shims_text_width(const uint32_t *scalars, size_t count);
+
 // Checksums.
 
 /// CRC-32C of the bytes, going on from `crc`, that of the bytes before them (0 for none).

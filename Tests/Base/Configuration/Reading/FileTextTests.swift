@@ -1,4 +1,5 @@
 import Configuration
+import Syscalls
 import Testing
 
 struct FileTextTests {
@@ -14,13 +15,14 @@ struct FileTextTests {
         text.unicodeScalars.map { UInt8($0.value) },
         Array("# Grüße\n".utf8) + "broker.rack=naïve\n".unicodeScalars.map { UInt8($0.value) },
     ])
-    func `a text is the same in every encoding that editors use`(bytes: [UInt8]) {
-        #expect(FileText.decode(bytes) == Self.text)
+    func `a text is the same in every encoding that editors use`(bytes: [UInt8]) throws {
+        #expect(try FileText.decode(bytes) == Self.text)
     }
 
-    @Test(arguments: [[], [0x61], [0x61, 0x00, 0x62]] as [[UInt8]])
-    func `short files and halves of a character are no trouble`(bytes: [UInt8]) {
-        #expect(FileText.decode(bytes) == (bytes.isEmpty ? "" : "a"))
+    @Test func `short files are no trouble, and half a character is an error`() throws {
+        #expect(try FileText.decode([]) == "")
+        #expect(try FileText.decode([0x61]) == "a")
+        #expect(throws: TextDecoder.Problem.self) { try FileText.decode([0x61, 0x00, 0x62]) }
     }
 
     private static let littleEndian = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }

@@ -1,4 +1,5 @@
 import Bytes
+import KafkaProtocol
 import Syscalls
 
 /// The lines of a file or of standard input, as bytes.
@@ -13,8 +14,7 @@ struct LineReader: ~Copyable {
     private var knownLimit: Int?
     private let file: FileDescriptor
     private var buffer = ByteBuffer()
-    private var isDecoded = false
-    private var utf16: UTF16Reader?
+    private let decoder: TextDecoder = TextDecoder()
     /// How many bytes the line has, and how many it takes in the buffer with its end.
     private var lineCount = 0
     private var takenCount = 0
@@ -76,7 +76,6 @@ struct LineReader: ~Copyable {
 
     /// Whether the whole next line is in the buffer.
     private mutating func isWhole() -> Bool {
-        guard isDecoded else { return false }
         searched = endOfLine()
         return searched < buffer.count || isAtEnd
     }
@@ -105,13 +104,17 @@ struct LineReader: ~Copyable {
 
     private mutating func fill() throws {
         if buffer.count > Self.longLine { try checkLength() }
-        if utf16 == nil {
+        guard !decoder.isPassing else {
             isAtEnd = try Self.read(file, into: &buffer) == 0
-            if !isDecoded { try decode() }
-        } else {
-            var piece = ByteBuffer()
-            isAtEnd = try Self.read(file, into: &piece) == 0
-            try append(utf16: piece.bytes)
+            return
+        }
+        var piece: ByteBuffer = ByteBuffer()
+        isAtEnd = try Self.read(file, into: &piece) == 0
+        do {
+            let text: [UInt8] = try decoder.decode(piece.bytes.array, isAtEnd: isAtEnd)
+            buffer.append(unsafe text.span.bytes)
+        } catch {
+            throw Failure("cannot read the input: \(error)")
         }
     }
 
@@ -120,25 +123,6 @@ struct LineReader: ~Copyable {
         knownLimit = limit
         guard buffer.count <= limit else {
             throw LineTooLong(number: number + 1, limit: limit)
-        }
-    }
-
-    /// Takes the byte-order mark away, once enough is there to see it.
-    private mutating func decode() throws(Failure) {
-        guard let (encoding, markCount) = TextEncoding.marked(buffer.bytes, isAtEnd: isAtEnd)
-        else { return }
-        isDecoded = true
-        if markCount > 0 { buffer.consume(markCount) }
-        guard case .utf16(let isBigEndian) = encoding else { return }
-        utf16 = UTF16Reader(isBigEndian: isBigEndian)
-        var first = ByteBuffer()
-        swap(&first, &buffer)
-        try append(utf16: first.bytes)
-    }
-
-    private mutating func append(utf16 bytes: RawSpan) throws(Failure) {
-        guard utf16?.read(bytes, into: &buffer, isAtEnd: isAtEnd) ?? true else {
-            throw Failure("the input is not valid UTF-16, though its byte-order mark says so")
         }
     }
 

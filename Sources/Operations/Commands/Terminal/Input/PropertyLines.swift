@@ -8,7 +8,12 @@ package struct PropertyLines {
 
     package init(_ path: FilePath) throws(Failure) {
         self.path = path
-        entries = PropertiesFile.parse(try TextFile.text(of: path))
+        let file: FileDescriptor = try path.open()
+        do {
+            entries = PropertiesFile.parse(try FileText.decode(FileSystem.contents(of: file)))
+        } catch {
+            throw Failure("cannot read \(path.text): \(error)")
+        }
     }
 
     /// Adds the file and the line of the first property that a failure mentions; nil if it mentions none.

@@ -25,7 +25,7 @@ extension String {
     }
 
     fileprivate mutating func append(escaped byte: UInt8) {
-        self += (byte < 0x10 ? "\\x0" : "\\x") + String(byte, radix: 16)
+        self += "\\x" + [byte].hexadecimal
     }
 }
 

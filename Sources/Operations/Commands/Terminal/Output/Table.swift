@@ -1,3 +1,5 @@
+import Syscalls
+
 /// Rows of text under headings, in columns as wide as their longest cell.
 package struct Table {
     private var rows: [[String]]
@@ -20,11 +22,11 @@ package struct Table {
     /// The rows, each cell as wide as its column.
     package var paddedRows: [[String]] {
         let widths = rows[0].indices.map { column in
-            rows.map { $0[column].count }.max() ?? 0
+            rows.map { $0[column].terminalWidth }.max() ?? 0
         }
         return rows.map { row in
             zip(row, widths).map { cell, width in
-                cell + String(repeating: " ", count: width - cell.count)
+                cell + String(repeating: " ", count: width - cell.terminalWidth)
             }
         }
     }

@@ -44,10 +44,8 @@ package enum Decompression {
     typealias Drain = (inout ByteBuffer) throws(RecordBatchError) -> Bool
 
     /// Expands the bytes step by step, and lets `drain` use them up after each step.
-    ///
-    /// With `isStrict`, it takes more time to refuse everything that consumers would refuse.
     static func expand(
-        _ bytes: RawSpan, codec: Codec, limit: Int, isStrict: Bool = false, taking memory: Memory,
+        _ bytes: RawSpan, codec: Codec, limit: Int, taking memory: Memory,
         through buffer: inout ByteBuffer, drain: Drain
     ) throws(RecordBatchError) {
         switch codec {
@@ -56,9 +54,7 @@ package enum Decompression {
             buffer.append(bytes)
             _ = try drain(&buffer)
         case .gzip:
-            try Gzip.expand(
-                bytes, limit: limit, isStrict: isStrict, taking: memory, through: &buffer,
-                drain: drain)
+            try Gzip.expand(bytes, limit: limit, taking: memory, through: &buffer, drain: drain)
         case .snappy:
             try Snappy.expand(bytes, limit: limit, taking: memory, through: &buffer, drain: drain)
         case .lz4:

@@ -1,28 +1,15 @@
 internal import Bytes
-internal import CCodecs
 internal import CZlib
 
 /// The codec gzip: one or more members, each with its checksum (RFC 1952).
-///
-/// libdeflate expands a usual batch much faster than zlib, but only as a whole. zlib takes large batches in steps, and
-/// everything that libdeflate refuses, and all batches on a system without libdeflate. It also validates new batches
-/// (`isStrict`), because libdeflate accepts some malformed streams at which every consumer would stop for ever.
 enum Gzip {
     /// zlib's parameter for the largest window (15), with the gzip header and trailer (16).
     private static let windowBits: Int32 = 15 + 16
-    /// The most that is expanded at once: a full batch of librdkafka, whose `batch.size` is 1,000,000 bytes.
-    private static let maxWholeByteCount: Int = 1 << 20
-    /// The first bytes of a member without optional fields, whose checksum libdeflate would not check.
-    private static let plainHeader: UInt32 = 0x1F8B_0800
 
     static func expand(
-        _ bytes: RawSpan, limit: Int, isStrict: Bool, taking memory: Decompression.Memory,
+        _ bytes: RawSpan, limit: Int, taking memory: Decompression.Memory,
         through buffer: inout ByteBuffer, drain: Decompression.Drain
     ) throws(RecordBatchError) {
-        if !isStrict, expandWhole(bytes, limit: limit, taking: memory, into: &buffer) {
-            _ = try drain(&buffer)
-            return
-        }
         // zlib notes the address of the stream: it must not move.
         let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
         unsafe stream.initialize(to: z_stream())
@@ -37,32 +24,6 @@ enum Gzip {
             input, output in
             unsafe step(stream, input, output)
         }
-    }
-
-    /// Expands a single member to the size that its trailer declares; after false, nothing was appended.
-    private static func expandWhole(
-        _ bytes: RawSpan, limit: Int, taking memory: Decompression.Memory,
-        into buffer: inout ByteBuffer
-    ) -> Bool {
-        guard bytes.byteCount > 18, bytes.integer(at: 0, as: UInt32.self) == plainHeader else {
-            return false
-        }
-        let count: Int = Int(bytes.integer(at: bytes.byteCount - 4, as: UInt32.self).byteSwapped)
-        guard count > 0, count <= min(limit, maxWholeByteCount), deflate_is_available() else {
-            return false
-        }
-        memory(max(buffer.count + count, buffer.capacity))
-        var isWhole: Bool = false
-        buffer.append(upTo: count) { output in
-            isWhole = unsafe bytes.withUnsafeBytes { input in
-                unsafe output.withUnsafeMutableBytes { output in
-                    unsafe deflate_expand_gzip(
-                        input.baseAddress, input.count, output.baseAddress, output.count)
-                }
-            }
-            return isWhole ? count : 0
-        }
-        return isWhole
     }
 
     private static func step(
