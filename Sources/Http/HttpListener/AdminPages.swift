@@ -41,10 +41,7 @@ package struct AdminPages: Sendable {
             HttpRoute("GET", "/healthz", isOpen: true) { _ in Self.probe(failingFor: whyNotHealthy)
             },
             HttpRoute("GET", "/readyz", isOpen: true) { _ in Self.probe(failingFor: whyNotReady) },
-            // Versions without /caughtupz ignore the query, so a probe with it works for all versions.
-            HttpRoute("GET", "/insyncz", isOpen: true) { request in
-                probeReplicas(onlyAwaited: request.query.contains { $0.name == "caughtup" })
-            },
+            HttpRoute("GET", "/insyncz", isOpen: true) { _ in probeReplicas(onlyAwaited: false) },
             HttpRoute("GET", "/caughtupz", isOpen: true) { _ in probeReplicas(onlyAwaited: true) },
         ] + broker.services.flatMap { $0.routes(of: broker.core) }
     }

@@ -10,11 +10,8 @@ package struct NodeProbe {
         return response?.errorCode == 0 ? response : nil
     }
 
-    /// The software of a node without DescribeNode, inferred from its features: Strom `0.1.0` or `Kafka`.
-    package var impliedVersion: String? {
-        guard !connection.isStrom else { return nil }
-        return features().map { $0.contains(where: \.isStrom) ? "0.1.0" : "Kafka" }
-    }
+    /// `Kafka` for a node without DescribeNode, which would tell its version.
+    package var impliedVersion: String? { connection.isStrom ? nil : "Kafka" }
 
     /// What the node says of itself; nil if it does not tell, or is not Strom.
     package func alerts() -> DescribeNodeResponse? {

@@ -26,7 +26,7 @@ final class RowSelection {
             let byID: [Int: Column] = known.byID
             for placed in fields.reversed() {
                 guard let column = byID[placed.field.id] else { continue }
-                for name in column.aliases + column.sourceNames {
+                for name in column.sourceNames {
                     members[ExactName(name)] = (placed, column.parts)
                 }
             }
@@ -168,9 +168,7 @@ final class RowSelection {
         let chosen: [LeveledField] = try names.flatMap { name in
             name.isStar ? table.valueColumns.map { ColumnName(steps: [$0.name]) } : [name]
         }.map(column)
-        // A query from the time when a field had two columns names it twice.
-        let aliases: Set<String> = Set(table.columns[.value].flatMap(\.aliases))
-        let ids: [Int] = chosen.filter { !aliases.contains($0.field.name) }.map(\.field.id)
+        let ids: [Int] = chosen.map(\.field.id)
         guard Set(ids).count == ids.count else { throw RowQuery.repetition }
         return chosen
     }

@@ -211,7 +211,7 @@ struct TableDescription {
             ("kind", JSON(column?.kind.rawValue)),
             (
                 "sourceNames",
-                .array((column.map { $0.aliases + $0.sourceNames } ?? []).map(JSON.string))
+                .array((column?.sourceNames ?? []).map(JSON.string))
             ),
             (
                 "fields",

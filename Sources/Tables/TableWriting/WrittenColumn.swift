@@ -26,7 +26,7 @@ struct WrittenColumn {
         let firsts: [[UInt8]: Int] = Dictionary(zip(fieldNames, 0...), uniquingKeysWith: min)
         fieldNumbers = fieldNames.compactMap { firsts[$0] }
         for (position, part) in parts.enumerated() {
-            for name in part.aliases + part.sourceNames { positions[Array(name.utf8)] = position }
+            for name in part.sourceNames { positions[Array(name.utf8)] = position }
         }
         for (position, part) in parts.enumerated() { positions[Array(part.name.utf8)] = position }
     }

@@ -168,7 +168,7 @@ def test_catching_up(three_voters) -> None:
             assert connection.produce(name, batch)["ErrorCode"] == 0
         third.start()
         until(lambda: probe(third, "/readyz") == 200, "it is ready")
-        assert probe(third, "/insyncz") == probe(third, "/caughtupz") == probe(third, "/insyncz?caughtup") == 503
+        assert probe(third, "/insyncz") == probe(third, "/caughtupz") == 503
         until(lambda: safe() == [False, False, True], "the two in sync are needed")
         until(lambda: f"reassign {name} --cancel" in str(strom(first, "cluster", "status")), "the status names the throttle")
         configure(connection, "leader.replication.throttled.rate", None, resource=str(first.node))

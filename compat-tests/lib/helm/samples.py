@@ -32,7 +32,7 @@ EVERYTHING = {
     },
     "lance": LANCE | {"secretName": "15", "serviceAccountName": "16"},
     "http": {"services": ["console", "catalog", "api"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
-    "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "KAFKA_NUM_PARTITIONS", "value": "1"}],
+    "podLabels": {"team": "17"}, "extraEnv": [{"name": "KAFKA_NUM_PARTITIONS", "value": "1"}],
     "extraVolumes": [{"name": "tier", "persistentVolumeClaim": {"claimName": "tier"}}],
     "extraVolumeMounts": [{"name": "tier", "mountPath": "/tier"}],
 }

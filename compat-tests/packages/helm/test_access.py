@@ -151,7 +151,7 @@ def test_the_authority_changes_in_three_steps(release):
 def test_brokers_find_their_zones_and_outside_addresses(release):
     for kind in ("LoadBalancer", "NodePort"):
         # Random node ports lie above the first 86.
-        external = {"enabled": True, "allowAnonymous": True, "type": kind, "nodePort": 30050}
+        external = {"enabled": True, "allowAnonymous": True, "type": kind} | ({"nodePort": 30050} if kind == "NodePort" else {})
         release.apply(racks={"enabled": True}, external=external)
         addresses = expose(release)
         release.settle()

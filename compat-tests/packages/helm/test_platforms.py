@@ -13,8 +13,8 @@ from packages.helm.release import CHART
 
 pytestmark = [pytest.mark.occasional, pytest.mark.root, pytest.mark.timeout(900)]
 OPENSHIFT = ("--api-versions", "security.openshift.io/v1")
-# The commit of version 0.2.0.
-RELEASED = "af1d1d95"
+# The commit of version 0.5.0.
+RELEASED = "d503ab91"
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
@@ -91,16 +91,11 @@ def test_pods_take_sidecars_and_an_account_that_exists(release):
     assert sidecar == SIDECAR | {"securityContext": broker["securityContext"]} and pod["initContainers"][0] == early
 
 
-def test_old_values_without_an_effect_get_a_warning(release):
-    values = {
-        "global": {"imageRegistry": "mirror.test", "other": 1}, "image": {"repository": "own.test/strom"}, "enabled": False,
-        "controllers": {"nodeSelector": {"a": "b"}}, "racks": {"nodeLabel": "a"}, "serviceMonitor": {"interval": "1m"},
-        "external": OPEN | {"nodePort": 31000, "hosts": [each["loadBalancerIP"] for each in FIXED]},
-        "tls": {"certManager": {"extraNames": ["a"]}}, "podLabels": {"app.kubernetes.io/name": "a"},
-    }
+def test_values_of_a_parent_chart_without_an_effect_get_a_warning(release):
+    values = {"global": {"imageRegistry": "mirror.test", "other": 1}, "image": {"repository": "own.test/strom"}, "enabled": False}
     notes = release.helm("install", "--dry-run=client", values=values)
     warned = [line for line in notes.splitlines() if line.startswith("WARNING: ")]
-    assert len(warned) == 10 and all(any(key in line for line in warned) for key in values.keys() - {"image"}), warned
+    assert len(warned) == 3 and all(any(key in line for line in warned) for key in values.keys() - {"image"}), warned
     assert "WARNING" not in release.helm("install", "--dry-run=client", values={})
 
 
@@ -156,12 +151,13 @@ def test_a_release_of_the_last_chart_upgrades(release):
         archive = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASED}:packaging/helm"], capture_output=True, check=True)
         subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
         release.chart = folder
-        release.roll_out(**{"global": {"storageClass": "slow"}}, **CONSOLE, image={"tag": "0.2.0"}, external=OPEN | {"domain": "a"})
+        release.roll_out(**CONSOLE, external=OPEN | {"domain": "a"})
     release.chart = CHART
     release.expect(brokers=range(3), voters=range(3))
+    slow = {"global": {"storageClass": "slow"}}
     with Load(release):
         # With this option the values have none of the new chart's defaults.
-        assert "exists and keeps its class" in release.helm("upgrade", "--reuse-values", values={})
+        assert "exists and keeps its class" in release.helm("upgrade", "--reuse-values", values=slow)
         release.settle()
-        assert "exists and keeps its class" in release.apply()
+        assert "exists and keeps its class" in release.apply(**slow)
     assert storage_class(release.api("GET", f"{release.sets}/strom")) is None

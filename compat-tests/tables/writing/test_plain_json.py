@@ -119,7 +119,7 @@ def test_a_number_that_gets_a_fraction_keeps_its_column(api):
         table = read(api, "sales")
     assert table.column_names[:5] == ["price", "item", "gone", "__extra", "user_name"]
     assert tuples(table.select(["price", "user_name"])) == [(6, None), (4.5, "Zoë")]
-    assert tuples(read(api, "sales", "price", "price__2", "item.kg")) == [(6, 6, None), (4.5, 4.5, 0.5)]
+    assert tuples(read(api, "sales", "price", "item.kg")) == [(6, None), (4.5, 0.5)]
 
 
 def test_a_lake_table_that_cannot_widen_says_how_to_read_both_columns(api):

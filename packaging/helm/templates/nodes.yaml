@@ -176,14 +176,8 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 6
           # An update or an eviction stops the next pod only when this one has caught up.
-          {{- if not (or .Values.image.tag .Values.image.digest) }}
           readinessProbe:
             httpGet: {path: /caughtupz, port: admin, scheme: {{ include "strom.scheme" . }}}
-          {{- else }}
-          # The image may be older than /caughtupz.
-          readinessProbe:
-            httpGet: {path: "/insyncz?caughtup", port: admin, scheme: {{ include "strom.scheme" . }}}
-          {{- end }}
             periodSeconds: 5
             timeoutSeconds: 5
         {{- range $late }}

@@ -5,8 +5,6 @@
     {{- fail "diskless.enabled needs a bucket in tier.url, which keeps the records and the metadata" }}
   {{- else if hasPrefix "file:" .Values.tier.url }}
     {{- fail "diskless.enabled needs a bucket in tier.url, because a shared folder may show a new file late" }}
-  {{- else if regexMatch "^v?0[.][12]([.-]|$)" .Values.image.tag }}
-    {{- fail "diskless.enabled needs the image 0.3.0 or newer, because an older one would lose its data with the pod" }}
   {{- else if gt (int .Values.controllers.replicas) 1 }}
     {{- fail "diskless.enabled allows only one controller, because the bucket is that voter's disk" }}
   {{- else if or .Values.brokers.storage.className .Values.controllers.storage.className }}
@@ -30,8 +28,10 @@
 {{- with .Values.tls }}
   {{- if and .enabled (eq (empty .secretName) (empty .certManager.issuerRef)) }}
     {{- fail "tls.enabled needs either tls.secretName or tls.certManager.issuerRef" }}
-  {{- else if and (not .enabled) (or .secretName .certManager.issuerRef .requireClientCertificates) }}
+  {{- else if and (not .enabled) (or .secretName .certManager.issuerRef .certManager.extraNames .requireClientCertificates) }}
     {{- fail "the values of tls have no effect without tls.enabled=true" }}
+  {{- else if and .certManager.extraNames (not .certManager.issuerRef) }}
+    {{- fail "tls.certManager.extraNames has no effect without tls.certManager.issuerRef" }}
   {{- end }}
 {{- end }}
 
@@ -52,7 +52,9 @@
 
 {{- with .Values.external }}
   {{- if not .enabled }}
-    {{- if or .domain .hosts .bootstrap .perBroker }}{{ fail "the values of external have no effect without external.enabled=true" }}{{ end }}
+    {{- if or .domain .hosts .bootstrap .perBroker .annotations .sourceRanges .allowAnonymous (eq .type "NodePort") }}
+      {{- fail "the values of external have no effect without external.enabled=true" }}
+    {{- end }}
   {{- else if not (or $.Values.auth.enabled $.Values.tls.requireClientCertificates .allowAnonymous) }}
     {{- fail "external.enabled would admit everybody: set auth.enabled, tls.requireClientCertificates or external.allowAnonymous" }}
   {{- else if and .domain .hosts }}
@@ -67,6 +69,12 @@
     {{- fail "external.sourceRanges has no effect with NodePort" }}
   {{- else if and .perBroker (lt (len .perBroker) (int $.Values.brokers.replicas)) }}
     {{- fail "external.perBroker needs an entry for each broker, which may be {}" }}
+  {{- else if and (eq .type "NodePort") (ne (int .port) 9094) }}
+    {{- fail "external.port has no effect with NodePort: clients use external.nodePort" }}
+  {{- else if and (eq .type "LoadBalancer") (ne (int .nodePort) 30010) }}
+    {{- fail "external.nodePort has no effect with LoadBalancer: clients use external.port" }}
+  {{- else if and (eq .type "LoadBalancer") (regexMatch "(^| )[0-9.]+( |$)" (join " " .hosts)) (not .perBroker) }}
+    {{- fail "external.hosts has addresses that no load balancer asks for: reserve them in external.perBroker, or give it {} for each broker" }}
   {{- end }}
   {{- $addresses := list (.bootstrap).loadBalancerIP }}
   {{- range .perBroker }}{{ $addresses = append $addresses .loadBalancerIP }}{{ end }}
@@ -75,6 +83,25 @@
     {{- fail "external: loadBalancerIP has no effect with NodePort" }}
   {{- else if ne (len $addresses) (len (uniq $addresses)) }}
     {{- fail "external: each load balancer needs a loadBalancerIP of its own" }}
+  {{- end }}
+{{- end }}
+
+{{- with .Values.controllers }}
+  {{- if and (eq (include "strom.controllers" $) "0") (or .storage.className .nodeSelector .tolerations .affinity .sidecars) }}
+    {{- fail "the values of controllers have no effect with controllers.replicas=0" }}
+  {{- end }}
+{{- end }}
+{{- if and (not .Values.racks.enabled) (ne .Values.racks.nodeLabel "topology.kubernetes.io/zone") }}
+  {{- fail "racks.nodeLabel has no effect without racks.enabled=true" }}
+{{- end }}
+{{- with .Values.serviceMonitor }}
+  {{- if and (not .enabled) (or .labels (ne .interval "30s")) }}
+    {{- fail "the values of serviceMonitor have no effect without serviceMonitor.enabled=true" }}
+  {{- end }}
+{{- end }}
+{{- range list "name" "instance" "component" }}
+  {{- if hasKey (default dict $.Values.podLabels) (print "app.kubernetes.io/" .) }}
+    {{- fail (printf "podLabels: the chart sets app.kubernetes.io/%s, by which its Services select the nodes" .) }}
   {{- end }}
 {{- end }}
 
@@ -106,7 +133,6 @@
   {{- $pool := get $.Values $key }}
   {{- $names := list "strom" "discover" }}
   {{- range $pool.sidecars }}
-    {{- if not (or $pool.replicas $isDiskless) }}{{ fail "controllers.sidecars has no effect with controllers.replicas=0" }}{{ end }}
     {{- if has .name $names }}{{ fail (printf "%s.sidecars: the pod has a container %s already" $key .name) }}{{ end }}
     {{- $names = append $names .name }}
   {{- end }}

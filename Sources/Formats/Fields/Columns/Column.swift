@@ -36,8 +36,6 @@ package struct Column: Equatable, Sendable {
     package var isWidened: Bool = false
     /// The id of the column that its field would have taken, had their types fitted.
     var origin: Int?
-    /// Further names by which a reader may ask for it; they are not stored.
-    package internal(set) var aliases: [String] = []
 
     /// The number of columns that a file has for it.
     package var leafCount: Int { kind.isNested ? parts.leafCount : kind == .variant ? 2 : 1 }

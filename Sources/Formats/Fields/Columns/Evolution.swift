@@ -159,7 +159,6 @@ package struct Evolution {
             }
             unused.formUnion(others)
             guard let first = others.first, first < own else { continue }
-            columns[own].aliases = (others.dropFirst() + [own]).map { columns[$0].name }
             columns[own].name = columns[first].name
             columns[own].origin = columns[first].origin
             columns.swapAt(first, own)

@@ -161,7 +161,7 @@ struct BundleCollector {
     private mutating func addDiagnostics(_ response: DescribeDiagnosticsResponse?, id: Int32) {
         let both: String = "the log and the metrics of node \(id)"
         guard let answer = response else {
-            return contents.lack(both, because: "it runs Kafka, or Strom 0.2.0 or older")
+            return contents.lack(both, because: "it runs Kafka")
         }
         guard answer.errorCode == 0 else {
             return contents.lack(both, because: Self.reason(for: answer.errorCode))

@@ -1,7 +1,7 @@
 import Configuration
 
 extension ClusterOverview {
-    /// What the nodes run: `0.2.0` if all do, or else `0.1.0 on 1,2; 0.2.0 on 3`.
+    /// What the nodes run: `0.6.0` if all do, or else `0.5.0 on 1,2; 0.6.0 on 3`.
     package var versions: String {
         let all = nodes.map { $0.version ?? "unknown" }
         let names = Set(all).sorted()

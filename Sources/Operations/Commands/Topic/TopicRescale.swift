@@ -154,7 +154,6 @@ struct TopicRescale: ParsableCommand {
             "The brokers would copy about \(Count.of(records, "record")) (\(ByteCount.text(bytes))).",
             "Producers would wait for a moment. Records that they have already batched for the old partitions would fail, and must be sent again.",
             "Groups would skip nothing, but could get a copied record twice. A consumer that assigns its partitions itself must add the new ones.",
-            "Readers of rows with a connector before 0.4.0 would fail, and must begin again.",
         ])
     }
 

@@ -9,20 +9,18 @@ struct KeyedRecord {
     let key: KeyHash
     let id: RowID
     var isTombstone: Bool
-    /// It travels in a list of its own, which Strom 0.2 does not send.
+    /// It travels in a list of its own.
     var timeMs: Int64 = -1
 
     var numbers: [Int64] { [key.high, key.low, id.epoch, id.offset, isTombstone ? 1 : 0] }
 
     static func all(in report: PartitionReport) -> [KeyedRecord] {
         let numbers = report.runs
-        var times = report.timesMs[...]
-        return stride(from: 0, through: numbers.count - width, by: width).map {
-            (at: Int) -> KeyedRecord in
+        return zip(stride(from: 0, through: numbers.count - width, by: width), report.timesMs).map {
+            (at: Int, timeMs: Int64) -> KeyedRecord in
             let key = KeyHash(high: numbers[at], low: numbers[at + 1])
             let id = RowID(epoch: numbers[at + 2], offset: numbers[at + 3])
-            return KeyedRecord(
-                key: key, id: id, isTombstone: numbers[at + 4] != 0, timeMs: times.popFirst() ?? -1)
+            return KeyedRecord(key: key, id: id, isTombstone: numbers[at + 4] != 0, timeMs: timeMs)
         }
     }
 }

@@ -94,10 +94,7 @@ final class OffsetListing {
     private func list(_ partition: PartitionRequest, since start: Instant) async throws
         -> PartitionReport
     {
-        // Strom 0.2 sends no columns.
-        var columns =
-            request.order.columns.isEmpty
-            ? TableColumns() : try TableColumns(text: request.order.columns)
+        var columns = try TableColumns(text: request.order.columns)
         let schemas = TableSchemas(of: request.topicId, for: columns, in: lake)
         keys = try await schemas.keys()
         if columns.unwraps || isSample { try makeWriter(columns, schemas) }
