@@ -25,9 +25,9 @@ extension Draft {
                 add(record)
                 continue
             }
-            if !isHeldBack(feature.name) { setLevel(of: feature.name, to: feature.featureLevel) }
+            setLevel(of: feature.name, to: feature.featureLevel)
         }
-        // Kafka's tool chooses only the levels that it knows.
+        // Kafka's tool chooses only the levels that it knows. Without Strom's own, Kafka can still open the data.
         if !image.features.isEmpty, configuration.membership.upgradesFeatures {
             setLevel(of: SupportedFeature.clusterVersion, to: SupportedFeature.newestClusterVersion)
         }
@@ -37,24 +37,13 @@ extension Draft {
     /// Finalizes the levels of a new cluster, unless the cluster has levels.
     mutating func finalizeFirstLevels() {
         guard image.features.isEmpty else { return }
-        for (name, level) in SupportedFeature.finalizedAtBirth
-        where !isHeldBack(name) {
-            // The previous version of Strom knows the levels of Kafka 4.2.
-            let isCapped: Bool =
-                name == SupportedFeature.metadataVersion
+        for (name, level) in SupportedFeature.finalizedAtBirth {
+            // The last release can open a cluster that is held back.
+            let isHeldBack: Bool =
+                name == SupportedFeature.clusterVersion
                 && !configuration.membership.upgradesFeatures
-            setLevel(
-                of: name, to: isCapped ? SupportedFeature.metadataVersionWithCordons - 1 : level)
+            setLevel(of: name, to: isHeldBack ? SupportedFeature.oldestClusterVersion : level)
         }
-    }
-
-    /// Whether a new cluster begins without a feature, so that the previous version can open its data.
-    private func isHeldBack(_ feature: String) -> Bool {
-        !configuration.membership.upgradesFeatures
-            && [
-                SupportedFeature.clusterVersion, SupportedFeature.shareVersion,
-                SupportedFeature.streamsVersion,
-            ].contains(feature)
     }
 
     /// Adds the users of `strom.add.scram`.

@@ -162,9 +162,7 @@ extension Draft {
             image.controllers.keys.allSatisfy({ $0 == broker })
         else { return }
         let before = image.brokers[broker]?.features ?? []
-        let tier =
-            image.tierVersion > 0 ? [(name: SupportedFeature.tierVersion, level: Int16(2))] : []
-        for (name, level) in SupportedFeature.finalizedAtBirth + tier
+        for (name, level) in SupportedFeature.finalizedAtBirth
         where image.features[name, default: 0] < level
             && before.versions(of: name).upperBound < level
         {

@@ -30,9 +30,9 @@ extension Draft {
     mutating func setTier(
         _ pointer: [UInt8], of index: Int32, in topic: TopicImage, from before: PartitionImage
     ) -> ErrorCode? {
-        if image.tierVersion == 0 {
+        if image.tierVersion < SupportedFeature.newestTierVersion {
             let update = FeatureUpdate(
-                SupportedFeature.tierVersion, to: image.firstTierVersion, .upgrade)
+                SupportedFeature.tierVersion, to: SupportedFeature.newestTierVersion, .upgrade)
             guard unsupported(update) == nil else { return .unsupportedVersion }
             setLevel(of: update.feature, to: update.level)
         }

@@ -79,7 +79,7 @@ package struct TierRound: Sendable {
             ])
     }
 
-    /// Whether ``run(now:inPages:producerExpirationMs:throttle:)`` may have something to do.
+    /// Whether ``run(now:producerExpirationMs:throttle:)`` may have something to do.
     ///
     /// Nobody is asked for it. `settled` is the basis of the last round that found nothing to do.
     package func isDue(now: Timestamp, after settled: Basis? = nil) -> Bool {
@@ -103,11 +103,11 @@ package struct TierRound: Sendable {
     ///
     /// The caller may wait for the disk and the object store.
     ///
-    /// `inPages` needs nodes that all read the pages of manifests. `throttle` is called before bytes are uploaded. It may wait, and returns false to end the round.
+    /// `throttle` is called before bytes are uploaded. It may wait, and returns false to end the round.
     ///
     /// - Returns: what the object store holds now; nil if nothing has changed.
     package func run(
-        now: Timestamp, inPages: Bool = true, producerExpirationMs: Int64 = .max,
+        now: Timestamp, producerExpirationMs: Int64 = .max,
         throttle: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> TierPointer? {
         let before: TierManifest? = try pointer.flatMap { pointer throws(TierFailure) in
@@ -159,7 +159,7 @@ package struct TierRound: Sendable {
             }
         }
         return try TierFailure.ofStore { () throws(ObjectStoreError) in
-            try log.store(manifest, from: startOffset, inPages: inPages)
+            try log.store(manifest, from: startOffset)
         }
     }
 

@@ -19,14 +19,12 @@ extension TieredLog {
     ///
     /// - Returns: the pointer to it; nil if there never was a segment.
     func store(
-        _ manifest: TierManifest, from startOffset: Offset, inPages: Bool
+        _ manifest: TierManifest, from startOffset: Offset
     ) throws(ObjectStoreError) -> TierPointer? {
         guard manifest.endOffset != nil else { return nil }
         var manifest = manifest
-        if inPages {
-            try manifest.fillPages(of: tier.segmentsInPage) { contents throws(ObjectStoreError) in
-                try store(contents) { folder.key(ofPage: $0, in: folder.cluster) }
-            }
+        try manifest.fillPages(of: tier.segmentsInPage) { contents throws(ObjectStoreError) in
+            try store(contents) { folder.key(ofPage: $0, in: folder.cluster) }
         }
         let (id, byteCount) = try store(manifest, as: folder.key(ofManifest:))
         return manifest.pointer(id, byteCount: byteCount, from: startOffset)
@@ -46,14 +44,13 @@ extension TieredLog {
     ///
     /// Nothing of that cluster is copied or changed.
     package func inherit(
-        _ pointer: TierPointer, of cluster: String, inPages: Bool
+        _ pointer: TierPointer, of cluster: String
     ) throws(ObjectStoreError) -> TierPointer? {
         let origin = TierFolder(
             cluster: cluster, topicID: folder.topicID, partition: folder.partition)
         var manifest = try TierObjects(in: origin, of: tier.store).manifest(pointer)
         manifest.inherit(from: cluster)
-        if !inPages { try manifest.dissolvePages(from: 0, objects.contents(of:)) }
-        return try store(manifest, from: pointer.startOffset, inPages: inPages)
+        return try store(manifest, from: pointer.startOffset)
     }
 }
 

@@ -9,17 +9,13 @@ package struct FirstStart {
     let clusterID: String?
     /// The initial SCRAM users, in the format of `strom.add.scram`.
     let users: String
-    /// Whether the cluster begins without `strom.cluster.version`.
-    let holdsFeatures: Bool
 
     static let fileName = "first-start.properties"
     private static let (clusterKey, usersKey) = ("cluster.id", "strom.add.scram")
-    private static let upgradeKey = MembershipConfiguration.featureUpgrade
 
-    package init(clusterID: String?, users: String, holdsFeatures: Bool = false) {
+    package init(clusterID: String?, users: String) {
         self.clusterID = clusterID
         self.users = users
-        self.holdsFeatures = holdsFeatures
     }
 
     /// Writes the file, which only this user can read, because it can have passwords.
@@ -29,11 +25,10 @@ package struct FirstStart {
         } catch {
             throw Failure("--add-scram: \(error.reason)", exitCode: ExitStatus.usage)
         }
-        let lines = [
-            (Self.clusterKey, clusterID ?? ""), (Self.usersKey, users),
-            (Self.upgradeKey, holdsFeatures ? "false" : ""),
-        ].filter { !$1.isEmpty }
-            .map { "\($0)=\($1.replacing("\\", with: "\\\\"))\n" }
+        let lines = [(Self.clusterKey, clusterID ?? ""), (Self.usersKey, users)].filter {
+            !$1.isEmpty
+        }
+        .map { "\($0)=\($1.replacing("\\", with: "\\\\"))\n" }
         do throws(Errno) {
             try FileSystem.makeDirectories(directory)
             try FileSystem.writeSecret("\(directory)/\(Self.fileName)", Array(lines.joined().utf8))
@@ -49,7 +44,6 @@ package struct FirstStart {
             switch entry.key {
             case clusterKey: if given.clusterID == nil { given.adopt(clusterID: entry.value) }
             case usersKey: given.adopt(firstUsers: entry.value)
-            case upgradeKey: given.adopt(featureUpgrade: entry.value)
             default: continue
             }
         }

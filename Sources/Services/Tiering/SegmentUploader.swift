@@ -74,7 +74,7 @@ final class SegmentUploader: Sendable {
                 let result = Result { () throws(TierFailure) in
                     if round.isFirst { try checkIsStore(of: image) }
                     return try round.run(
-                        now: times.trustedTime, inPages: image.tierVersion >= 2,
+                        now: times.trustedTime,
                         producerExpirationMs: expirationMs, throttle: jobs.throttleUpload)
                 }
                 guard let broker else { return }

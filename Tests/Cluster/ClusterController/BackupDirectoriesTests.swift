@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct BackupDirectoriesTests {
     /// Broker 2 is the only member of "t", and the only replica of "alone".
-    private func world(level: Int16 = 1) throws -> MemberWorld {
+    private func world(level: Int16 = 4) throws -> MemberWorld {
         let world = try MemberWorld(brokers: 1...3)
         try world.setLevel(level)
         try world.create("t", on: [[2, 3]])
@@ -18,7 +18,7 @@ import Testing
         return world
     }
 
-    @Test(arguments: [0, 1] as [Int16])
+    @Test(arguments: [0, 4] as [Int16])
     func `a directory from before the last service leads only where it is the only replica`(
         level: Int16
     ) throws {
@@ -46,11 +46,11 @@ import Testing
         #expect(world.leaders("t") == [-1])
     }
 
-    @Test(arguments: [(2, 4, 2), (3, 4, -1), (3, 5, 2), (3, 6, 2)] as [(Int16, Int64, Int32)])
-    func `a snapshot from before the last stored offset is a backup, from level 3 on`(
-        level: Int16, stored: Int64, leader: Int32
-    ) throws {
-        let world = try world(level: level)
+    @Test(arguments: [(4, -1), (5, 2), (6, 2)] as [(Int64, Int32)])
+    func `a snapshot from before the last stored offset is a backup`(stored: Int64, leader: Int32)
+        throws
+    {
+        let world = try world()
         var request = AssignReplicasToDirsRequest()
         request.brokerId = 2
         request.brokerEpoch = try #require(world.epochs[2])

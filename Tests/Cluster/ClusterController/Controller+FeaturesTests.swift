@@ -96,7 +96,7 @@ import Testing
         #expect(
             world.broker.image.features == [
                 "metadata.version": 30, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 4,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 5,
                 "share.version": 1, "streams.version": 1,
             ])
     }
@@ -108,7 +108,7 @@ import Testing
         #expect(
             try finalizedByStart(in: older(brokers: [1])) == [
                 "metadata.version": 30, "group.version": 1, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 4,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 5,
                 "share.version": 1, "streams.version": 1,
             ])
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
@@ -117,10 +117,10 @@ import Testing
     @Test func `a broker alone goes on from level 1 of its last incarnation`() throws {
         var image = older(brokers: [1])
         image.apply(.featureLevel(FeatureLevelRecord(name: "strom.cluster.version", level: 1)))
-        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 4)
+        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 5)
     }
 
-    @Test(arguments: [1, 2, 3] as [Int16])
+    @Test(arguments: [4, 5] as [Int16])
     func `a migration ends at the highest level that all nodes have`(highest: Int16) throws {
         var image = older(brokers: [])
         let broker = BrokerImage(
@@ -136,10 +136,41 @@ import Testing
         #expect(controller.latestImage.clusterVersion == highest)
     }
 
-    @Test func `a broker alone gives its manifests pages if it has tiered records`() throws {
-        var image = older(brokers: [1])
-        image.apply(.featureLevel(FeatureLevelRecord(name: "strom.tier.version", level: 1)))
-        #expect(try finalizedByStart(in: image)["strom.tier.version"] == 2)
+    @Test(arguments: [1, 2, 3] as [Int16])
+    func `a retired level is replaced once all nodes can, and an older node cannot come back`(
+        level: Int16
+    ) throws {
+        let world = try MemberWorld(brokers: 1...2)
+        let old = SupportedFeature.ofThisBuild.map {
+            $0.name == "strom.cluster.version"
+                ? SupportedFeature(name: $0.name, versions: 0...level) : $0
+        }
+        var stopped = try #require(world.controller.latestImage.brokers[2])
+        stopped = BrokerImage(
+            id: 2, incarnation: stopped.incarnation, epoch: stopped.epoch, endpoints: [], rack: nil,
+            directories: [], features: old, isFenced: true, isInControlledShutdown: false)
+        _ = try world.controller.decide(now: world.now) {
+            $0.add(.registerBroker(RegisterBrokerRecord(stopped)))
+        }
+        try world.setLevel(level)
+        func replace() throws -> String? {
+            try world.controller.replaceRetiredLevel(members: nil, now: world.now)
+        }
+        #expect(try replace() == "Broker 2 only supports versions 0-\(level).")
+        #expect(world.controller.latestImage.awaitsUpgrade)
+        let refusal = world.registration(2, features: old).validationError(
+            in: world.controller.latestImage)
+        #expect(refusal?.message.contains("finalized version 4 of strom.cluster.version") == true)
+        world.milliseconds += 60_000
+        try world.register(world.registration(2))
+        #expect(try replace() == nil)
+        #expect(world.controller.latestImage.clusterVersion == 4)
+    }
+
+    @Test func `no cluster is raised to a retired level`() throws {
+        let decision = try controller(FakeQuorum(), older(brokers: [])).updateFeatures(
+            [FeatureUpdate("strom.cluster.version", to: 3, .upgrade)], now: Timestamp(rawValue: 0))
+        #expect(decision.value[0]?.message.hasSuffix("The lowest level above 0 is 4.") == true)
     }
 
     @Test func `a broker that cannot do a level keeps the cluster from it`() throws {
@@ -159,11 +190,9 @@ import Testing
     {
         #expect(try finalizedByStart(in: older(brokers: [1]), upgrades: false) == [:])
         let world = try BrokerWorld { $0.membership.upgradesFeatures = false }
-        #expect(world.broker.image.features["metadata.version"] == 29)
-        #expect(world.broker.image.clusterVersion == 0)
-        #expect(world.broker.image.features["share.version"] == nil)
-        #expect(try update(world, FeatureUpdate("strom.cluster.version", to: 1, .upgrade)) == [nil])
-        #expect(world.broker.image.clusterVersion == 1)
+        #expect(world.broker.image.clusterVersion == 4)
+        #expect(try update(world, FeatureUpdate("strom.cluster.version", to: 5, .upgrade)) == [nil])
+        #expect(world.broker.image.clusterVersion == 5)
     }
 
     @Test(arguments: [true, false])
@@ -179,14 +208,14 @@ import Testing
         var image = MetadataImage(clusterID: "")
         for record in quorum.records.withLock({ $0 }) { image.apply(record) }
         #expect(image.features["metadata.version"] == 25)
-        #expect(image.clusterVersion == (upgrades ? 4 : 0))
+        #expect(image.clusterVersion == (upgrades ? 5 : 0))
     }
 
     @Test func `an older controller that has left does not keep the cluster from a level`() throws {
         let controller = controller(FakeQuorum(), older(brokers: [], controllers: [2]))
         func refusal(members: Set<Int32>) throws -> String? {
             try controller.updateFeatures(
-                [FeatureUpdate("strom.cluster.version", to: 1, .upgrade)], members: members,
+                [FeatureUpdate("strom.cluster.version", to: 4, .upgrade)], members: members,
                 now: Timestamp(rawValue: 0)
             ).value[0]?.message
         }

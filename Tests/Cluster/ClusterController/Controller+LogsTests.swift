@@ -161,7 +161,7 @@ import Testing
     @Test func `a snapshot keeps all that elections need`() throws {
         let world = try disputed()
         try world.restart(2, serves: false)
-        try world.setLevel(1)
+        try world.setLevel(4)
         var copy = MetadataImage(clusterID: "")
         world.image.forEachRecord { copy.apply($0) }
         #expect(copy.topics["t"] == world.image.topics["t"])

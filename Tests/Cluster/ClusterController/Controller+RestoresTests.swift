@@ -6,7 +6,7 @@ import Testing
 @testable import ClusterFixtures
 
 @Suite struct ControllerRestoresTests {
-    private func world(level: Int16 = 2) throws -> MemberWorld {
+    private func world(level: Int16 = 4) throws -> MemberWorld {
         let world = try MemberWorld(brokers: 1...3)
         try world.setLevel(level)
         try world.create("t", on: [[2, 3], [1, 2]])
@@ -23,13 +23,13 @@ import Testing
         }
     }
 
-    @Test(arguments: [1, 2] as [Int16])
+    @Test(arguments: [0, 4] as [Int16])
     func `the first broker of a restored cluster declares it for all`(level: Int16) throws {
         let world = try world(level: level)
         for round: Int32 in [1, 2] {
             try restore([2, 3, 1], in: world)
             let partitions = try #require(world.image.topics["t"]).partitions
-            #expect(partitions.allSatisfy { $0.lossCount == (level == 2 ? round : 0) })
+            #expect(partitions.allSatisfy { $0.lossCount == (level == 4 ? round : 0) })
             #expect(partitions.allSatisfy { $0.leaderEpoch.rawValue / 100_000 == round })
             #expect(SchemasTopic.losses(in: world.image) == round)
         }

@@ -7,7 +7,7 @@ import Testing
 @testable import ClusterFixtures
 
 @Suite struct Draft_BalancingTests {
-    @Test(arguments: [1, 2] as [Int16])
+    @Test(arguments: [0, 4] as [Int16])
     func `a topic can be pinned only when every controller obeys that`(level: Int16) throws {
         let world = try MemberWorld()
         var record = FeatureLevelRecord()
@@ -18,6 +18,6 @@ import Testing
         let change = ConfigChange(BalanceConfiguration.pinSetting, .set, "TRUE")
         _ = try world.controller.incrementalAlterConfigs(
             [ResourceChange(.topic("t"), [change])], now: world.now)
-        #expect(world.controller.latestImage.pinnedTopics.count == (level == 2 ? 1 : 0))
+        #expect(world.controller.latestImage.pinnedTopics.count == (level == 4 ? 1 : 0))
     }
 }

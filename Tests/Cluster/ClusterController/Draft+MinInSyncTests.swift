@@ -45,11 +45,11 @@ import Testing
         let world = try MemberWorld { image in
             image.set([ClusterMinInSync.name: "1"], for: .allBrokers)
         }
-        try world.setLevel(1)
+        try world.setLevel(4)
         _ = try world.controller.updateFeatures(
-            [FeatureUpdate(SupportedFeature.clusterVersion, to: 2, .upgrade)], now: world.now)
+            [FeatureUpdate(SupportedFeature.clusterVersion, to: 5, .upgrade)], now: world.now)
         let image = world.controller.latestImage
-        #expect(image.clusterVersion == 2)
+        #expect(image.clusterVersion == 5)
         #expect(ClusterMinInSync(in: image)?.origin == nil)
     }
 

@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct LossReportTests {
     /// Brokers 2 and 3 are in sync with "t", and broker 2 is the only replica of "alone".
-    private func world(level: Int16 = 2) throws -> MemberWorld {
+    private func world(level: Int16 = 4) throws -> MemberWorld {
         let world = try MemberWorld(brokers: 1...3)
         try world.setLevel(level)
         try world.create("t", on: [[2, 3]])
@@ -79,8 +79,8 @@ import Testing
         #expect(try world.partition().lossCount == 1)
     }
 
-    @Test func `below level 2 nothing is counted`() throws {
-        let world = try world(level: 1)
+    @Test func `while Apache Kafka may return nothing is counted`() throws {
+        let world = try world(level: 0)
         try restart(world, shortened: true)
         try world.restart(2, stored: StoredEpoch.renewed)
         let alone = try world.partition("alone")

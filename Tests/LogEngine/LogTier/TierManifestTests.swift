@@ -68,14 +68,23 @@ struct TierManifestTests {
             try world.round(startOffset: deletedBefore).run(now: test.now) ?? world.pointer
     }
 
-    @Test func `a manifest gets its pages only when all nodes read them`() throws {
+    @Test func `a long manifest without pages is read, and gets them with its next change`() throws
+    {
         let world = try TierTest(segmentsInPage: 2)
-        for inPages in [false, true] {
+        let unpaged = try Tier(
+            Tier.Dependencies(
+                store: world.store, files: OpenFiles(on: world.test.disk),
+                clock: { Instant(nanoseconds: 0) },
+                cacheBytes: 1 << 20, memoryBytes: 1 << 20, noteMemory: { _ in }, run: { $0() },
+                random: SeededGenerator(seed: 2), segmentsInPage: 1000
+            ) { _, _ in }
+        ).log(of: world.log.folder.topicID, world.log.folder.partition, in: "cluster")
+        for (log, format) in [(unpaged, UInt8(1)), (world.log, 2)] {
             for _ in 0..<40 { try world.test.append(2) }
-            let pointer = try #require(try world.round().run(now: world.test.now, inPages: inPages))
+            let pointer = try #require(try world.round(in: log).run(now: world.test.now))
             world.pointer = pointer
             let object = world.store.objects[world.log.folder.key(ofManifest: pointer.manifest)]
-            #expect(object?[3] == (inPages ? 2 : 1))
+            #expect(object?[3] == format)
             #expect(
                 try world.bytes(upTo: pointer.endOffset)
                     == world.localBytes(upTo: pointer.endOffset))
@@ -122,8 +131,8 @@ struct TierManifestTests {
         let whole = TierManifest(
             segments: invented.segments + real.segments, epochs: invented.epochs,
             endOffset: real.endOffset)
-        world.pointer = try old.store(whole, from: .zero, inPages: true)
-        world.pointer = try world.log.inherit(#require(world.pointer), of: origin, inPages: true)
+        world.pointer = try old.store(whole, from: .zero)
+        world.pointer = try world.log.inherit(#require(world.pointer), of: origin)
         let before = try #require(world.pointer)
         world.test.log.configuration.retentionBytes = (count - 1) << 20
         try world.test.append()

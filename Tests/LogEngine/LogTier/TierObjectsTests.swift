@@ -70,16 +70,4 @@ struct TierObjectsTests {
         world.store.faults.isGone = true
         #expect(objects.references(to: before, from: swept) == before)
     }
-
-    @Test func `a cluster that may not use pages inherits a manifest without them`() throws {
-        let old = try upload(6)
-        let folder = world.log.folder
-        let heir = world.tier.log(of: folder.topicID, folder.partition, in: "heir")
-        let pointer = try #require(try heir.inherit(old, of: folder.cluster, inPages: false))
-        let manifest = try TierObjects(in: heir.folder, of: world.store).manifest(pointer)
-        #expect(manifest.pages.isEmpty)
-        #expect(
-            try manifest.segments.map(heir.folder.key(of:))
-                == world.segments().map(folder.key(of:)))
-    }
 }

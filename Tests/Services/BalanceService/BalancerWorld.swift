@@ -26,7 +26,7 @@ struct BalancerWorld {
         var image = MetadataImage(clusterID: "")
         var level = FeatureLevelRecord()
         level.name = "strom.cluster.version"
-        level.featureLevel = 3
+        level.featureLevel = 4
         image.apply(.featureLevel(level))
         for id: Int32 in 1...3 {
             var broker = RegisterBrokerRecord()

@@ -26,13 +26,12 @@ final class TieredBroker {
     init(
         store: SimulatedStore = SimulatedStore(), seed: UInt64 = 1,
         settings: [String: String] = [:], restoring stored: StoredCluster? = nil,
-        backup: SimulatedDisk? = nil, upgrades: Bool = true, hasTickingClock: Bool = false
+        backup: SimulatedDisk? = nil, hasTickingClock: Bool = false
     ) throws {
         self.store = store
         world = try BrokerWorld(seed: seed, disk: backup, services: [TieringService.factory(store)])
         {
             $0.tierQuickly(settings)
-            $0.membership.upgradesFeatures = upgrades
         } equip: { [lastTick] in
             if hasTickingClock { $0.clock = { lastTick.withLock { $0 } } }
         }

@@ -111,19 +111,17 @@ import Testing
         #expect(try world.localStart == 27)
     }
 
-    @Test(arguments: [false, true])
-    func `tiering begins with pages unless older builds may join, and keeps them`(upgrades: Bool)
-        throws
-    {
-        let tiered = try TieredBroker(upgrades: upgrades)
-        try tiered.append(4)
-        tiered.tick(4)
-        #expect(tiered.world.broker.image.tierVersion == (upgrades ? 2 : 1))
-        for (level, direction) in [(2, FeatureUpdate.Direction.upgrade), (1, .unsafeDowngrade)] {
-            _ = try tiered.world.broker.controller.updateFeatures(
+    @Test func `the next upload raises the level of the tier, which never falls`() throws {
+        let tiered = try TieredBroker()
+        let controller = tiered.world.broker.controller
+        for (level, direction) in [(1, FeatureUpdate.Direction.upgrade), (1, .unsafeDowngrade)] {
+            _ = try controller.updateFeatures(
                 [FeatureUpdate(SupportedFeature.tierVersion, to: Int16(level), direction)],
                 now: tiered.world.now)
             tiered.world.settle()
+            #expect(tiered.world.broker.image.tierVersion == (direction == .upgrade ? 1 : 2))
+            try tiered.append(4)
+            tiered.tick(4)
             #expect(tiered.world.broker.image.tierVersion == 2)
         }
     }

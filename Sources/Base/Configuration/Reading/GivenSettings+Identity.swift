@@ -15,12 +15,6 @@ extension GivenSettings {
         values[key] = values[key] ?? firstUsers
     }
 
-    /// Sets `strom.feature.upgrade.enable`, unless it is set already.
-    package mutating func adopt(featureUpgrade: String) {
-        let key = MembershipConfiguration.featureUpgrade
-        values[key] = values[key] ?? featureUpgrade
-    }
-
     /// Adds addresses of nodes that know the quorum.
     package mutating func adopt(bootstrapServers: [String]) {
         let key = "controller.quorum.bootstrap.servers"

@@ -111,7 +111,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.feature.upgrade.enable", .boolean, "true",
-            "If false, a single broker raises no feature level when it starts with a newer version, and a new cluster begins without strom.cluster.version. The previous version of Strom can then still open the data. strom cluster upgrade raises the levels."
+            "If false, a single broker raises no feature level when it starts with a newer version, and a new cluster begins at the level of the previous version. That version can then still open the data."
         ),
         Setting(
             "strom.producer.id.first", .long, "0", in: .between(0, 9_000_000_000_000_000_000),

@@ -50,7 +50,7 @@ extension TopicSettings {
         Setting(
             "strom.lake.mapping", .string, "auto", in: .oneOf(["auto", "1", "2"]),
             update: .clusterWide, from: 4,
-            "Version of the rules by which fields become columns. 1 is that of Strom 0.2, and auto the newest that the cluster's feature level allows. It is fixed when the table is made."
+            "Version of the rules by which fields become columns. It is fixed when the table is made. A new table gets 2, and 1 is refused for it."
         ),
         Setting(
             "strom.lake.delete.lag.ms", .long, "604800000", in: .atLeast(0), update: .clusterWide,

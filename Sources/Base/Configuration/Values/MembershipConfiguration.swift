@@ -5,11 +5,8 @@ package struct MembershipConfiguration: Sendable, Equatable {
     /// Whether the controller finalizes new feature levels without being asked.
     package var upgradesFeatures: Bool
 
-    /// The name of the setting ``upgradesFeatures``.
-    package static let featureUpgrade = "strom.feature.upgrade.enable"
-
     init(_ values: SettingValues) {
         sessionTimeoutMs = values.number("broker.session.timeout.ms")
-        upgradesFeatures = values.flag(Self.featureUpgrade)
+        upgradesFeatures = values.flag("strom.feature.upgrade.enable")
     }
 }

@@ -68,6 +68,10 @@ extension TopicRules {
         let name: String = TopicSettings.lakeName
         let topic: String = change.topic
         try check(shape, of: change)
+        try require(
+            new.mapping != 1 || table(of: topic) != nil
+                || change.old?.definition.lake?.mapping == 1,
+            "strom.lake.mapping=1 is only for tables that have it already: remove the setting")
         if let table = table(of: topic), table.pointer.isWidened, table.outsideName == nil,
             let format = new.formats.first(where: {
                 $0 != "iceberg" && change.old?.definition.lake?.formats.contains($0) != true

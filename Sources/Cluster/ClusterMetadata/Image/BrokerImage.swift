@@ -121,9 +121,11 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// At level 1 the metadata log says what the object store holds of partitions; at 2 manifests have pages.
     ///
-    /// The controller finalizes it with the first segment there, so that clusters without tiered storage can go back
-    /// to an older version.
+    /// The controller finalizes it with the next segment there, so that a cluster without tiered storage can go back
+    /// to Apache Kafka.
     package static let tierVersion = "strom.tier.version"
+    /// The level of ``tierVersion`` that this build writes.
+    package static let newestTierVersion: Int16 = 2
 
     /// Above level 0 nodes use records and requests of Strom's own; level 4 is that of version 0.5.0.
     ///
@@ -158,7 +160,7 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: shareVersion, versions: 0...1),
         SupportedFeature(name: streamsVersion, versions: 0...1),
         SupportedFeature(name: lakeVersion, versions: 0...2),
-        SupportedFeature(name: tierVersion, versions: 0...2),
+        SupportedFeature(name: tierVersion, versions: 0...newestTierVersion),
         SupportedFeature(name: clusterVersion, versions: 0...newestClusterVersion),
         SupportedFeature(name: validationVersion, versions: 0...1),
         SupportedFeature(name: disklessVersion, versions: 0...1),

@@ -17,9 +17,6 @@ extension MetadataImage {
 
     /// The finalized level of ``SupportedFeature/tierVersion``.
     package var tierVersion: Int16 { features[SupportedFeature.tierVersion, default: 0] }
-
-    /// The level with which tiered storage begins: the highest, unless builds without pages may still join.
-    package var firstTierVersion: Int16 { usesOwnRecords ? 2 : 1 }
 }
 
 extension TopicImage {

@@ -140,7 +140,8 @@ package struct ClusterRestorer {
         producers.nextProducerId = stored.image.unusedProducerID(now: now)
         var records: [MetadataRecord] = [
             .featureLevel(
-                .init(name: SupportedFeature.tierVersion, level: broker.image.firstTierVersion)),
+                .init(name: SupportedFeature.tierVersion, level: SupportedFeature.newestTierVersion)
+            ),
             .producerIDs(producers),
         ]
         records += stored.usedFeatures(with: broker.configuration.layers).map {
@@ -241,7 +242,7 @@ package struct ClusterRestorer {
         if let pointer = partition.pointer {
             do throws(ObjectStoreError) {
                 new.tier = try tier.log(of: topic, index, in: name).inherit(
-                    pointer, of: old.name, inPages: image.firstTierVersion >= 2)
+                    pointer, of: old.name)
             } catch {
                 throw .storage(
                     "the manifest of \(partition.name) cannot be copied: \(error.reason)")

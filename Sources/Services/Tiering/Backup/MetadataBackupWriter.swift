@@ -196,21 +196,15 @@ private struct WrittenPages: Sendable {
     }
 
     private mutating func writeGroups(_ target: Target) throws(ObjectStoreError) {
-        let inOnePage = target.image.tierVersion >= 2 || target.image.usesOwnRecords
-        var sections: [GroupsPage.Section] = []
-        for partition in target.broker.groups.all {
-            let status = partition.replica.status
-            guard let positions = try? partition.positions() else { continue }
-            let section = GroupsPage.Section(
-                partition: partition.replica.partition.partition.rawValue,
-                epoch: status.leaderEpoch.rawValue, positions: positions)
-            sections.append(section)
-            guard !inOnePage, status.endOffset > .zero else { continue }
-            try write(
-                "\(GroupsPage.prefix)\(section.partition)", GroupsPage.contents(positions), target,
-                version: [Int64(section.epoch), status.endOffset.rawValue])
+        let sections: [GroupsPage.Section] = target.broker.groups.all.compactMap { partition in
+            let epoch: LeaderEpoch = partition.replica.status.leaderEpoch
+            return (try? partition.positions()).map {
+                GroupsPage.Section(
+                    partition: partition.replica.partition.partition.rawValue,
+                    epoch: epoch.rawValue, positions: $0)
+            }
         }
-        if inOnePage { try write(sections, as: GroupsPage.brokerPrefix, target) }
+        try write(sections, as: GroupsPage.brokerPrefix, target)
     }
 
     /// Until the new leader of a partition writes, this broker's page is the only one with its groups.

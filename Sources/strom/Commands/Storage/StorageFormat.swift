@@ -1,5 +1,4 @@
 internal import ArgumentParser
-import ClusterMetadata
 import Commands
 import LogEngine
 import Server
@@ -55,10 +54,7 @@ struct StorageFormat: ParsableCommand {
                 advice: "--ignore-formatted leaves it as it is.")
         }
         let path = paths[0]
-        try FirstStart(
-            clusterID: clusterID, users: addScram.joined(separator: ";"),
-            holdsFeatures: feature.contains("\(SupportedFeature.clusterVersion)=0")
-        ).write(to: path)
+        try FirstStart(clusterID: clusterID, users: addScram.joined(separator: ";")).write(to: path)
         try Output.print(["Formatted \(path). The broker creates its files when it starts."])
     }
 }

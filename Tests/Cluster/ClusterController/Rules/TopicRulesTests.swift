@@ -61,17 +61,10 @@ private struct FeatureTables {
     private typealias Row = (name: String, cell: (Feature) throws -> TopicWorld?)
 
     mutating func render() throws -> String {
-        var lines = [
-            "", "## The features", "", "| feature | settings | needs level |", "|---|---|--:|",
-        ]
+        var lines = ["", "## The features", "", "| feature | settings |", "|---|---|"]
         for feature in Feature.all {
             let settings = feature.settings.sorted { $0.key < $1.key }.map { "`\($0)=\($1)`" }
-            let level = (0...SupportedFeature.newestClusterVersion).first {
-                (try? TopicWorld(feature.settings, level: $0)) != nil
-            }
-            lines.append(
-                "| \(feature.name) | \(settings.joined(separator: ", ")) | \(try #require(level)) |"
-            )
+            lines.append("| \(feature.name) | \(settings.joined(separator: ", ")) |")
         }
         lines += try table("Create a topic with both", pairs { try TopicWorld($0) })
         lines += try table("Add the column's feature to a topic that has the row's", alterations)

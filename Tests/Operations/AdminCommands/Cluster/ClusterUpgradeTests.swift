@@ -46,14 +46,6 @@ struct ClusterUpgradeTests {
             ])
     }
 
-    @Test func `a script that asks for the level of Kafka 4.2 lowers nothing`() throws {
-        let arguments = ["cluster", "upgrade", "--feature", "metadata.version=29"]
-        let levels = try #require(try Root.parsed(arguments) as? ClusterUpgrade).levels
-        let newer = ClusterFeature(name: "metadata.version", highest: 30, finalized: 30)
-        #expect(ClusterUpgrade.steps(levels, from: [newer]).isEmpty)
-        #expect(ClusterUpgrade.steps(levels, from: features).map(\.to) == [29])
-    }
-
     @Test func `a release raises levels, and lowers none`() throws {
         #expect(
             try steps("--release-version", "4.1") == [

@@ -2,6 +2,8 @@ import Bytes
 import KafkaProtocol
 import LogTier
 import StorageSimulation
+import ClusterReplication
+import LogEngine
 import Testing
 
 @testable import ClusterBroker
@@ -17,9 +19,8 @@ import Testing
         tiered.tick(everyMs: 5000)
     }
 
-    @Test(arguments: [false, true])
-    func `groups that commit the same offsets again cost no request (TI12)`(upgrades: Bool) throws {
-        let tiered = try TieredBroker(upgrades: upgrades)
+    @Test func `groups that commit the same offsets again cost no request (TI12)`() throws {
+        let tiered = try TieredBroker()
         try tiered.append(4)
         for _ in 0..<8 { try commit(1, in: tiered) }
         let calls = tiered.store.calls
@@ -27,19 +28,34 @@ import Testing
         #expect(tiered.store.calls == calls)
         try commit(2, in: tiered)
         // An upload, its check, and the deletion of an old version.
-        #expect(!upgrades || tiered.store.calls - calls <= 3)
+        #expect(tiered.store.calls - calls <= 3)
         #expect(
             try tiered.stored.positions.map(\.committed.offset) == Array(repeating: 2, count: 20))
-        #expect(tiered.store.objects.keys.contains { $0.contains("/groups-") } != upgrades)
     }
 
-    @Test func `after an upgrade the page of the broker replaces those of the partitions`() throws {
-        let tiered = try TieredBroker(upgrades: false)
+    @Test
+    func
+        `the page of a partition that version 0.1.0 has left is read until a broker's page replaces it`()
+        throws
+    {
+        let tiered = try TieredBroker()
         try tiered.append(4)
         for _ in 0..<4 { try commit(1, in: tiered) }
-        _ = try tiered.world.broker.controller.updateFeatures(
-            [FeatureUpdate(SupportedFeature.tierVersion, to: 2, .upgrade)], now: tiered.world.now)
-        tiered.world.settle()
+        let broker = tiered.world.broker
+        let catalog = MetadataBackup(of: try #require(broker.image.tierName), in: tiered.store)
+        for partition in broker.groups.all {
+            let status = partition.replica.status
+            let contents = GroupsPage.contents(try partition.positions())
+            try catalog.write(
+                "groups-\(partition.replica.partition.partition.rawValue)",
+                version: [Int64(status.leaderEpoch.rawValue), status.endOffset.rawValue],
+                as: Uuid(high: 1, low: 1), contents.bytes)
+        }
+        for key in tiered.store.objects.keys where key.contains("/committed-") {
+            tiered.store.objects[key] = nil
+        }
+        #expect(
+            try tiered.stored.positions.map(\.committed.offset) == Array(repeating: 1, count: 20))
         try commit(2, in: tiered)
         #expect(
             try tiered.stored.positions.map(\.committed.offset) == Array(repeating: 2, count: 20))
