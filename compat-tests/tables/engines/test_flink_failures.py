@@ -159,12 +159,10 @@ def test_an_older_savepoint_restores_if_its_transactions_were_committed(flink):
         assert "may be lost" in failure(job.until, lambda: False, "the failure")
 
 
-def test_a_stream_replaces_a_table_at_once_unless_it_reads_that(flink):
+def test_only_a_stream_that_ends_replaces_a_table(flink):
     Topic(flink.api, "fresh", {"n": "long"}).write([{"n": 2}])
     flink.batch("CREATE TABLE stale AS SELECT 1 AS n")
-    assert "which it reads" in failure(flink.sql, "REPLACE TABLE stale AS SELECT n + 1 AS n FROM stale")
+    assert "DROP TABLE and CREATE TABLE" in failure(flink.start, "REPLACE TABLE stale AS SELECT n AS m FROM fresh")
     flink.sql(f"REPLACE TABLE stale AS SELECT n + 10 AS n FROM stale {BOUNDED}")
     assert rows(flink, "stale", "n") == [(11,)]
-    with flink.start("REPLACE TABLE stale AS SELECT n AS m FROM fresh") as job:
-        job.until(lambda: tuples(read(flink.api, "stale", "m")) == [(2,)], "the row")
     assert [name for [name] in flink.sql("SHOW TABLES") if name.startswith("stale")] == ["stale"]

@@ -62,16 +62,12 @@ def test_the_example_removes_a_row_when_all_its_sources_have(flink):
         example.reaches(job, (2, "n2", "c2"))
 
 
-def test_a_stream_that_could_clear_a_required_column_gets_a_warning(flink):
-    def warnings(source):
-        flink.plan(f"INSERT INTO strict (id, name) SELECT id, name FROM {source}")
-        return [line for line in flink.warnings() if "INSERT into strict" in line]
-
+def test_a_stream_that_could_clear_a_required_column_is_refused(flink):
     Topic(flink.api, "appended", {"id": "long", "name": "string"})
     Topic(flink.api, "updated", {"id": "long", "name": "string"}, *CHANGES, key=["id"])
     create_table(flink, "strict", "id BIGINT, name STRING NOT NULL, city STRING", **{"strom.merge": "partial"})
-    assert not warnings("appended")
-    assert "clears [name]" in warnings("updated")[0]
+    flink.plan("INSERT INTO strict (id, name) SELECT id, name FROM appended")
+    assert "clears [name]" in failure(flink.plan, "INSERT INTO strict (id, name) SELECT id, name FROM updated")
 
 
 def test_one_option_says_what_null_does(engine):

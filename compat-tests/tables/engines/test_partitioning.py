@@ -95,3 +95,4 @@ def test_spark_writes_and_reads_for_a_user_who_may_not_describe_settings():
         strom(spark.api.broker, "acl", "add", "--allow", "*", "--operation", "read", "--operation", "write", "--topic", "closed")
         assert spark.batch("INSERT INTO closed VALUES (1, 'no')", "SELECT * FROM closed") == [[1, "no"]]
         assert "PARTITIONED" not in spark.batch("SHOW CREATE TABLE closed")[0][0]
+        assert "would lose its settings" in failure(spark.batch, "REPLACE TABLE closed AS SELECT 2 AS n")

@@ -4,12 +4,14 @@ import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+import build
 import pytest
 from confluent_kafka import Producer
+from lib.commands import strom
 from lib.records import stored
 from lib.rows import read, tuples
 
-from .shells import Flink, failure
+from .shells import Flink, Spark, brokers, failure
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
@@ -65,6 +67,15 @@ def test_a_protected_table_is_neither_dropped_nor_replaced(engine):
         assert "strom.deletion.protection" in failure(engine.batch, statement)
     assert engine.batch("SELECT n FROM guarded") == [[1]]
     assert [each["topic"] for each in engine.api.get("/topics")["topics"] if each["topic"].startswith("guarded")] == ["guarded"]
+
+
+def test_a_table_stays_if_the_user_may_not_create_the_topic_for_its_new_rows():
+    guarded = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"]
+    with brokers(1, has_logins=True, settings=guarded) as cluster, Spark(cluster, build.SPARK_VERSIONS[-1]) as spark:
+        spark.batch("CREATE TABLE kept AS SELECT 1 AS n")
+        strom(spark.api.broker, "acl", "add", "--deny", "*", "--operation", "read", "--topic", "kept__new_", "--resource-pattern-type", "prefixed")
+        assert "DROP TABLE and CREATE TABLE" in failure(spark.batch, "REPLACE TABLE kept AS SELECT raise_error('no rows') + 1 AS n")
+        assert spark.batch("SELECT n FROM kept") == [[1]]
 
 
 def test_a_new_table_can_have_plain_json_and_required_columns(engine):

@@ -32,6 +32,13 @@ def test_a_stream_without_the_kind_of_change_fails_at_a_delete(spark):
     assert rows(spark.api, "plain_copy") == [(n, 0) for n in IDS if n != 1]
 
 
+def test_another_metadata_column_does_not_hide_a_delete(spark):
+    fill(keyed(spark.api, "placed")).write([{"id": 1, "deleted": True}])
+    if spark.version > "4":
+        assert 'select("*", "__change")' in failure(spark.stream, "strom.placed", ["*", "__offset"], spark.home / "placed", {})
+    assert spark.stream("strom.placed", ["id", "__partition", "__change = '-D' AS gone"], spark.home / "marked", {}) == [len(IDS) + 1]
+
+
 def test_a_checkpoint_without_origins_is_restored(spark):
     source = fill(keyed(spark.api, "older"))
     keyed(spark.api, "older_copy")

@@ -211,5 +211,6 @@ def test_a_replacement_in_spark_keeps_what_it_does_not_name(spark):
     spark.batch("INSERT INTO shops VALUES (1, 'c')")
     after = spark.api.get("/topics/shops")
     assert (after["configs"], len(after["partitions"]), spark.batch("SELECT * FROM shops")) == (before, 2, [[1, "c"]])
-    spark.batch("REPLACE TABLE shops AS SELECT 'd' name")
-    assert spark.api.get("/topics/shops/table")["key"] == [] and any("loses its primary key" in line for line in spark.warnings())
+    assert "lack its primary key [id]" in failure(spark.batch, "REPLACE TABLE shops AS SELECT 'd' name")
+    spark.batch("REPLACE TABLE shops TBLPROPERTIES ('primary.key' = '') AS SELECT 'd' name")
+    assert spark.api.get("/topics/shops/table")["key"] == []

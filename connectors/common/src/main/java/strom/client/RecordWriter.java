@@ -50,6 +50,8 @@ public interface RecordWriter {
 
     void flush();
 
+    void commit();
+
     /** How many milliseconds a record lately took from its sending to the answer. */
     long sendTime();
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -30,11 +29,8 @@ public final class Replacement implements Serializable {
         this.stage = stage;
     }
 
-    /**
-     * Creates the stage. It returns nothing if the user may not create or read that; the caller
-     * then replaces the table at once.
-     */
-    public static Optional<Replacement> begin(TopicTable old, NewTable table) {
+    /** Creates the stage. */
+    public static Replacement begin(TopicTable old, NewTable table) {
         old.checkReplaceable();
         String name =
                 old.topic().substring(0, Math.min(old.topic().length(), 200))
@@ -56,17 +52,26 @@ public final class Replacement implements Serializable {
             replacement =
                     new Replacement(old, table, TopicTable.find(connection, name).orElseThrow());
             replacement.check();
-            return Optional.of(replacement);
+            return replacement;
         } catch (StromException error) {
             if (replacement != null) {
                 replacement.dropStage();
             }
-            if (error.status() != 403) {
-                throw error;
-            }
-            old.warn("REPLACE TABLE deletes it before its query runs. " + error.getMessage());
-            return Optional.empty();
+            throw error.status() == 403
+                    ? refusal(
+                            old,
+                            "it needs a topic " + name + " for the new rows. " + error.getMessage())
+                    : error;
         }
+    }
+
+    /** The error for a statement that would have to delete the old rows before its query runs. */
+    public static StromException refusal(TopicTable old, String reason) {
+        return new StromException(
+                String.format(
+                        "REPLACE TABLE keeps the rows of %s until its query has succeeded, but %s"
+                                + " To give them up at once, use DROP TABLE and CREATE TABLE.",
+                        old, reason));
     }
 
     /** Throws now what would otherwise stop the commit when the old rows are gone. */
@@ -96,7 +101,11 @@ public final class Replacement implements Serializable {
     public void commit() {
         TopicTable source = settledStage();
         RowScan scan = scan(source);
-        try (var producer = new RowProducer(new RecordEncoder(recreate(), scan.fields))) {
+        try (var producer =
+                new RowProducer(
+                        new RecordEncoder(
+                                new Tables(old.connection()).replace(old.topic(), table),
+                                scan.fields))) {
             for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
                 PageReader reader = new PageReader(scan, range);
                 for (RowRange rest = range; !rest.isDone(); ) {
@@ -146,11 +155,6 @@ public final class Replacement implements Serializable {
                 String.format(
                         "%s is not replaced, because its new rows in %s cannot all be read.",
                         old, stage));
-    }
-
-    /** Deletes the old rows, and returns the new and empty table. */
-    public TopicTable recreate() {
-        return new Tables(old.connection()).replace(old.topic(), table);
     }
 
     public void dropStage() {

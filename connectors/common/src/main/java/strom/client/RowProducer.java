@@ -164,6 +164,12 @@ public final class RowProducer implements AutoCloseable {
         throwFailure();
     }
 
+    /** Commits its transaction with all rows that it was given. */
+    public void commit() {
+        flush();
+        writer.commit();
+    }
+
     private void throwFailure() {
         if (failure.get() != null) {
             throw failure.get();

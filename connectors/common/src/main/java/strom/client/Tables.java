@@ -147,16 +147,21 @@ public final class Tables {
         List<String> oldKey = old.key().stream().map(TableField::name).collect(Collectors.toList());
         List<String> names =
                 table.columns.stream().map(each -> each.name).collect(Collectors.toList());
-        List<String> key = keepsKey && names.containsAll(oldKey) ? oldKey : table.key;
-        if (keepsKey && !key.equals(oldKey)) {
-            old.warn(
-                    "it loses its primary key "
-                            + oldKey
-                            + ", for which the new table has no columns.");
+        if (keepsKey && !names.containsAll(oldKey)) {
+            throw new StromException(
+                    String.format(
+                            "The new columns of %s lack its primary key %s. Name another one in"
+                                    + " 'primary.key', or none with 'primary.key' = ''.",
+                            old, oldKey));
         }
+        List<String> key = keepsKey ? oldKey : table.key;
         Json described = api.call("GET", Api.topicPath(old.topic()), null);
         if (described.get("configs").value == null) {
-            old.warn("it loses its settings, because the user may not describe them.");
+            throw new StromException(
+                    String.format(
+                            "%s would lose its settings, because the user lacks DESCRIBE_CONFIGS on"
+                                    + " it. To do without them, use DROP TABLE and CREATE TABLE.",
+                            old));
         }
         Map<String, String> options = new HashMap<>(old.options());
         options.put("partitions", String.valueOf(old.partitions().size()));

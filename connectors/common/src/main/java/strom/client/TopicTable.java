@@ -305,6 +305,11 @@ public final class TopicTable implements Serializable {
         return mergeEngine().matches("partial|aggregate");
     }
 
+    /** Whether a row that is written twice counts twice. */
+    public boolean hasSums() {
+        return !get("sums").items().isEmpty();
+    }
+
     /** The topic to which its rows are written. */
     TopicTable written() {
         String input = get("writeTo").text();

@@ -60,6 +60,11 @@ final class KafkaWriter implements RecordWriter {
     }
 
     @Override
+    public void commit() {
+        producer.commitTransaction();
+    }
+
+    @Override
     public long sendTime() {
         return producer.metrics().values().stream()
                 .filter(each -> each.metricName().group().equals("producer-metrics"))

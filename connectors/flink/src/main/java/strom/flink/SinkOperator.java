@@ -15,6 +15,7 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.types.RowKind;
 
+import strom.client.OneTransaction;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
@@ -35,6 +36,10 @@ final class SinkOperator extends AbstractStreamOperator<Void>
 
     private final RecordEncoder encoder;
     private final Converter converter;
+
+    /** Null unless it writes a batch exactly once. */
+    private final OneTransaction whole;
+
     private final String prefix;
     private final int sink;
     private final boolean ignoresLost;
@@ -43,7 +48,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     private transient Counter bytes;
     private transient Counter errors;
 
-    /** Null unless it writes exactly once. */
+    /** Null unless it writes a stream exactly once. */
     private transient TransactionPool pool;
 
     private transient ListState<String> prepared;
@@ -51,11 +56,13 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     SinkOperator(
             RecordEncoder encoder,
             Converter converter,
+            OneTransaction whole,
             String prefix,
             int sink,
             boolean ignoresLost) {
         this.encoder = encoder;
         this.converter = converter;
+        this.whole = whole;
         this.prefix = prefix;
         this.sink = sink;
         this.ignoresLost = ignoresLost;
@@ -91,6 +98,9 @@ final class SinkOperator extends AbstractStreamOperator<Void>
         group.gauge(
                 "currentSendTime",
                 () -> Optional.ofNullable(producer).map(RowProducer::sendTime).orElse(0L));
+        if (whole != null) {
+            producer = whole.begin(encoder, this).orElse(null);
+        }
     }
 
     @Override
@@ -109,6 +119,10 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     public void processElement(StreamRecord<RowData> element) {
         RowKind kind = element.getValue().getRowKind();
         if (producer == null) {
+            if (whole != null) {
+                // An earlier attempt has committed these rows.
+                return;
+            }
             producer =
                     pool == null
                             ? new RowProducer(encoder, null, this)
@@ -123,6 +137,9 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     @Override
     public void finish() {
         flush();
+        if (whole != null && producer != null) {
+            producer.commit();
+        }
     }
 
     private void flush() {

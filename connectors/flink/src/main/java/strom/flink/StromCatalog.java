@@ -206,14 +206,10 @@ final class StromCatalog extends TablesOnlyCatalog {
         NewTable wanted =
                 PartitionTerm.apply(Definitions.partitionKeys(table), declared, declared.options);
         Optional<TopicTable> old = isReplacing() ? find(path) : Optional.empty();
-        Replacement replacement = old.flatMap(each -> Replacement.begin(each, wanted)).orElse(null);
-        if (replacement != null) {
+        if (old.isPresent()) {
+            Replacement replacement = Replacement.begin(old.get(), wanted);
             replacements.put(replacement.stage.topic(), replacement);
             begun.set(replacement);
-            return;
-        }
-        if (old.isPresent()) {
-            tables.replace(topic, wanted);
         } else if (!tables.create(topic, wanted)) {
             if (!ifAbsent) {
                 throw new TableAlreadyExistException(getName(), path);

@@ -55,7 +55,7 @@ final class StromOptions {
     static final ConfigOption<DeliveryGuarantee> GUARANTEE =
             ConfigOptions.key("sink.delivery-guarantee")
                     .enumType(DeliveryGuarantee.class)
-                    .defaultValue(DeliveryGuarantee.AT_LEAST_ONCE);
+                    .noDefaultValue();
     static final ConfigOption<String> PREFIX = text("sink.transactional-id-prefix");
     static final ConfigOption<Boolean> IGNORES_LOST =
             ConfigOptions.key("sink.ignore-lost-transactions").booleanType().defaultValue(false);

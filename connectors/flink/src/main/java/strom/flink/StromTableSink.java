@@ -32,6 +32,7 @@ import org.apache.flink.types.RowKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import strom.client.OneTransaction;
 import strom.client.RecordEncoder;
 import strom.client.Replacement;
 import strom.client.RowProducer;
@@ -138,19 +139,30 @@ final class StromTableSink
                 .allMatch(each -> each.isNullable() && !each.is(LogicalTypeFamily.TIMESTAMP));
     }
 
-    /** The prefix of the transactional ids; null unless it writes exactly once. */
-    private String prefix() {
-        if (options.get(StromOptions.GUARANTEE) != DeliveryGuarantee.EXACTLY_ONCE) {
-            return null;
+    /** Sums would count the rows twice that a job writes again after a failure. */
+    private boolean writesOnce() {
+        return options.getOptional(StromOptions.GUARANTEE)
+                .map(DeliveryGuarantee.EXACTLY_ONCE::equals)
+                .orElse(table.hasSums());
+    }
+
+    /** The prefix of the transactional ids, for a stream that is written exactly once. */
+    private String prefix(DataStream<?> input) {
+        String prefix = options.getOptional(StromOptions.PREFIX).orElse("");
+        CheckpointConfig checkpoints = input.getExecutionEnvironment().getCheckpointConfig();
+        if (prefix.isBlank() || !checkpoints.isCheckpointingEnabled()) {
+            throw new ValidationException(
+                    String.format(
+                            "Writing exactly once to %s needs batch mode, or"
+                                    + " execution.checkpointing.interval and the option '%s' with a"
+                                    + " name that no other job has. With '%s' = 'at-least-once', a"
+                                    + " failure can write rows twice%s.",
+                            table,
+                            StromOptions.PREFIX.key(),
+                            StromOptions.GUARANTEE.key(),
+                            table.hasSums() ? ", which makes the table's sums wrong" : ""));
         }
-        return options.getOptional(StromOptions.PREFIX)
-                .filter(prefix -> !prefix.isBlank())
-                .orElseThrow(
-                        () ->
-                                new ValidationException(
-                                        "Writing exactly once needs the option '"
-                                                + StromOptions.PREFIX.key()
-                                                + "', with a name that no other job has."));
+        return prefix;
     }
 
     @Override
@@ -168,27 +180,13 @@ final class StromTableSink
                 }
             };
         }
-        RowProducer.check(table, prefix() != null, opened.loader);
+        RowProducer.check(table, writesOnce(), opened.loader);
         context.getTargetColumns().ifPresent(this::noteNamedColumns);
-        if (table.mergeEngine().equals("aggregate") && prefix() == null) {
-            LOG.warn(
-                    "After a failure, the sums of {} count some rows twice. Set"
-                            + " 'sink.delivery-guarantee' to exactly-once.",
-                    table);
-        }
         return new DataStreamSinkProvider() {
             @Override
             public DataStreamSink<?> consumeDataStream(
                     ProviderContext ids, DataStream<RowData> input) {
-                CheckpointConfig checkpoints =
-                        input.getExecutionEnvironment().getCheckpointConfig();
-                if (prefix() != null
-                        && (context.isBounded() || !checkpoints.isCheckpointingEnabled())) {
-                    throw new ValidationException(
-                            "Writing exactly once needs streaming mode and"
-                                    + " execution.checkpointing.interval.");
-                }
-                return write(input, ids);
+                return write(input, ids, context.isBounded());
             }
 
             @Override
@@ -222,7 +220,7 @@ final class StromTableSink
                     others);
         }
         if (mayDelete && table.mergesColumns()) {
-            warnOfRequiredColumns();
+            refuseRequiredColumns();
         }
     }
 
@@ -230,17 +228,17 @@ final class StromTableSink
      * A delete of a partial stream clears its columns, and the brokers cannot merge a row that
      * lacks a required one.
      */
-    private void warnOfRequiredColumns() {
+    private void refuseRequiredColumns() {
         List<String> required = new ArrayList<>(named);
         required.retainAll(table.required());
         table.key().forEach(field -> required.remove(field.name()));
-        if (!required.isEmpty()) {
-            LOG.warn(
-                    "When the query of the INSERT into {} deletes a row, that clears {}, which"
-                        + " cannot be null. The brokers skip such a delete if other columns of the"
-                        + " row have values. Let these columns be null.",
-                    table,
-                    required);
+        if (!required.isEmpty() && table.hasDeletes()) {
+            throw new ValidationException(
+                    String.format(
+                            "When the query of the INSERT into %s deletes a row, that clears %s,"
+                                    + " which cannot be null, so the table would stop merging. Let"
+                                    + " these columns be null.",
+                            table, required));
         }
     }
 
@@ -266,39 +264,42 @@ final class StromTableSink
         return "strom-sink" + (sink == 0 ? "" : sink) + "-" + prefix;
     }
 
-    private DataStreamSink<Void> write(DataStream<RowData> input, ProviderContext ids) {
-        String prefix = prefix();
-        int sink = prefix == null ? 0 : sinkNumber(prefix, input);
+    private DataStreamSink<Void> write(
+            DataStream<RowData> input, ProviderContext ids, boolean isBatch) {
         Replacement replacement = opened.replacement;
-        // The last transactions are committed only after the job's operators have finished.
-        boolean isStaged = replacement != null && prefix == null && ReplacingOperator.ends(input);
-        TopicTable target =
-                replacement == null || isStaged
-                        ? table
-                        : ReplacingOperator.replaceAtOnce(replacement, input);
+        boolean isStaged = replacement != null;
+        boolean commitsAtCheckpoints = writesOnce() && !isBatch;
+        if (isStaged) {
+            ReplacingOperator.check(replacement, input, commitsAtCheckpoints);
+        }
+        String prefix = commitsAtCheckpoints ? prefix(input) : null;
+        int sink = prefix == null ? 0 : sinkNumber(prefix, input);
+        OneTransaction whole = writesOnce() && isBatch ? new OneTransaction() : null;
         SinkOperator writer =
                 new SinkOperator(
-                        new RecordEncoder(target, columns.fields)
+                        new RecordEncoder(table, columns.fields)
                                 .changing(
-                                        named == null ? columns.fields : target.fields(named),
+                                        named == null ? columns.fields : table.fields(named),
                                         named != null,
                                         options.get(StromOptions.NULLS)),
                         columns.converter(),
+                        whole,
                         prefix,
                         sink,
                         options.get(StromOptions.IGNORES_LOST));
-        Optional<Integer> chosen = options.getOptional(FactoryUtil.SINK_PARALLELISM);
+        Optional<Integer> chosen =
+                whole == null ? options.getOptional(FactoryUtil.SINK_PARALLELISM) : Optional.of(1);
         int parallelism = chosen.orElse(input.getParallelism());
         SingleOutputStreamOperator<Void> written =
                 (parallelism == input.getParallelism() ? input : inOrder(input))
-                        .transform("Write " + target, Types.VOID, writer);
+                        .transform("Write " + table, Types.VOID, writer);
         written.getTransformation().setParallelism(parallelism, chosen.isPresent());
         ((PhysicalTransformation<?>) written.getTransformation())
                 .setChainingStrategy(ChainingStrategy.ALWAYS);
         (prefix == null ? ids.generateUid("strom-sink") : Optional.of(uid(prefix, sink)))
                 .ifPresent(written::uid);
         DataStream<Void> last = isStaged ? ReplacingOperator.behind(written, replacement) : written;
-        DataStreamSink<Void> end = last.sinkTo(new DiscardingSink<>()).name(target.topic());
+        DataStreamSink<Void> end = last.sinkTo(new DiscardingSink<>()).name(table.topic());
         end.getTransformation()
                 .setParallelism(last.getParallelism(), isStaged || chosen.isPresent());
         ids.generateUid("strom-end").ifPresent(end::uid);

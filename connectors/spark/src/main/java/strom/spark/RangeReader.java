@@ -40,13 +40,17 @@ final class RangeReader implements PartitionReader<InternalRow> {
 
         final RowScan scan;
 
-        Factory(RowScan scan) {
+        /** Whether a stream would take a delete for a row of nulls, since it ignores __change. */
+        final boolean failsAtDelete;
+
+        Factory(RowScan scan, boolean failsAtDelete) {
             this.scan = scan;
+            this.failsAtDelete = failsAtDelete;
         }
 
         @Override
         public PartitionReader<InternalRow> createReader(InputPartition partition) {
-            return new RangeReader(scan, (Input) partition);
+            return new RangeReader(scan, failsAtDelete, (Input) partition);
         }
     }
 
@@ -79,25 +83,20 @@ final class RangeReader implements PartitionReader<InternalRow> {
     private final TopicTable table;
     private final Column type;
 
-    /**
-     * A stream without __change would take a delete for a row of nulls. Its rows end with that
-     * field.
-     */
-    private final boolean failsAtDelete;
+    /** The position of __change in a row if a delete must fail the stream, and otherwise -1. */
+    private final int change;
 
     private Iterator<Object[]> rows = Collections.emptyIterator();
     private InternalRow current;
     private long skippedRows;
     private long missedOffsets;
 
-    private RangeReader(RowScan scan, Input input) {
+    private RangeReader(RowScan scan, boolean failsAtDelete, Input input) {
         table = scan.table;
         skipsBadRecords = scan.options.skipsBadRecords;
-        failsAtDelete =
-                table.isKeyed()
-                        && scan.mode == RowScan.Mode.RECORDS
-                        && !scan.fields.contains(TableField.CHANGE);
-        this.scan = failsAtDelete ? scan.and(TableField.CHANGE) : scan;
+        boolean lacksChange = failsAtDelete && !scan.fields.contains(TableField.CHANGE);
+        this.scan = lacksChange ? scan.and(TableField.CHANGE) : scan;
+        change = failsAtDelete ? this.scan.fields.indexOf(TableField.CHANGE) : -1;
         readers.add(new PageReader(this.scan, input.range, input.origin));
         type = SparkTypes.row(scan.fields);
     }
@@ -142,7 +141,7 @@ final class RangeReader implements PartitionReader<InternalRow> {
     }
 
     private Object[] checked(Object[] row) {
-        if (failsAtDelete && TableField.isDelete(row[row.length - 1])) {
+        if (change >= 0 && TableField.isDelete(row[change])) {
             throw new StromException(
                     "A row of "
                             + table

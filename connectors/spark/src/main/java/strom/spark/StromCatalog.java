@@ -126,18 +126,16 @@ public final class StromCatalog implements StagingTableCatalog {
             throws NoSuchNamespaceException {
         NewTable declared = checked(identifier, columns, properties);
         Optional<TopicTable> old = find(identifier);
+        if (old.isEmpty()) {
+            tables.replace(identifier.name(), partitioned(declared, partitioning, properties));
+            return created(identifier);
+        }
         // The mode `overwrite` of a data frame replaces the table, and has no way to name its
         // properties.
-        NewTable whole =
-                old.map(each -> tables.inheriting(each, declared, !properties.containsKey(KEY)))
-                        .orElse(declared);
-        NewTable table = partitioned(whole, partitioning, properties);
-        Replacement replacement = old.flatMap(each -> Replacement.begin(each, table)).orElse(null);
-        if (replacement != null) {
-            return new StagedTopic(replacement.stage, replacement::commit, replacement::dropStage);
-        }
-        tables.replace(identifier.name(), table);
-        return created(identifier);
+        NewTable whole = tables.inheriting(old.get(), declared, !properties.containsKey(KEY));
+        Replacement replacement =
+                Replacement.begin(old.get(), partitioned(whole, partitioning, properties));
+        return new StagedTopic(replacement.stage, replacement::commit, replacement::dropStage);
     }
 
     private StagedTable created(Identifier identifier) {

@@ -176,7 +176,7 @@ final class StromScan extends Value implements Batch, SupportsReportStatistics {
 
     @Override
     public PartitionReaderFactory createReaderFactory() {
-        return new RangeReader.Factory(scan);
+        return new RangeReader.Factory(scan, false);
     }
 
     @Override

@@ -15,6 +15,7 @@ import strom.client.OffsetCommitter;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
+import strom.client.TableField;
 import strom.client.TopicTable;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -182,7 +184,17 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
 
     @Override
     public PartitionReaderFactory createReaderFactory() {
-        return new RangeReader.Factory(scan);
+        return new RangeReader.Factory(scan, scan.table.isKeyed() && !tellsDeletes());
+    }
+
+    /**
+     * A query that names one metadata column gets them all, even the copies of its columns. Without
+     * those, __change is there only if the user has declared it.
+     */
+    private boolean tellsDeletes() {
+        return scan.fields.contains(TableField.CHANGE)
+                && (Collections.disjoint(scan.fields, RowChange.oldRow(scan.table))
+                        || RunningStream.uses(TableField.CHANGE.name()));
     }
 
     @Override

@@ -183,18 +183,22 @@ class StromTable
      * Spark gives the options of `saveAsTable` and `writeTo` to the write, and not to the table
      * that it creates.
      */
-    private void warnOfIgnored(CaseInsensitiveStringMap options) {
+    private void refuseIgnored(CaseInsensitiveStringMap options) {
         Map<String, String> properties = properties();
         options.forEach(
                 (name, value) -> {
                     if (StromCatalog.isProperty(name) && !value.equals(properties.get(name))) {
-                        table.warn(
-                                "the option '"
+                        throw new StromException(
+                                "The option '"
                                         + name
-                                        + "' of a write has no effect. Give it to the table, in"
-                                        + " TBLPROPERTIES or with tableProperty.");
+                                        + "' of a write would have no effect. Give it to the table,"
+                                        + " in TBLPROPERTIES or with tableProperty.");
                     }
                 });
+    }
+
+    boolean hasSums() {
+        return table.hasSums();
     }
 
     /** A column that the user has not declared gets no copy, since Spark may lack its type. */
@@ -237,7 +241,7 @@ class StromTable
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-        warnOfIgnored(info.options());
+        refuseIgnored(info.options());
         List<TableField> fields =
                 fields(
                         info.schema(),

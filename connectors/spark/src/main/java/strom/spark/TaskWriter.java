@@ -8,6 +8,7 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.types.StructType;
 
+import strom.client.OneTransaction;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.TableField;
@@ -24,6 +25,9 @@ final class TaskWriter implements DataWriter<InternalRow> {
         /** The position of __change in rows for a keyed topic, or -1. */
         final int change;
 
+        /** Null unless this is the only task, and commits its rows itself. */
+        final OneTransaction whole;
+
         /** That of the transactional ids, or null. */
         final String prefix;
 
@@ -34,11 +38,13 @@ final class TaskWriter implements DataWriter<InternalRow> {
                 RecordEncoder encoder,
                 StructType type,
                 int change,
+                OneTransaction whole,
                 String prefix,
                 long writtenEpoch) {
             this.encoder = encoder;
             this.type = type;
             this.change = change;
+            this.whole = whole;
             this.prefix = prefix;
             this.writtenEpoch = writtenEpoch;
         }
@@ -59,14 +65,17 @@ final class TaskWriter implements DataWriter<InternalRow> {
     private final String id;
     private final boolean discards;
 
-    /** Both are null until the first row. */
+    /** Both may be null until the first row. */
     private RowProducer producer;
 
     private Transactions.Transaction transaction;
 
     private TaskWriter(Factory job, int partition, boolean discards) {
         this.job = job;
-        this.discards = discards;
+        if (job.whole != null) {
+            producer = job.whole.begin(job.encoder, new RowProducer.Listener() {}).orElse(null);
+        }
+        this.discards = discards || job.whole != null && producer == null;
         transactions = new Transactions(job.encoder.table().api());
         // Attempts may run side by side, and one with the same id would fence the other.
         id =
@@ -92,6 +101,9 @@ final class TaskWriter implements DataWriter<InternalRow> {
     public WriterCommitMessage commit() {
         if (producer != null) {
             producer.flush();
+        }
+        if (job.whole != null && !discards) {
+            producer.commit();
         }
         if (transaction != null) {
             transactions.prepare(transaction, null);
