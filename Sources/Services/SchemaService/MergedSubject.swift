@@ -21,7 +21,8 @@ struct MergedSubject: Sendable {
             case let path = Array(request.segments.drop { $0 == "compatibility" }),
             path.count >= 3, path[0] == "subjects", path[1].hasSuffix("-value"),
             case let table = String(path[1].dropLast("-value".count)),
-            let definition = image.topics[table]?.definition, definition.checksChanges,
+            let definition = image.topics[table]?.definition,
+            definition.checksChanges(atLevel: image.clusterVersion),
             JSON(reading: request.body)?["id"]?.integer ?? -1 < 0
         else { return nil }
         self.table = table

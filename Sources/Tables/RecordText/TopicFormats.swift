@@ -49,15 +49,13 @@ package struct TopicFormats {
     /// Whether a record replaces the row of its key.
     package var isKeyed: Bool { TopicConfiguration(overrides: settings).isKeyed }
 
-    /// The warning for somebody who writes exported records to a merged table with sums; nil for other topics.
-    package var warningOfCopies: String? {
-        guard
-            case .fields(let functions)? = settings[TopicSettings.mergeName].flatMap(
-                MergeEngine.init),
-            case let sums = functions.filter({ $0.value == .sum }).keys.sorted(), !sums.isEmpty
-        else { return nil }
+    /// Why a merged table takes exported records only if the user insists; nil if it is known to have no sums.
+    package var objectionToCopies: String? {
+        let sums: [String] = TopicDefinition(settings).sums
+        guard isRefused || !sums.isEmpty else { return nil }
+        let fields: String = isRefused ? ", if it has any" : " of \(sums.joined(separator: ", "))"
         return
-            "\(topic) adds each record to its sums of \(sums.joined(separator: ", ")), even one that holds a sum already. "
+            "\(topic) adds each record to its sums\(fields), and these exported records may hold sums already. "
             + "A copy is right only if it has just the current row of each key, and the table lacks those keys"
     }
 

@@ -83,6 +83,7 @@ struct TableDescription {
             || table.configuration.definition.deletes == .refuse && !table.columns.unwraps
         let partitions: [JSON] = try partitions()
         let rowCount: Int64 = estimatedRows(of: partitions)
+        let sums: JSON = .array(table.configuration.definition.sums.map(JSON.string))
         return .object([
             ("topic", .string(table.topic.name)), ("topicId", .string(table.planID)),
             ("columns", .array(fields.filter { !dropped.contains($0.id) }.map(column))),
@@ -115,6 +116,7 @@ struct TableDescription {
             ("partitions", .array(partitions)), ("urls", .object(urls)),
             ("writeTo", JSON(table.source.inputName)),
             ("merge", JSON(table.overrides[TopicSettings.mergeName])),
+            ("sums", sums),
             ("rescalings", .array((table.topic.scaling?.steps ?? []).map(Self.json))),
             ("listeners", .array(table.source.listeners)), ("snapshots", .bool(true)),
             ("warnings", .array(try warnings().map(JSON.string))),

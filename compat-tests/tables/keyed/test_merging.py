@@ -19,8 +19,9 @@ from lib.rows import EAGER, Topic, lake_of, logical, record, tuples
 from tables.engines.shells import brokers
 
 OPTIONAL = ["null", "long"]
-#: A table as Strom 0.4.0 has created it.
-UNCHECKED = "strom.merge.validation=false"
+SKIPPING = "strom.merge.errors=skip"
+#: A table that acknowledges every change, and skips those that it cannot merge.
+UNCHECKED = ("strom.merge.validation=false", SKIPPING)
 FIELDS = {"id": "long", "v": OPTIONAL, "n": OPTIONAL, "m": OPTIONAL}
 
 
@@ -46,20 +47,26 @@ class MergedTable(Topic):
     def __init__(self, api, name, engine, dice, *settings):
         super().__init__(api, name, FIELDS, f"strom.merge={engine}", "strom.changes=true", "strom.lake=iceberg", *settings, key=["id"], partitions=3)
         self.rule, self.dice, self.model = ENGINES[engine], dice, {}
+        # The last version of each key, which a versioned table keeps through a delete.
+        self.versions, self.is_versioned = {}, engine.startswith("versioned")
 
     def change(self, count, aborts=False):
         producer = Producer({"bootstrap.servers": self.api.broker.bootstrap, "partitioner": "murmur2_random", "transactional.id": self.name, "log_level": 0})
         producer.init_transactions(120)
         producer.begin_transaction()
-        model = dict(self.model)
+        model, versions = dict(self.model), dict(self.versions)
         for _ in range(count):
             k, new = self.dice.randrange(30), (self.dice.randrange(20), *(self.dice.choice([None, self.dice.randrange(100)]) for _ in "nm"))
             deletes = self.dice.random() < 0.1
             producer.produce(f"{self.name}__in", key=self.key({"id": k}), value=None if deletes else self.value(dict(zip(FIELDS, (k, *new)))))
-            model[k] = None if deletes else new if model.get(k) is None else self.rule(model[k], new)
+            if deletes:
+                model[k] = None
+            elif not self.is_versioned or new[0] >= versions.get(k, 0):
+                model[k], versions[k] = new if model.get(k) is None else self.rule(model[k], new), new[0]
         producer.flush(120)
         (producer.abort_transaction if aborts else producer.commit_transaction)(120)
-        self.model = self.model if aborts else model
+        if not aborts:
+            self.model, self.versions = model, versions
 
     def check(self):
         wanted = sorted(((k, *row) for k, row in self.model.items() if row), key=repr)
@@ -124,7 +131,7 @@ def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):
 
 def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
     price = logical("bytes", "decimal", precision=6, scale=2)
-    topic = Topic(api, "versions", {"id": "long", "total": price}, "strom.merge=aggregate:sum(total)")
+    topic = Topic(api, "versions", {"id": "long", "total": price}, "strom.merge=aggregate:sum(total)", SKIPPING)
     newer = record("Row", id="long", total=price)
     newer["fields"].append({"name": "city", "type": ["null", "string"], "default": None})
     later = topic.encoder("value", newer)
@@ -143,7 +150,7 @@ def test_a_row_of_json_takes_a_schema_that_it_fits(api):
 
 
 def test_a_function_of_a_field_that_no_schema_has_raises_the_alert(api):
-    topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)", UNCHECKED)
+    topic = Topic(api, "misspelt", {"visits": "long"}, "strom.merge=aggregate:sum(vists)", *UNCHECKED)
     assert send(api, "misspelt", ("k", topic.value({"visits": 1}))) == []
     until(lambda: "field vists: strom.merge names it" in status(api), "the alert")
 
@@ -189,7 +196,7 @@ def test_an_input_keeps_the_changes_that_are_not_merged(api):
 
 
 def test_a_change_that_cannot_be_merged_is_skipped_with_an_alert(api):
-    create(api, "counted", 1, "strom.merge=aggregate:sum(n)", UNCHECKED)
+    create(api, "counted", 1, "strom.merge=aggregate:sum(n)", *UNCHECKED)
     assert send(api, "counted", ("k", {"n": 1}), ("k", "no JSON"), ("k", {"n": "text"}), ("k", {"n": 0.5})) == [{"n": 1}, {"n": 1.5}]
     until(lambda: "offset 1 of counted-0 was skipped: it is neither a JSON object nor has it a schema; so were 1 more, the last at offset 2" in status(api), "the alert")
 
@@ -201,7 +208,7 @@ def test_the_alert_of_a_skipped_change_has_nothing_of_its_content(api):
         "listed": lambda frame: {"value": frame + b"\x02", "headers": [("strom.columns", b"secret-column")]},
     }
     for (name, change), schema, kind in zip(changes.items(), (digits, record("Row", n="long")), ("JSON", "AVRO")):
-        create(api, name, 1, "strom.merge=partial", UNCHECKED)
+        create(api, name, 1, "strom.merge=partial", *UNCHECKED)
         write(api, f"{name}__in", [{"key": "k"} | change(register(api, f"{name}-value", schema, kind)[1])])
         until(lambda: f"offset 0 of {name}-0 was skipped" in status(api), "the alert")  # noqa: B023
     assert "secret" not in status(api) and "secret" not in api.broker.last_words()
@@ -252,6 +259,13 @@ def test_a_mask_of_the_table_covers_its_input():
         send(api, "people", ("k", {"pin": 4711, "name": "Ada"}))
         for topic in "people", "people__in":
             assert "Ada" in (text := str(read_all(api, f"/topics/{topic}/records"))) and "4711" not in text
+
+
+def test_a_mask_hides_the_version_of_a_deleted_row():
+    with served("strom.api.masked.fields=value.pin") as api:
+        create(api, "people", 1, "strom.merge=versioned:pin")
+        send(api, "people", ("k", {"pin": 471147114711}), ("k", None))
+        assert [each["value"] for each in read_all(api, "/topics/people/records")[-1]["headers"]] == ["***"]
 
 
 def test_the_rights_of_the_table_decide_about_its_input():

@@ -96,7 +96,7 @@ def test_the_doctor_proposes_the_hash_of_the_stored_keys(api):
         assert command in report
 
 
-def test_each_way_to_write_exported_rows_to_sums_warns(api):
+def test_each_way_to_write_exported_rows_to_sums_is_refused(api):
     for name, engine in ("counts", SUMS), ("counts_copy", SUMS), ("peaks", "strom.merge=aggregate:max(n)"):
         create(api, name, 1, engine)
     assert said(api.broker, "produce", "counts", "-K", ":", text='ann:{"n":10}\n' * 3) == ""
@@ -106,12 +106,15 @@ def test_each_way_to_write_exported_rows_to_sums_warns(api):
     assert run(api.broker, "produce", "counts_copy", "--json", text=changes, code=0).stderr == ""
     has_sum(api.broker, "counts_copy", "ann", 30)
     for topic in "counts_copy", "counts_copy__in", "peaks":
-        told = [run(api.broker, "produce", topic, option, text=text, code=0).stderr
+        told = [run(api.broker, "produce", topic, option, text=text, code=int(topic != "peaks")).stderr
                 for option, text in (("--json", lines), ("--records", lines), ("--records", json.dumps(page)))]
-        told.append(api.post(f"/topics/{topic}/records", {"records": page}).get("warning", ""))
+        told.append(str(api.post(f"/topics/{topic}/records", {"records": page}, 200 if topic == "peaks" else 409)))
         assert [each.count("sums of n") for each in told] == [topic != "peaks"] * 4, told
-    assert "warning" not in api.post("/topics/counts/records", {"key": "ann", "value": {"n": 1}})
-    assert "sums of n" in run(api.broker, "produce", "counts", "--json", text=changes, code=0).stderr
+    assert "sums of n" in run(api.broker, "produce", "counts", "--json", text=changes, code=1).stderr
+    api.post("/topics/counts_copy/records", {"key": "ann", "value": {"n": 1}})
+    strom(api.broker, "produce", "counts_copy", "--json", "--add-to-sums", text=changes)
+    api.post("/topics/counts_copy/records?addToSums=true", {"records": page[:1]})
+    has_sum(api.broker, "counts_copy", "ann", 71)
 
 
 def test_a_single_partition_by_default_is_pointed_out(api):

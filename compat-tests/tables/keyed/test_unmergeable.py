@@ -11,7 +11,7 @@ from lib.keyed import connect_json, rows, send
 from lib.records import create, register, request, served, stored, write
 from lib.rows import Topic, logical, record
 
-from .test_merging import OPTIONAL, UNCHECKED, status
+from .test_merging import OPTIONAL, SKIPPING, UNCHECKED, status
 
 
 def optional(title, /, **fields):
@@ -54,8 +54,8 @@ def test_a_version_that_would_lose_changes_is_refused_with_one_that_helps(api):
     assert "only Avro and JSON" in refusal_of(api, "binary-value", 'syntax = "proto3"; message M { int64 n = 1; }', "PROTOBUF")
 
 
-def test_an_older_table_takes_such_a_version_with_a_warning(api):
-    topic = Topic(api, "older", {"visits": "long", "age": OPTIONAL}, "strom.merge=aggregate:sum(visits)", UNCHECKED)
+def test_an_unchecked_table_takes_such_a_version_with_a_warning(api):
+    topic = Topic(api, "older", {"visits": "long", "age": OPTIONAL}, "strom.merge=aggregate:sum(visits)", *UNCHECKED)
     send(api, "older", ("k", topic.value({"visits": 1, "age": 30})))
     topic.encoder("value", optional("Row", visits="long", zip="long"))
     until(lambda: "the schemas of older do not suit" in status(api), "the alert")
@@ -72,7 +72,7 @@ def test_times_of_two_precisions_are_merged_as_times(api):
 
 
 def test_a_schema_of_another_subject_cannot_rename_a_field(api):
-    topic = Topic(api, "people", {"ssn": ["null", "string"]}, "strom.merge=partial", UNCHECKED)
+    topic = Topic(api, "people", {"ssn": ["null", "string"]}, "strom.merge=partial", *UNCHECKED)
     renaming = optional("Row", note="string", other="long")
     renaming["fields"][0]["aliases"] = ["ssn"]
     row = topic.value({"ssn": "secret"})
@@ -81,7 +81,7 @@ def test_a_schema_of_another_subject_cannot_rename_a_field(api):
 
 def test_skipped_changes_are_shown_through_a_crash_until_they_are_acknowledged():
     with served() as api:
-        create(api, "sums", 1, "strom.merge=aggregate:sum(n)")
+        create(api, "sums", 1, "strom.merge=aggregate:sum(n)", SKIPPING)
         assert send(api, "sums", *[("k", {"n": 1e308})] * 3, ("k", {"n": -1e308}))[-1] == {"n": 0}
         api.broker.end()
         api.broker.start()
@@ -94,17 +94,17 @@ def test_skipped_changes_are_shown_through_a_crash_until_they_are_acknowledged()
         until(lambda: "offset 5 of sums-0 was skipped" in status(api), "a new alert")
 
 
-def test_a_table_can_stop_before_a_change_until_it_fits_or_is_passed(api):
+def test_a_table_stops_before_a_change_until_it_fits_or_is_passed(api):
     def await_stop(offset):
         until(lambda: f"the change at offset {offset} cannot be merged" in strom(api.broker, "topic", "describe", "careful"), "the stop")
 
-    create(api, "careful", 1, "strom.merge=partial", "strom.merge.errors=stop", "max.message.bytes=1000")
+    create(api, "careful", 1, "strom.merge=partial", "max.message.bytes=1000")
     for name in "abc":
         write(api, "careful__in", [{"key": "k", "value": json.dumps({name: "x" * 600})}])
     write(api, "careful__in", [{"key": "k", "value": '{"d": 1}'}])
     await_stop(1)
     until(lambda: "strom topic resume careful --skip" in status(api), "the alert")
-    assert len(stored(api, "careful")) == 1
+    assert len(stored(api, "careful")) == 1 and run(api.broker, "cluster", "status", "--check").returncode != 0
     assert "1 partition resumed" in strom(api.broker, "topic", "resume", "careful", "--skip")
     await_stop(2)
     strom(api.broker, "config", "set", "--topic", "careful", "max.message.bytes=2000")
@@ -113,14 +113,14 @@ def test_a_table_can_stop_before_a_change_until_it_fits_or_is_passed(api):
 
 
 def test_a_deleted_version_is_remembered_through_a_restart(api):
-    create(api, "late", 1, "strom.merge=versioned:v", "strom.merge.remember.deletes=true")
+    create(api, "late", 1, "strom.merge=versioned:v")
     send(api, "late", ("k", {"v": 5}), ("k", None))
     api.broker.restart()
     assert send(api, "late", ("k", {"v": 4}), ("k", {"v": 6})) == [{"v": 5}, None, {"v": 6}]
 
 
 def test_a_row_goes_with_its_last_column_even_if_that_cannot_be_null(api):
-    topic = Topic(api, "required", {"id": "long", "name": "string", "city": ["null", "string"]}, "strom.merge=partial", key=["id"])
+    topic = Topic(api, "required", {"id": "long", "name": "string", "city": ["null", "string"]}, "strom.merge=partial", SKIPPING, key=["id"])
     for row in {"id": 1, "name": "Ann", "city": None}, {"id": 2, "name": "Bob", "city": "Oslo"}:
         send(api, "required", (topic.key(row), topic.value(row)), (topic.key(row), None, "name"))
     assert rows(api, "required", "id", "name")[0] == [(2, "Bob")]

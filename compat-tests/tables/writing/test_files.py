@@ -7,6 +7,7 @@ from decimal import Decimal
 
 import pytest
 from lib.commands import run, said, strom
+from lib.keyed import caught_up
 from lib.records import create, register, served, write
 from lib.rows import EVERY_TYPE, Topic, of_every_type, read, tuples
 from lib.tables import consumed, open_transaction
@@ -180,11 +181,24 @@ def test_a_missing_import_of_a_proto_file_is_named_with_its_commands(api, tmp_pa
     assert "version 1" in strom(*command, "--reference", "money.proto=money.proto")
 
 
-@pytest.mark.parametrize("function", ["sum", "SUM", "max"])
-def test_a_load_says_when_its_values_are_added_to_sums(api, function):
-    load(api, f"of-{function}", "id,n\n1,2\n", "--primary-key", "id", "--config", f"strom.merge=aggregate:{function}(n)")
-    again = run(api.broker, "table", "load", f"of-{function}", "-", "--dry-run", text="id,n\n1,2\n", code=0)
-    assert ("added to its own" in again.stderr) == (function != "max")
+def test_exported_sums_fill_a_new_table_and_are_added_to_old_ones_only_on_request(api):
+    def create_with(name, function, text):
+        load(api, name, text, "--primary-key", "id", "--config", f"strom.merge=aggregate:{function}(n)")
+        caught_up(api, name)
+
+    create_with("totals", "SUM", "id,n\n1,2\n1,3\n")
+    exported, frame = strom(api.broker, "table", "read", "totals"), read(api, "totals", "id", "n")
+    create_with("totals_copy", "sum", exported)
+    assert rows(api, "totals_copy", "id", "n") == [(1, 5)]
+    assert "--add-to-sums" in load(api, "totals", exported, code=1)
+    with pytest.raises(ValueError, match="add_to_sums=True"):
+        write_rows(api.url, "totals", frame)
+    load(api, "totals", exported, "--add-to-sums")
+    write_rows(api.url, "totals", frame, add_to_sums=True)
+    caught_up(api, "totals")
+    assert rows(api, "totals", "id", "n") == [(1, 15)]
+    create_with("peaks", "max", exported)
+    load(api, "peaks", exported)
 
 
 def test_a_load_that_fails_in_its_last_page_is_undone(api):

@@ -6,7 +6,7 @@ SITE = {}
 SUMS = {"strom.merge": "aggregate:sum(n)"}
 
 
-def test_rows_of_sums_are_resent_and_imported_only_after_a_warning(site, tab):
+def test_rows_of_sums_are_resent_and_imported_only_with_consent(site, tab):
     site.create("sums", configs=SUMS)
     site.produce("sums__in", [{"key": "k", "value": '{"n":1}'}])
     until(lambda: site.read("sums"), "the row")
@@ -21,7 +21,9 @@ def test_rows_of_sums_are_resent_and_imported_only_after_a_warning(site, tab):
         tab.fill(values)
         tab.click(verb)
         tab.sees("The sums may count twice")
+        tab.click(verb)
         assert len(site.read("sums__in")) == count
+        tab.fill({"Add these values to the sums": True})
         tab.finish(verb)
         until(lambda count=count: len(site.read("sums__in")) == count + 1, "the change")
 

@@ -27,17 +27,17 @@ extension TopicSettings {
             "Makes a new topic a merged table, whose rows the brokers build from the changes in the topic TOPIC__in: \(MergeEngine.forms)."
         ),
         Setting(
-            mergeValidationName, .boolean, "false", update: .clusterWide, from: 4,
-            "If true, a merged table refuses changes and schemas that it could never merge, instead of skipping the changes later. A new merged table gets true."
+            mergeValidationName, .boolean, "true", update: .clusterWide, from: 4,
+            "If true, a merged table refuses changes and schemas that it could never merge, instead of failing at such a change after it was acknowledged."
         ),
         Setting(
-            mergeErrorsName, .string, "skip", in: .oneOf(["skip", "stop"]), update: .clusterWide,
+            mergeErrorsName, .string, "stop", in: .oneOf(["skip", "stop"]), update: .clusterWide,
             from: 4,
-            "What a merged table does with an acknowledged change that it cannot merge: skip it with an alert, or stop that partition before it."
+            "What a merged table does with an acknowledged change that it cannot merge: stop that partition before it, or skip it with an alert. Below feature level 5 the default is skip."
         ),
         Setting(
             rememberDeletesName, .boolean, "false", update: .clusterWide, from: 4,
-            "If true, a table with strom.merge=versioned keeps the last version of a deleted row for delete.retention.ms, and ignores changes with a lower one."
+            "If true, a table with strom.merge=versioned keeps the last version of a deleted row for delete.retention.ms, and ignores changes with a lower one. A new merged table gets true."
         ),
         Setting(
             partitionerName, .string, "auto",
@@ -58,6 +58,7 @@ extension TopicSettings {
     /// What a new merged table gets unless it is given something else.
     package static let defaultsOfMerged: [String: String] = [
         "cleanup.policy": "compact", IndexedField.setting: "key", partitionerName: "murmur2",
+        rememberDeletesName: "true",
     ]
 
 }

@@ -32,10 +32,10 @@ package struct TopicDefinition: Sendable, Equatable {
         case allow, refuse, ignore
     }
 
-    /// The settings that begin with `strom.merge.`.
+    /// The settings that begin with `strom.merge.`; one that is nil has the default of the cluster's feature level.
     package struct MergeOptions: Sendable, Equatable {
-        package var validates: Bool = false
-        package var stopsAtErrors: Bool = false
+        fileprivate var validates: Bool?
+        fileprivate var stopsAtErrors: Bool?
         package var remembersDeletes: Bool = false
     }
 
@@ -74,8 +74,8 @@ package struct TopicDefinition: Sendable, Equatable {
             role = .input(input)
         }
         mergeOptions = MergeOptions(
-            validates: flag(TopicSettings.mergeValidationName),
-            stopsAtErrors: text(TopicSettings.mergeErrorsName) == "stop",
+            validates: text(TopicSettings.mergeValidationName).flatMap { boolean(trimmed($0)) },
+            stopsAtErrors: text(TopicSettings.mergeErrorsName).map { $0 == "stop" },
             remembersDeletes: flag(TopicSettings.rememberDeletesName))
         isDiskless = flag(TopicSettings.disklessName)
         disklessRack = text(TopicSettings.disklessRackName)
@@ -98,11 +98,24 @@ package struct TopicDefinition: Sendable, Equatable {
     package var isMerged: Bool { if case .merged = role { true } else { false } }
 
     /// Whether the topic is a merged table whose changes and schemas are checked before they are acknowledged.
-    package var checksChanges: Bool {
+    package func checksChanges(atLevel level: Int16) -> Bool {
         switch role {
-        case .merged(.versioned?), .merged(.fields?): mergeOptions.validates
+        case .merged(.versioned?), .merged(.fields?): mergeOptions.validates ?? (level >= 5)
         default: false
         }
+    }
+
+    /// Whether a merged table stops before a change that it cannot merge.
+    ///
+    /// Below level 5, another node could acknowledge such a change unchecked, or refuse to let the table pass it.
+    package func stopsAtErrors(atLevel level: Int16) -> Bool {
+        mergeOptions.stopsAtErrors ?? (level >= 5)
+    }
+
+    /// The sorted names of the fields in which a merged table sums up its changes.
+    package var sums: [String] {
+        guard case .merged(.fields(let functions)?) = role else { return [] }
+        return functions.filter { $0.value == .sum }.keys.sorted()
     }
 
     /// Nil unless the topic is the input of a merged table.

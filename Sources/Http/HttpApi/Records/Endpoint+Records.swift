@@ -10,7 +10,9 @@ extension Endpoint {
                 try OneRecord($0).json()
             },
             Endpoint("GET", one + "/{part}", pool: .scans) { try OneRecord($0).attachment() },
-            Endpoint("POST", "/topics/{topic}/records", pool: .writes) { try Producing.answer($0) },
+            Endpoint("POST", "/topics/{topic}/records", query: ["addToSums"], pool: .writes) {
+                try Producing.answer($0)
+            },
             Endpoint("POST", "/imports", query: ["timeoutMs"], pool: .writes) {
                 try Producing.beginImport($0)
             },

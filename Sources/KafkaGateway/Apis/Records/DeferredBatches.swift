@@ -148,7 +148,7 @@ extension TopicConfiguration {
     fileprivate func checkingTable(in image: MetadataImage) -> TopicDefinition? {
         guard let name = definition.mergeInput?.table, let table = image.topics[name]?.definition
         else { return nil }
-        return table.checksChanges ? table : nil
+        return table.checksChanges(atLevel: image.clusterVersion) ? table : nil
     }
 
     /// What the validator must check in this topic's records; nil for nothing.

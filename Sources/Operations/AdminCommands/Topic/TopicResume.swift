@@ -16,9 +16,9 @@ struct TopicResume: ParsableCommand {
             unclean election. This command accepts the loss. The table keeps the changes
             that it has merged, and never gets the others.
 
-            The command also ends the alert about changes that the table could not merge.
-            With strom.merge.errors=stop, a partition stops before such a change instead,
-            and --skip lets it pass that one change, which leaves the alert.
+            A partition also stops before a change that it cannot merge. --skip lets it
+            pass that one change, and strom.merge.errors=skip all of them. Each skipped
+            change raises an alert, which this command ends when it runs without --skip.
 
             EXAMPLES
               strom topic resume profiles

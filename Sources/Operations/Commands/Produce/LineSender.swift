@@ -75,7 +75,7 @@ struct LineSender {
         do {
             if command.records { return try send(edited: line.array, number: number) }
             if command.options.json, let record = try record(printed: line.array, number: number) {
-                warnOfSums(before: record)
+                try checkSums(before: record)
                 return try send(record, number: number)
             }
             try send(divided: line, number: number)
@@ -155,21 +155,21 @@ struct LineSender {
         if !hasWarned, let name = record.unknownField {
             warn("line \(number): a record has no field \(name); such fields are not stored")
         }
-        if json["offset"] != nil || record.topic != nil { warnOfSums(before: record) }
+        if json["offset"] != nil || record.topic != nil { try checkSums(before: record) }
         try send(record, number: number)
     }
 
-    /// Warns before the first exported record, unless it is a change from the input of another merged table.
-    private mutating func warnOfSums(before record: ProducedRecord) {
-        guard let mergedTable, !hasCheckedSums else { return }
+    /// Refuses an exported record for a table with sums, unless it is a change from the input of another merged table.
+    private mutating func checkSums(before record: ProducedRecord) throws {
+        guard let mergedTable, !hasCheckedSums, !command.addToSums else { return }
         if let source = record.topic, source.hasSuffix(MergeInput.suffix),
             source != mergedTable + MergeInput.suffix
         {
             return
         }
         hasCheckedSums = true
-        (try? TopicFormats(of: mergedTable, by: client))?.warningOfCopies.map {
-            Notice.print("warning: \($0)")
+        if let objection = try TopicFormats(of: mergedTable, by: client).objectionToCopies {
+            throw Failure(objection, advice: "--add-to-sums writes them all the same.")
         }
     }
 

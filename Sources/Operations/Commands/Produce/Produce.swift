@@ -30,7 +30,7 @@ struct Produce: ParsableCommand {
             API, without the records that they mark as aborted or pending.
 
             In a merged table, the key always decides about the partition. If the table has
-            sums, the command warns before it adds exported records to them.
+            sums, it takes exported records only with --add-to-sums.
 
             --schema encodes JSON as Avro, Protobuf or JSON Schema, by a schema in a
             registry (see `strom help schema`). A line that does not fit stops the command:
@@ -97,6 +97,9 @@ struct Produce: ParsableCommand {
 
     @Flag(help: "Read each line as a record in JSON, with any fields of `strom consume --json`.")
     var records = false
+
+    @Flag(help: "Let a merged table add exported records to its sums.")
+    var addToSums: Bool = false
 
     @Option(
         name: .customLong("property"),

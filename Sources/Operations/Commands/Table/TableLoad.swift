@@ -1,6 +1,5 @@
 import Administration
 internal import ArgumentParser
-import Configuration
 internal import Encoding
 import Scheduling
 import SchemaClient
@@ -92,6 +91,9 @@ struct TableLoad: ParsableCommand {
     @Flag(help: "Write without a transaction, so that a load that fails leaves its first rows.")
     var noTransaction: Bool = false
 
+    @Flag(help: "Let a merged table that has rows add the file's values to its sums.")
+    var addToSums: Bool = false
+
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
@@ -121,12 +123,8 @@ struct TableLoad: ParsableCommand {
             let table: TableColumnList?
             do {
                 let description: JSON = try api.describe()
+                if !addToSums { try checkSums(of: description) }
                 table = TableColumnList(description)
-                if case .fields(let functions)? = description["merge"]?.string.flatMap(
-                    MergeEngine.init), functions.values.contains(.sum)
-                {
-                    Notice.print("the table has sums, so the file's values are added to its own")
-                }
             } catch let refusal as TableApi.Refusal where refusal.status == 404 {
                 table = nil
             }
@@ -146,6 +144,17 @@ struct TableLoad: ParsableCommand {
             progress.clear()
             try report(load)
         }
+    }
+
+    /// A file that was exported from the table, or loaded before, would double its sums.
+    private func checkSums(of table: JSON) throws {
+        let sums: [String] = table["sums"]?.items?.compactMap(\.string) ?? []
+        guard !sums.isEmpty,
+            table["partitions"]?.items?.contains(where: { $0["endOffset"]?.integer != 0 }) == true
+        else { return }
+        throw Failure(
+            "\(topic) has rows, and would add the file's values to its sums of \(sums.joined(separator: ", "))",
+            advice: "If the sums do not include these values yet, give --add-to-sums.")
     }
 
     private func lines(of load: FileLoad) -> [String] {

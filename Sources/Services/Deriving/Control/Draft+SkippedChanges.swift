@@ -28,7 +28,7 @@ extension Draft {
     mutating func pass(_ description: ControlTableResponse, of derivation: Derivation)
         throws(ClusterError)
     {
-        guard derivation.topic.definition.mergeOptions.stopsAtErrors else {
+        guard derivation.topic.definition.stopsAtErrors(atLevel: image.clusterVersion) else {
             throw .invalidRequest(
                 "Only a table with \(TopicSettings.mergeErrorsName)=stop stops before a change.")
         }

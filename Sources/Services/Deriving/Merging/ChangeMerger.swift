@@ -196,7 +196,8 @@ final class ChangeMerger {
             } catch let error as DataError {
                 let change: SkippedChanges = SkippedChanges(
                     at: offset.rawValue, reason: error.withoutContent)
-                guard !rule.table.mergeOptions.stopsAtErrors || offset.rawValue == passed else {
+                let level: Int16 = runner.broker.image.clusterVersion
+                guard !rule.table.stopsAtErrors(atLevel: level) || offset.rawValue == passed else {
                     merged.obstacle = change
                     return false
                 }

@@ -28,7 +28,7 @@ _WRITTEN = re.compile(rb'(?:\{"partition":\d+,"offset":\d+,"written":true,"error
 def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, primary_key: Union[None, str, Sequence[str]] = None,
           delete: Any = None, partitions: Optional[int] = None, configs: Optional[Mapping[str, str]] = None,
           headers: Optional[Mapping[str, str]] = None, timeout: float = 60.0, user: Optional[str] = None,
-          password: Optional[str] = None, profile: Optional[str] = None) -> int:
+          password: Optional[str] = None, profile: Optional[str] = None, add_to_sums: bool = False) -> int:
     """Writes all `rows` to a table or none, and returns the number of changes.
 
     `rows` is a frame of pandas or polars, a table or reader of Arrow, a list of dictionaries, or the path of a Parquet file.
@@ -36,7 +36,7 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     It is deleted again if the write fails.
 
     In a table with a primary key, a row replaces the row of its key. `delete` has the keys of rows to delete first, in any form
-    that `rows` can have.
+    that `rows` can have. A merged table that has sums and rows takes further rows only with `add_to_sums`.
 
     A value that does not fit its column raises `ApiError`, which names the column and the row, counted from 0. `url` and the
     login are those of `strom.read`, and `timeout` limits each call.
@@ -54,6 +54,8 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     writer = _Import(access(url, user, password, profile, headers or {}), topic, timeout)
     try:
         writer.open_table(frames.get("insert"), key, {"partitions": partitions, "configs": configs and dict(configs)})
+        if rows is not None and not add_to_sums:
+            writer.check_sums()
         count = sum(writer.send(frame, verb) for verb, frame in frames.items())
         writer.commit()
     except BaseException:
@@ -108,6 +110,13 @@ class _Import:
         own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
         if key and sorted(column_of(name, self._table["columns"])[0] for name in key) != sorted(own):
             raise ValueError(f"the table {self._topic} exists with {'the primary key ' + ', '.join(own) if own else 'no primary key'}")
+
+    def check_sums(self) -> None:
+        """Rows that were read from the table, or written before, would double its sums."""
+        sums = self._table.get("sums")
+        if sums and any(each["endOffset"] for each in self._table["partitions"]):
+            raise ValueError(f"the table {self._topic} has rows, and would add these to its sums of {', '.join(sums)}; "
+                             "if the sums do not include them yet, pass add_to_sums=True")
 
     def _is_blank(self) -> bool:
         """Whether the topic has neither a schema nor records."""

@@ -7,8 +7,8 @@ import { compact, indent, objectOf, parse } from "../lib/json.js";
 import { offers } from "../lib/session.js";
 import { ask } from "../ui/dialog.js";
 import { choice, field } from "../ui/form.js";
-import { notice } from "../ui/parts.js";
 import { isJson, KEY_FORMATS, textOf } from "./record.js";
+import { consentToSums } from "./sums.js";
 
 const ENCODINGS = { text: "Text", json: "JSON", schema: "JSON, by a schema", base64: "Base64", null: "Null" };
 const KEY_ENCODINGS = { auto: "The topic's format", ...ENCODINGS, ...KEY_FORMATS };
@@ -54,20 +54,6 @@ async function hasSchema(topic, part) {
     return offers("registry") && !!await call("GET", path`/subjects/${`${topic}-${part}`}/versions`).catch(() => null);
 }
 
-/** The warning for old records that go to a merged table with sums, or to its input. @param {string} topic */
-export async function cautionOfSums(topic) {
-    for (const table of new Set([topic, topic.replace(/__in$/, "")])) {
-        /** @type {{configs?: Record<string, string?>?}?} */
-        const found = await call("GET", path`topics/${table}`).catch(() => null);
-        const sums = [...(found?.configs?.["strom.merge"] ?? "").matchAll(/[:,]\s*sum\s*\(([^)]*)\)/gi)];
-        if (!sums.length) continue;
-        const fields = sums.map(([, name]) => name.trim()).join(", ");
-        const text = `${table} adds each record to its sums of ${fields}, even one that holds a sum already.`;
-        return notice("warn", "The sums may count twice", `${text} To correct a sum, send only the difference.`);
-    }
-    return null;
-}
-
 /** @param {Values} values @param {string} label @param {Part} part @param {boolean} isTyped @param {Exact} [old] */
 function controls(values, label, part, isTyped, old) {
     const usual = isTyped ? "schema" : part === "key" ? "auto" : old ? "null" : "text";
@@ -110,7 +96,7 @@ export async function produce(list, topic, old) {
                 }),
             ]),
         ],
-        caution: old && ((values) => cautionOfSums(values.topic)),
+        caution: old && ((values) => consentToSums(values.topic)),
         async act(values) {
             // Clients hash keys differently, so the same key returns to the partition that it had.
             const stays = old && values.topic === topic && (values.key ?? "") === editable(old, "key");

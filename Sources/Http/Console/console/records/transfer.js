@@ -10,7 +10,7 @@ import { members, objectOf, parse, pieces } from "../lib/json.js";
 import { ask, warn } from "../ui/dialog.js";
 import { check, choice, field } from "../ui/form.js";
 import { dim, row, toast } from "../ui/parts.js";
-import { cautionOfSums } from "./produce.js";
+import { consentToSums } from "./sums.js";
 import { fieldsOf, textOf, uncut } from "./record.js";
 import { pages } from "./scan.js";
 
@@ -120,7 +120,7 @@ const begin = () =>
 const end = (transaction, commit) => call("POST", "imports/end", { body: { transaction, commit } });
 
 /** @param {string} topic @param {string[]} records @param {Record<string, string>} choices @param {Progress} progress */
-async function write(topic, records, { partition, timestamp, atomic }, { signal, say }) {
+async function write(topic, records, { partition, timestamp, atomic, addToSums }, { signal, say }) {
     const dropped = { ...!partition && { partition: "" }, ...!timestamp && { timestamp: "" } };
     let written = 0, transaction = atomic && records.length ? await begin() : null;
     try {
@@ -132,7 +132,7 @@ async function write(topic, records, { partition, timestamp, atomic }, { signal,
             const list = batch.map((text) => objectOf({ ...members(text), ...dropped }));
             const body = `{"records":[${list}],"transaction":${JSON.stringify(transaction)}}`;
             /** @type {Api.ProducedRecords} */
-            const result = await call("POST", path`topics/${topic}/records`, { body });
+            const result = await call("POST", path`topics/${topic}/records`, { body, query: { addToSums } });
             if (result.warning && !written) toast(result.warning);
             written += result.written;
             transaction = result.transaction ?? null;
@@ -168,6 +168,8 @@ async function write(topic, records, { partition, timestamp, atomic }, { signal,
 
 /** @param {{refresh: () => unknown}} list @param {string} topic */
 export function importRecords(list, topic) {
+    /** @type {unknown} */
+    let consent;
     ask(list, {
         title: `Import into ${topic}`,
         verb: "Import",
@@ -177,10 +179,10 @@ export function importRecords(list, topic) {
             check("Keep the timestamps, by which retention deletes", "timestamp", { checked: true }),
             check("All or nothing, in a transaction", "atomic", { checked: true }),
         ],
-        caution: () => cautionOfSums(topic),
+        caution: async () => consent = await consentToSums(topic),
         async act(choices, progress) {
             const { records, uncommitted } = await recordsIn(find("dialog [type=file]")?.files?.[0]);
-            await write(topic, records, choices, progress);
+            await write(topic, records, { ...choices, addToSums: `${!!consent}` }, progress);
             if (uncommitted) {
                 warn(`Left out ${plural(uncommitted, "record")}`, "The file marks them as aborted or pending.");
             }

@@ -7,6 +7,7 @@ import { find, h } from "../lib/dom.js";
 import { count, plural } from "../lib/format.js";
 import { members, pieces } from "../lib/json.js";
 import { session } from "../lib/session.js";
+import { consentToSums } from "../records/sums.js";
 import { ask } from "../ui/dialog.js";
 import { choice, field } from "../ui/form.js";
 import { notice, row, toast } from "../ui/parts.js";
@@ -52,7 +53,7 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
 }
 
 /** @param {Preview} preview */
-function shown({ topic, exists, columns, key, notes, rows }) {
+async function shown({ topic, exists, columns, key, notes, rows }) {
     const described = columns.map((each) => ({
         name: each.name,
         type: typeName(each),
@@ -60,10 +61,12 @@ function shown({ topic, exists, columns, key, notes, rows }) {
     }));
     const first = rows.slice(0, SHOWN_ROWS).map((text) => new Map(Object.entries(members(text))));
     const title = `${plural(rows.length, "row")} for the ${exists ? "existing" : "new"} table ${topic}`;
-    const replaces = exists && key.length > 0 ? ["Each replaces the row of its key."] : [];
+    const consent = exists && await consentToSums(topic);
+    const replaces = exists && key.length > 0 && !consent ? ["Each replaces the row of its key."] : [];
     return [
         notice("info", title, [...replaces, ...notes].map((note) => h("p", {}, note))),
         h("section.card", {}, rowsGrid("preview", described, first)),
+        consent,
     ];
 }
 

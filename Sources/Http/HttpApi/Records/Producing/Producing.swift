@@ -27,6 +27,12 @@ enum Producing {
             throw ApiError(400, "records must be a list of at most \(Delivery.maxRecords)")
         }
         let leaders = try TopicLeaders(forWritingTo: topic, by: call.client)
+        if try !call.query.flag("addToSums"), records.contains(where: { $0["offset"] != nil }),
+            let objection = call.formats(of: call.broker.image.mergedTable(of: topic) ?? topic)
+                .objectionToCopies
+        {
+            throw ApiError(409, "\(objection). With addToSums=true they are written all the same")
+        }
         let delivery = Delivery(to: leaders, call)
         let formats: TopicFormats = call.formats(of: topic)
         let reader = RecordReader(
@@ -44,12 +50,6 @@ enum Producing {
                 "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
                     + "now count as committed. To copy a topic, read it with isolation=read_committed."
             )
-        }
-        if records.contains(where: { $0["offset"] != nil }),
-            let warning = call.formats(of: call.broker.image.mergedTable(of: topic) ?? topic)
-                .warningOfCopies
-        {
-            warnings.append("The topic \(warning).")
         }
         let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: " ")
         let transaction: String? =

@@ -75,8 +75,8 @@ package final class DerivedWorld: SeededWorld {
                 ("strom.merge", model.engine),
                 ("strom.deletes", model.ignoresDeletes ? "ignore" : "allow"),
             ]
-            // The model reads all changes.
-            own += [("retention.ms", "-1")]
+            // The model reads all changes, and cannot know when compaction has purged a deleted version.
+            own += [("retention.ms", "-1"), ("strom.merge.remember.deletes", "false")]
         }
         let tier = world.tierConfigs.filter { !["segment.ms", "retention.ms"].contains($0.name) }
         let new = NewTopic(
