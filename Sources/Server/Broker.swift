@@ -43,8 +43,10 @@ package struct Broker {
         try Self.checkKeysAndLibraries(startup)
         let watch = StepWatch(waitingFor: "the disks to open the data directories", log)
         defer { watch.end() }
+        let marker = try DataMarker(for: startup.configuration)
+        if let refusal = marker.refusals.first { throw refusal }
+        try marker.checkWritable()
         directories = try DataDirectories(startup, log)
-        let marker = DataMarker(at: startup.markerPath, of: directories.all, log)
         watch.wait(for: "the nodes of --join to say who belongs to their cluster")
         if startup.isJoining { try Self.checkIdentity(directories, startup) }
         watch.wait(for: "the name server to resolve the hosts of the listeners")
@@ -59,7 +61,7 @@ package struct Broker {
         let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
         node = try Self.started(directories, startup, listeners, peers, descriptors, watch)
         let broker = node.broker
-        for alert in OpenListeners.alerts(startup.configuration) + marker.alerts {
+        for alert in OpenListeners.alerts(aboutControllers: startup.configuration) {
             broker.alerts.raise(alert)
         }
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
@@ -97,7 +99,7 @@ package struct Broker {
             case .waiting: node.wait()
             case .serving:
                 // The marker is stored only now, because until now a new node might have had to restart with other ids.
-                marker.store()
+                try marker.store(directories.all)
                 return
             case .mustBeginAnew:
                 Process.reexecute()

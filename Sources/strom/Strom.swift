@@ -93,7 +93,7 @@ struct Root: ParsableCommand {
 
     private static let nouns: [[any ParsableCommand.Type]] = [
         [Serve.self], ClientCommands.data, [ClusterCommand.self], ClientCommands.settings,
-        [User.self], ClientCommands.access, [Storage.self], ClientCommands.checks,
+        [User.self], ClientCommands.access, [Storage.self, Doctor.self, ClientCommands.migrate],
         [MirrorCommandTree.mirror, LogCommand.self, TierCommand.self], ClientCommands.tools,
     ]
 }

@@ -8,7 +8,7 @@ package struct NodeAlert: Sendable, Equatable {
         case disk
         /// This node has refused another one, or was refused.
         case refusedNode
-        /// A changed setting or a new certificate cannot be used.
+        /// A changed setting or a new certificate cannot be used, or a stored ACL denies less than it says.
         case unusedSetting
         /// A follower keeps committed records that its leader lacks.
         case refusedTruncation
@@ -34,16 +34,12 @@ package struct NodeAlert: Sendable, Equatable {
         case refusedClients
         /// The listener for controllers is protected less than those for clients.
         case openControllers
-        /// The catalog serves fields that the API masks.
+        /// A masked topic has records with a schema id that a registration could still get.
         case maskedTables
         /// A trust store has certificates that Java would not trust.
         case looseTrust
-        /// The admin listener accepts cipher suites that the settings do not list.
-        case unlistedSuites
         /// An ACL matches no client, or not on every broker.
         case ineffectiveAcl
-        /// A data directory is another one than at earlier starts, as when its disk is not mounted.
-        case replacedDirectory
         /// Calls to the object store keep failing, or this node has none or another one than the cluster.
         case failingStore
         /// The object store lists keys out of order.
@@ -115,9 +111,9 @@ extension NodeAlert.Kind {
     /// Whether the node works as it is, so that the alert is a suggestion and fails no check of health.
     package var isSuggestion: Bool {
         [
-            .skippedChanges, .openControllers, .maskedTables, .looseTrust, .unlistedSuites,
+            .skippedChanges, .openControllers, .maskedTables, .looseTrust,
             .ineffectiveAcl,
-            .replacedDirectory, .cordonedDirectory, .unsortedLists, .crossingZones,
+            .cordonedDirectory, .unsortedLists, .crossingZones,
             .refusedProducer,
         ].contains(self)
     }

@@ -62,7 +62,7 @@ package struct BrowserRules: Sendable {
         return nil
     }
 
-    /// Refuses the console's changes of schemas under `strom.api.read.only`; serializers send no `Origin`, and go on.
+    /// Refuses even the console's new schemas under `strom.api.read.only`; serializers send no `Origin`, and go on.
     package func refusal(ofChange request: RouteRequest, in service: AdminService) -> Admission? {
         guard isReadOnly, service == .registry, request.method != "GET",
             request.header("origin") != nil, request.segments.first != "compatibility"

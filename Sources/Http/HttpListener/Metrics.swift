@@ -273,7 +273,7 @@ package enum Metrics {
         | `/caughtupz` | like `/insyncz`, but one faulty broker does not make it fail on the others; use it as the [readiness probe](http.md#probes) for Kubernetes |
 
         The listener needs the library libmicrohttpd (Debian: `libmicrohttpd12`). `HTTPS://` encrypts it, and
-        `strom.admin.users` requires [authentication](../how-to/security.md#metrics) for the metrics. It can also serve [the registry](http.md).
+        The metrics need [credentials](../how-to/security.md#metrics) if Kafka's clients do. The listener can also serve [the registry](http.md).
 
         The broker counts requests only if this listener is set. Histograms have two buckets for each power of two, from
         a microsecond to half a minute. Clients can send any names, so the labels that come from them are limited.

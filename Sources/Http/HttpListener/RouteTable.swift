@@ -5,12 +5,12 @@ package import Security
 
 /// Finds the route of each request at one address, and decides who may use it.
 ///
-/// There are two kinds of routes. A page, such as `/metrics`, has a whole path and is checked by ``Login``. A service
-/// has a prefix and is checked by the ``Authenticator``. Pages come first, and then the longest prefix wins.
+/// There are two kinds of routes. A page, such as `/metrics`, has a whole path. A service has a prefix. The
+/// ``Authenticator`` checks both, unless the pages have a ``Login`` of their own. Pages come first, and then the longest prefix wins.
 package struct RouteTable: Sendable {
     /// Returns the principal of an `Authorization` header for the metrics, which may be empty; nil refuses the request.
     package typealias Login = @Sendable (_ authorization: String) -> Principal?
-    /// Decides on a request for a service other than the metrics, by its head.
+    /// Decides on a request by its head.
     package typealias Authenticator = @Sendable (RouteRequest, HttpPeer, HttpRoute) -> Admission
 
     private struct Row {
@@ -23,7 +23,7 @@ package struct RouteTable: Sendable {
     /// The rows with a whole path, and those with a prefix.
     private let pages: [Row]
     private let services: [Row]
-    private let login: Login
+    private let login: Login?
     private let authenticator: Authenticator
 
     /// The route that formats refusals of requests which match no other route.
@@ -35,7 +35,7 @@ package struct RouteTable: Sendable {
     /// Creates a table; without an `authenticator` it refuses all requests for services.
     package init(
         _ routes: [HttpRoute], _ capacity: HttpCapacity,
-        login: @escaping Login = { _ in .anonymous },
+        login: Login? = { _ in .anonymous },
         authenticator: @escaping Authenticator = { _, _, _ in
             .refused(status: 403, reason: "nobody may ask")
         }
@@ -52,7 +52,7 @@ package struct RouteTable: Sendable {
 
     /// Begins a request whose headers have arrived; `path` and `query` are still percent-encoded.
     ///
-    /// The login is checked first, so a client without one learns nothing about the routes, and its body is not kept.
+    /// The login is checked first, so the body of a client without one is not kept.
     /// `wake` is called, on any thread, when a step of the exchange that had no result should be tried again.
     package func begin(
         _ method: String, _ path: String, query: [(name: String, value: String)] = [],
@@ -89,13 +89,17 @@ package struct RouteTable: Sendable {
         let row = ofPath.first { $0.route.takes(method) }
         let isOpen = row?.route.isOpen ?? ofPath.contains { $0.route.isOpen }
         let authorization = request.header("authorization") ?? ""
-        // The refusal of a wrong login is delayed.
-        var admission = authorization.isEmpty ? Self.unknown : .pending { Self.unknown }
-        if let principal = isOpen ? .anonymous : login(authorization) {
+        let admission: Admission
+        if !isOpen, login == nil, let row {
+            admission = authenticator(request, client, row.route)
+        } else if let principal = isOpen || login == nil ? .anonymous : login?(authorization) {
             admission =
                 row == nil
                 ? refusal(of: method, by: ofPath.isEmpty ? pages : ofPath)
                 : .granted(principal, .all)
+        } else {
+            // The refusal of a wrong login is delayed.
+            admission = authorization.isEmpty ? Self.unknown : .pending { Self.unknown }
         }
         request.parameters = row.flatMap { parameters(of: $0, in: asked) } ?? []
         return HttpExchange(

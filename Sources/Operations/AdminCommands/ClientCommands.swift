@@ -19,8 +19,8 @@ package enum ClientCommands {
         AclCommand.self, Quota.self, Cert.self,
     ]
 
-    /// The commands that check a connection or a migration.
-    package static let checks: [any ParsableCommand.Type] = [Doctor.self, Migrate.self]
+    /// `strom migrate`.
+    package static let migrate: any ParsableCommand.Type = Migrate.self
 
     /// The commands for tables, measurements and bug reports.
     package static let tools: [any ParsableCommand.Type] = [

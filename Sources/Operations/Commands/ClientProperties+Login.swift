@@ -70,6 +70,17 @@ extension ClientProperties {
         return BasicCredentials(user: user, password: password)
     }
 
+    /// The `Authorization` header with which this client logs in to a broker's admin listener.
+    package func authorization() throws(Failure) -> String? {
+        if let password = try basicCredentials() { return password.header }
+        guard let tokens = try identity().tokens else { return nil }
+        do throws(WebError) {
+            return "Bearer \(try tokens.token())"
+        } catch {
+            throw Failure("there is no token to log in with: \(error.reason)")
+        }
+    }
+
     /// The entry of `sasl.jaas.config`, if there is one.
     func loginModule() throws(Failure) -> JaasEntry? {
         guard let text = self["sasl.jaas.config"] else { return nil }

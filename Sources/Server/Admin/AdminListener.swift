@@ -42,7 +42,7 @@ struct AdminListener {
                     "Metrics, the registry, the console and the APIs need it. Without --http and strom.admin.listener the broker starts."
             )
         }
-        try checkClientSettings(startup)
+        if let refusal = refusals(startup.configuration, startup.given).first { throw refusal }
         let tls = try startup.certificates(
             of: endpoints.first(where: \.security.usesTLS) ?? first, log)
         return try endpoints.map { endpoint throws(Failure) in
@@ -51,26 +51,41 @@ struct AdminListener {
         }
     }
 
-    /// Refuses client certificate settings for the admin listener, which authenticates clients as the Kafka listeners do.
-    private static func checkClientSettings(_ startup: Startup) throws(Failure) {
+    /// Returns a failure for each setting of TLS that the listener cannot keep to.
+    ///
+    /// It authenticates clients as the Kafka listeners do, and GnuTLS takes no list of cipher suites.
+    static func refusals(_ configuration: BrokerConfiguration, _ given: GivenSettings) -> [Failure] {
+        guard !configuration.admin.listeners.isEmpty else { return [] }
         var keys = ["ssl.client.auth"]
-        let configuration = startup.configuration
         if configuration.admin.hasServices, configuration.protocols["HTTPS"] == nil {
             keys += [
                 "ssl.truststore.location", "ssl.truststore.certificates",
                 "ssl.principal.mapping.rules",
             ]
         }
-        for name in keys.map({ "listener.name.https.\($0)" })
-        where startup.given.values[name] != nil {
-            throw Failure(
-                startup.explained(
-                    "the listener for metrics cannot ask clients for certificates of its own",
-                    about: name),
+        let found: [Failure] = keys.map { "listener.name.https.\($0)" }.filter(given.names).map {
+            Failure(
+                given.explained(
+                    .conflict(
+                        [$0], "the listener for metrics cannot ask clients for certificates of its own")),
                 advice:
                     "Its services take the certificates that the listeners for Kafka's clients take."
             )
         }
+        guard let secure = configuration.admin.listeners.first(where: \.security.usesTLS),
+            let tls = try? configuration.tls(of: secure),
+            case let suites = TLSPriorities(tls).unlistedSuites, !suites.isEmpty
+        else { return found }
+        let problem: String =
+            "the admin listener would also accept cipher suites that \(tls.cipherSetting) does not list: "
+            + suites.joined(separator: ", ")
+        return found + [
+            Failure(
+                given.explained(.conflict([tls.cipherSetting], problem)),
+                advice:
+                    "It combines each listed cipher with each listed key exchange and version. Set "
+                    + "listener.name.https.ssl.cipher.suites to a list that has all its combinations.")
+        ]
     }
 
     private static func bind(
@@ -114,7 +129,9 @@ struct AdminListener {
         let routes = (pages.routes + (api?.routes ?? [])).filter {
             settings.services.contains($0.service)
         }
-        let login = AdminAuthenticator(startup)
+        let users = AdminAuthenticator(startup)
+        var login: RouteTable.Login?
+        if !settings.metricsFollowClients { login = { users.principal($0) } }
         let permissions = HttpAuthorizer(logins.broker.configuration.authorization, logins.log) {
             logins.broker.image.acls
         }
@@ -123,21 +140,20 @@ struct AdminListener {
             AdminCertificate($0, at: "HTTPS", logins.broker.alerts, logins.log)
         }
         for address in addresses {
-            var table = RouteTable(routes, capacity, login: login.principal)
+            var table = RouteTable(routes, capacity, login: login)
             var asksForCertificate = false
-            if settings.hasServices {
+            if settings.hasServices || settings.metricsFollowClients {
                 let authenticator = HttpAuthenticator(at: address.endpoint, logins, permissions)
                 authenticator.warn(as: address.listener.address, startup.logs.log("broker"))
                 let own = signOn.map { [$0.route(authenticator, at: address.listener.address)] }
                 table = RouteTable(
-                    routes + (own ?? []), capacity, login: login.principal,
+                    routes + (own ?? []), capacity, login: login,
                     authenticator: authenticator.admit)
                 asksForCertificate = authenticator.asksForCertificate
             }
             // The settings were checked when the certificates were read.
             let identity = (try? startup.configuration.tls(of: address.endpoint)).flatMap {
-                certificate?.identity(
-                    Self.priorities(of: $0, logins), asksForCertificate: asksForCertificate)
+                certificate?.identity(TLSPriorities($0), asksForCertificate: asksForCertificate)
             }
             servers.append(try Self.server(on: address, table, as: identity))
         }
@@ -146,24 +162,6 @@ struct AdminListener {
             ListenerEndpoint(
                 name: $0.name, security: $0.security, host: $0.host, port: $1.address.port)
         }
-    }
-
-    /// Warns if the listener cannot keep to the list of cipher suites.
-    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaAuthenticator)
-        -> TLSPriorities
-    {
-        let priorities: TLSPriorities = TLSPriorities(tls)
-        guard !priorities.unlistedSuites.isEmpty else { return priorities }
-        logins.broker.alerts.set(
-            .unlistedSuites, subject: "HTTPS",
-            problem:
-                "the admin listener also accepts cipher suites that \(tls.cipherSetting) does not list: "
-                + priorities.unlistedSuites.joined(separator: ", "),
-            advice:
-                "It combines each listed cipher with each listed key exchange and version. Set "
-                + "listener.name.https.ssl.cipher.suites to a list whose combinations you all accept.",
-            log: logins.log)
-        return priorities
     }
 
     private static func server(

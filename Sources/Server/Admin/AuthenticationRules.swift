@@ -65,4 +65,22 @@ struct AuthenticationRules: Sendable {
 
     /// Whether nobody can use the services, because a login is required and this address supports no method.
     var isShut: Bool { isRequired && methods.isEmpty }
+
+    /// Sentences about the logins that the address cannot accept, or about services that are open to all.
+    func warnings(_ settings: AdminConfiguration, at address: ListenerEndpoint) -> [String] {
+        let services: String = "the services of strom.admin.services"
+        let guarded: [String] =
+            (settings.hasServices ? [services] : [])
+            + (settings.metricsFollowClients && isRequired ? ["the metrics"] : [])
+        guard !guarded.isEmpty else { return [] }
+        let who: String = isShut ? "nobody can use" : "some clients cannot log in to"
+        let found: [String] = obstacles.map {
+            "\(who) \(guarded.joined(separator: " or ")) at this address: \($0)"
+        }
+        guard !isRequired, !address.isLoopback else { return found }
+        return found + [
+            "everybody who can connect can use \(services), because no listener for Kafka's clients "
+                + "requires authentication"
+        ]
+    }
 }

@@ -9,7 +9,7 @@ import Security
 import Syscalls
 import Telemetry
 
-/// Authenticates the requests to the services at one address of the admin listener.
+/// Authenticates the requests to the services and the metrics at one address of the admin listener.
 ///
 /// It runs on the socket's thread, which must not block. So it answers from an ``AuthenticationCache``, and passes slow checks to
 /// the thread for logins. A change of the settings replaces the rules and empties the cache.
@@ -56,23 +56,17 @@ final class HttpAuthenticator: Sendable {
     }
 
     private func warn(of rules: AuthenticationRules, at bound: String, _ log: Log) {
-        for obstacle in rules.obstacles {
-            log.warning(
-                rules.isShut
-                    ? "nobody can use the services of strom.admin.services at this address"
-                    : "some clients cannot log in to the services of strom.admin.services at this address",
-                ["address": bound, "reason": obstacle])
+        for sentence in rules.warnings(broker.configuration.admin, at: address) {
+            log.warning(sentence, ["address": bound])
         }
-        guard !rules.isRequired, !address.isLoopback else { return }
-        log.warning(
-            "everybody who can connect can use the services of strom.admin.services, because no listener "
-                + "for Kafka's clients requires authentication", ["address": bound])
     }
 
     /// Decides on a request by its headers, before the body is read.
     func admit(_ request: RouteRequest, from client: HttpPeer, to route: HttpRoute)
         -> Admission
     {
+        let isMetrics: Bool = route.service == .metrics
+        if isMetrics, !rules.isRequired { return .granted(.anonymous, .all) }
         // Until the broker serves, its metadata may lack users, ACLs and settings.
         guard broker.isServing else {
             return .refused(status: 503, reason: "the broker is joining or leaving its cluster")
@@ -105,6 +99,10 @@ final class HttpAuthenticator: Sendable {
                 return user.hold(by: self.policy(in: image).rules, in: image)
                     && !logins.hasEnded(login)
             }
+            guard !isMetrics || granted.allowsOnCluster(.describeConfigs) else {
+                return .refused(
+                    status: 403, reason: "the metrics need DESCRIBE_CONFIGS on the cluster")
+            }
             granted.end = login.providerEnd
             return .granted(principal, granted)
         }
@@ -124,10 +122,10 @@ final class HttpAuthenticator: Sendable {
         }
     }
 
-    /// Returns a request's credentials: its `Authorization` header, or else the console's cookie, which the catalog does not accept.
+    /// Returns a request's credentials: its `Authorization` header, or else the console's cookie, which the catalog and the metrics do not accept.
     private func authorization(of request: RouteRequest, _ route: HttpRoute) -> String {
         if let header = request.header("authorization") { return header }
-        guard route.service != .catalog else { return "" }
+        guard route.service != .catalog, route.service != .metrics else { return "" }
         let cookie: SessionCookie = SessionCookie(of: request, in: broker.image.clusterID)
         return cookie.token.map { "Bearer \($0)" } ?? ""
     }

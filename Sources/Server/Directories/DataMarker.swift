@@ -1,68 +1,91 @@
 import Bytes
+import Configuration
 import LogEngine
 import Syscalls
-import Telemetry
 
-/// A file outside the data disks that records the id of the data directory at each path.
+/// A file outside the data disks that records the id of the data directory at each path (`strom.data.marker`).
 ///
 /// It detects a disk that is not mounted, whose empty mount point looks like a new directory. Each line has a directory
-/// id, a space and a path. The line is kept when a different directory appears at the path, so the warning lasts until
-/// the original is back or the operator deletes the file.
+/// id, a space and a path. It is read before the directories are opened, so a refused start writes nothing to a mount point.
 struct DataMarker {
-    /// An alert for each directory whose id differs from the recorded one.
-    private(set) var alerts: [NodeAlert] = []
+    /// Empty if there is no marker.
     private let path: String
-    private let log: Log
+    /// The absolute paths of the node's data directories.
+    private let directories: [String]
     private var ids: [String: String] = [:]
-    private var hasChanged: Bool = false
 
-    /// Compares the directories with the file, and warns of those that differ; an empty path stands for no file.
-    init(at path: String, of directories: [DataDirectory], _ log: Log) {
-        self.path = path
-        self.log = log
+    /// Reads the file. A node whose metadata is in the tier needs none, because its disks are caches.
+    init(for configuration: BrokerConfiguration) throws(Failure) {
+        let named: String? = SettingValues(configuration.layers).text("strom.data.marker")
+        path = configuration.diskless.isMetadataInTier ? "" : named ?? ""
+        let names: [String] = [configuration.metadataDirectory] + configuration.dataDirectories
+        directories = Set(names.map { FileSystem.absolutePath($0) }).sorted()
         guard !path.isEmpty else { return }
-        let text = String(decoding: (try? FileSystem.contents(of: path)) ?? [], as: UTF8.self)
-        for line in text.split(separator: "\n") {
-            let words = line.split(separator: " ", maxSplits: 1)
-            if words.count == 2 { ids[String(words[1])] = String(words[0]) }
+        do throws(Errno) {
+            let text = String(decoding: try FileSystem.contents(of: path), as: UTF8.self)
+            for line in text.split(separator: "\n") {
+                let words = line.split(separator: " ", maxSplits: 1)
+                if words.count == 2 { ids[String(words[1])] = String(words[0]) }
+            }
+        } catch {
+            guard error == .noSuchFile else { throw failure(error) }
         }
-        for directory in directories { compare(directory) }
     }
 
-    private mutating func compare(_ directory: DataDirectory) {
-        let properties = directory.log.properties
-        let known = ids[directory.path]
-        let own = properties.directoryID.description
-        guard known != own else { return }
-        if known == nil || properties.formerIDs.contains(where: { $0.description == known }) {
-            ids[directory.path] = own
-            hasChanged = true
-            return
+    /// A failure for each data directory that is missing, or is another one than the file records.
+    var refusals: [Failure] {
+        directories.filter(isReplaced).map {
+            Failure(
+                "the data directory \($0) is not the one that this node had before",
+                advice:
+                    "Mount its disk. If the disk is lost or the new directory is meant, delete \(path). "
+                    + "A node of a cluster then needs the steps of docs/how-to/lost-disks.md.")
         }
-        let alert = NodeAlert(
-            .replacedDirectory, subject: directory.path,
-            problem:
-                "the data directory \(directory.path) is not the one that this node had before",
-            advice:
-                "If its disk is not mounted, stop the node and mount it; strom.require.data=true "
-                + "refuses such a start. If the new directory is meant, delete \(path) and restart the node."
-        )
-        log.warning("\(alert.problem). \(alert.advice)")
-        alerts.append(alert)
     }
 
-    /// Writes the file, if it lacks a directory.
-    func store() {
-        guard hasChanged else { return }
+    /// A disk that fails is not replaced: the start reports it, and may go on with the others.
+    private func isReplaced(_ directory: String) -> Bool {
+        guard let known = ids[directory] else { return false }
+        if let properties = NodeIdentity.properties(in: directory) {
+            return !([properties.directoryID] + properties.formerIDs).map(\.description).contains(known)
+        }
+        do throws(Errno) {
+            _ = try FileSystem.contents(of: "\(directory)/\(MetaProperties.fileName)")
+            return false
+        } catch {
+            return error == .noSuchFile
+        }
+    }
+
+    /// Fails before the node serves if the file lacks a directory, and could not take it.
+    func checkWritable() throws(Failure) {
+        if directories.contains(where: { ids[$0] == nil }) { try write(ids) }
+    }
+
+    /// Writes the file, if it lacks the id of a directory.
+    func store(_ opened: [DataDirectory]) throws(Failure) {
+        var present: [String: String] = ids
+        for directory in opened {
+            present[directory.path] = directory.log.properties.directoryID.description
+        }
+        if present != ids { try write(present) }
+    }
+
+    private func write(_ ids: [String: String]) throws(Failure) {
+        guard !path.isEmpty else { return }
         let lines = ids.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)\n" }
         do throws(Errno) {
             try FileSystem.makeDurableDirectories(
                 FileSystem.parent(of: FileSystem.absolutePath(path)))
             try FileSystem.replace(path, with: Array(lines.joined().utf8))
         } catch {
-            log.warning(
-                "cannot write strom.data.marker, so a disk that is not mounted will go unnoticed",
-                ["file": path, "reason": "\(error)"])
+            throw failure(error)
         }
+    }
+
+    private func failure(_ error: Errno) -> Failure {
+        Failure(
+            "the file \(path) of strom.data.marker cannot be used: \(error)",
+            advice: "Name a file that this user can read and replace, on another disk than the data.")
     }
 }

@@ -1,9 +1,10 @@
 import ClusterMetadata
 import ClusterRaft
+import Configuration
 import LogEngine
 import Syscalls
 
-/// Refuses the data directories of an Apache Kafka that has other nodes, or a newer format.
+/// Refuses the data directories of an Apache Kafka that has other nodes or a newer format, or whose retention is not known.
 ///
 /// Kafka must find them as it left them, so nothing is written: no lock file, no mode, no index.
 enum TakeoverCheck {
@@ -37,5 +38,22 @@ enum TakeoverCheck {
         } catch {
             throw Failure("a broker cannot start on \(first.path): \(error.message)")
         }
+        try checkRetention(startup.metadataLocation, startup.given)
+    }
+
+    /// Refuses to apply the default retention to Kafka's records, whose own is in Kafka's settings and not in its directories.
+    ///
+    /// Kafka cannot start without `process.roles`, so settings that lack it are not Kafka's.
+    static func checkRetention(_ location: MetadataLocation, _ given: GivenSettings) throws(Failure) {
+        let signs: [String] = [
+            "process.roles", "log.retention.ms", "log.retention.minutes", "log.retention.hours",
+        ]
+        guard let kafka = location.usedByKafka, !signs.contains(where: given.names) else { return }
+        throw Failure(
+            "the data directory \(kafka.path) belongs to Apache Kafka, and its retention is not known: "
+                + "the default would delete all records that are older than seven days",
+            advice:
+                "Name Kafka's properties file with --config, or set log.retention.hours, for example by "
+                + "STROM_LOG_RETENTION_HOURS. -1 keeps all records. Give every later start the same settings.")
     }
 }

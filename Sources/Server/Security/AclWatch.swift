@@ -7,9 +7,10 @@ import Syscalls
 import Telemetry
 
 /// Reports ACLs that protect or grant less than they say.
+///
+/// One that protects less fails the check of health, and the others are suggestions.
 final class AclWatch: Sendable {
     private struct State {
-        var hasWarnedOfAuthorizer: Bool = false
         /// The state from which the current alerts were computed.
         var edition: AclTable.Edition?
         var enforcesAllAcls: Bool = false
@@ -32,7 +33,6 @@ final class AclWatch: Sendable {
 
     func check() {
         let image: MetadataImage = broker.image
-        guard broker.configuration.authorization != nil else { return warnOfAuthorizer(in: image) }
         let missesGroups: Bool = tokens.all.values.contains(where: \.missesGroups)
         let hasChanged: Bool = state.withLock { state in
             defer {
@@ -45,8 +45,10 @@ final class AclWatch: Sendable {
         }
         guard hasChanged else { return }
         let alerts: [NodeAlert] =
-            Self.alerts(in: image) + alertsOfGroups(in: image, missesGroups: missesGroups)
-        broker.alerts.set(alerts, of: .ineffectiveAcl, log: log)
+            broker.configuration.authorization == nil
+            ? Self.alertsWithoutAuthorizer(in: image)
+            : Self.alerts(in: image) + alertsOfGroups(in: image, missesGroups: missesGroups)
+        broker.alerts.set(alerts, owner: self, log: log)
     }
 
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {
@@ -54,10 +56,11 @@ final class AclWatch: Sendable {
             .map { $0.acl.inCluster(enforcingIt: image.usesOwnRecords) }
             .map { $0.knowingInputs { image.mergedTable(of: $0) != nil } }
             .filter { $0.warning != nil }.inOrder
+            .sorted { $0.deniesTooLittle && !$1.deniesTooLittle }
         let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in
             acl.warning.map {
                 NodeAlert(
-                    .ineffectiveAcl, subject: "\(acl)", problem: "the ACL \(acl) \($0.problem)",
+                    acl.deniesTooLittle ? .unusedSetting : .ineffectiveAcl, subject: "\(acl)", problem: "the ACL \(acl) \($0.problem)",
                     advice: $0.advice)
             }
         }
@@ -76,11 +79,12 @@ final class AclWatch: Sendable {
         guard settings.roles.isBroker,
             missesGroups
                 || settings.logins.values.allSatisfy({ $0.bearer?.rules.groupsClaim == nil }),
-            image.acls.matching(AclFilter()).contains(where: \.acl.namesGroup)
+            case let acls = image.acls.matching(AclFilter()).filter(\.acl.namesGroup), !acls.isEmpty
         else { return [] }
+        let denies: Bool = acls.contains { $0.acl.permission != .allow }
         return [
             NodeAlert(
-                .ineffectiveAcl, subject: "groups",
+                denies ? .unusedSetting : .ineffectiveAcl, subject: "groups",
                 problem: "the ACLs for groups match nobody at node \(broker.nodeID), "
                     + (missesGroups
                         ? "because no token that a listener has accepted names a group"
@@ -91,15 +95,20 @@ final class AclWatch: Sendable {
         ]
     }
 
-    /// Logs one warning if the cluster has ACLs, which this node ignores.
-    ///
-    /// It raises no alert, because without an authorizer nobody can delete the ACLs.
-    private func warnOfAuthorizer(in image: MetadataImage) {
-        guard image.acls.count > 0,
-            !state.withLock({ exchange(&$0.hasWarnedOfAuthorizer, with: true) })
-        else { return }
-        log.warning(
-            "the cluster has ACLs, but every client of this node may do everything: "
-                + "authorizer.class.name is not set")
+    private static func alertsWithoutAuthorizer(in image: MetadataImage) -> [NodeAlert] {
+        guard image.acls.count > 0 else { return [] }
+        return [
+            NodeAlert(
+                .unusedSetting, subject: "ACLs",
+                problem: "the cluster has ACLs, but every client of this node may do everything",
+                advice:
+                    "Set authorizer.class.name, and restart the node. To run without it, delete the ACLs while it is set."
+            )
+        ]
     }
+}
+
+extension Acl {
+    /// Whether an ACL with a warning lets somebody in; a DENY for the input of a merged table denies more than it says.
+    fileprivate var deniesTooLittle: Bool { permission != .allow && !isOfMergeInput }
 }

@@ -1,4 +1,3 @@
-import Catalog
 import Configuration
 import Security
 import Telemetry
@@ -8,14 +7,6 @@ enum OpenListeners {
     static func warn(_ configuration: BrokerConfiguration, _ log: Log) {
         warnOfPasswords(configuration, log)
         for sentence in sentences(aboutControllers: configuration) { log.warning(sentence) }
-        for alert in CatalogService.alerts(configuration) {
-            log.warning("\(alert.problem). \(alert.advice)")
-        }
-        if hasOpenMetrics(configuration) {
-            log.warning(
-                "everybody who can connect to strom.admin.listener can read the names of topics and "
-                    + "groups in /metrics; strom.admin.users requires authentication")
-        }
         let open = configuration.listeners.first { !$0.isLoopback && $0.security == .plaintext }
         guard let open else { return }
         log.warning(
@@ -25,19 +16,6 @@ enum OpenListeners {
                 "then":
                     "strom serve --override listeners=SASL_PLAINTEXT://\(open.host):\(open.port)",
             ])
-    }
-
-    /// What `strom cluster status` suggests.
-    static func alerts(_ configuration: BrokerConfiguration) -> [NodeAlert] {
-        alerts(aboutControllers: configuration) + CatalogService.alerts(configuration)
-    }
-
-    /// Whether other machines read the metrics without authentication, although Kafka's clients need it.
-    static func hasOpenMetrics(_ configuration: BrokerConfiguration) -> Bool {
-        let listeners = configuration.listeners + configuration.controllerListeners
-        return configuration.admin.users.isEmpty
-            && !configuration.admin.listeners.allSatisfy(\.isLoopback)
-            && listeners.contains { identifies($0, configuration) }
     }
 
     static func warnOfPasswords(_ configuration: BrokerConfiguration, _ log: Log) {

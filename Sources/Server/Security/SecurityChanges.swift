@@ -80,7 +80,7 @@ struct SecurityChanges: Sendable {
             // Older versions stored settings without this review, so the stored ones are checked again.
             let review = SecurityReview(wanted)
             try review.check(changed: layers.broker)
-            try review.checkUnknown(layers.cluster)
+            try review.checkForAnyNode(layers.cluster)
         } catch {
             problem = error.message
         }

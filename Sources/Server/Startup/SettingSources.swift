@@ -25,12 +25,18 @@ package struct SettingSources {
 
     /// Reads the properties file, resolves the references to `config.providers`, and merges all sources.
     package func given() throws(Failure) -> GivenSettings {
+        let given: GivenSettings = try merged()
+        if let error = given.unresolvedReferences.first { throw Failure(error, in: given) }
+        return given
+    }
+
+    /// The same, even if a reference cannot be resolved.
+    func merged() throws(Failure) -> GivenSettings {
         var file: (name: String, text: String)?
         if let configFile { file = (configFile, try Self.contents(of: configFile)) }
         var given = GivenSettings(
             flags: flags, environment: environment.map { ($0.key, $0.value) }, file: file,
             defaults: defaults.map { ($0.key, $0.value) })
-        if let error = given.unresolvedReference { throw Failure(given.explained(error)) }
         given.listen(host: host, port: port)
         if let http { given.serveHttp(on: http) }
         return given

@@ -14,8 +14,6 @@ package struct Startup {
     let notes: [String]
     /// Whether the broker refuses to start with an empty data directory.
     let requiresData: Bool
-    /// `strom.data.marker`.
-    let markerPath: String
     /// Whether `--join` or `strom.join` is given.
     let isJoining: Bool
     /// Whether the cluster that the node joins has chosen the node's id.
@@ -55,7 +53,7 @@ package struct Startup {
         let namesNode: Bool = given.namesNode
         hasChosenNode = !namesNode && !join.isEmpty
         let directory = Self.dataDirectory(of: given)
-        metadataLocation = MetadataLocation([directory] + Self.logDirectories(of: given), on: host)
+        metadataLocation = Self.metadataLocation(of: given, on: host)
         isNew = metadataLocation.first.properties == nil
         if isNew { FirstStart.adopt(&given, from: directory, on: host) }
         let wait = JoinWait(
@@ -72,13 +70,10 @@ package struct Startup {
             try configuration.checkDiskless(namesNode: namesNode)
             unused = try SecurityReview(configuration).check(given.values)
         } catch {
-            throw Failure(
-                given.explained(error),
-                advice: error.advice ?? "docs/reference/configuration.md describes every setting.")
+            throw Failure(error, in: given)
         }
         logs = Self.logs(given, on: host)
         requiresData = Self.value("strom.require.data", given).lowercased() == "true"
-        markerPath = Self.value("strom.data.marker", given)
         publishedPort = Int(Self.value("strom.published.port", given)) ?? 0
         // A client in the container is told the same port as one on the host.
         sparePorts = given.sparePorts + (publishedPort > 0 ? [UInt16(publishedPort)] : [])
@@ -155,6 +150,10 @@ package struct Startup {
         return [dataDirectory(of: given)] + logDirectories(of: given)
     }
 
+    static func metadataLocation(of given: GivenSettings, on host: any NodeHost) -> MetadataLocation {
+        MetadataLocation([dataDirectory(of: given)] + logDirectories(of: given), on: host)
+    }
+
     private static func logs(_ given: GivenSettings, on host: any NodeHost) -> Logs {
         host.logs(
             level: value("strom.log.level", given),
@@ -189,7 +188,7 @@ package struct Startup {
     }
 
     /// Takes the logins of the JAAS file that the settings name.
-    private static func adoptCredentials(_ given: inout GivenSettings) throws(Failure) {
+    static func adoptCredentials(_ given: inout GivenSettings) throws(Failure) {
         guard let file = given.jaasFile else { return }
         let text: String
         do {
@@ -202,6 +201,15 @@ package struct Startup {
         } catch {
             throw Failure(given.explained(error))
         }
+    }
+}
+
+extension Failure {
+    /// Why a setting is refused, beginning with the place where it was given.
+    init(_ error: SettingError, in given: GivenSettings) {
+        self.init(
+            given.explained(error),
+            advice: error.advice ?? "docs/reference/configuration.md describes every setting.")
     }
 }
 

@@ -1,9 +1,9 @@
 package import ClusterBroker
-package import Configuration
+import Configuration
 import LakeService
 import Scheduling
 import Syscalls
-package import Telemetry
+import Telemetry
 
 /// Iceberg's REST catalog, read-only, and the files of the tables in the data directory.
 ///
@@ -32,23 +32,6 @@ package final class CatalogService: Service {
         }
     }
 
-    /// Tells if the catalog would show what the API of the same listener masks.
-    package static func alerts(_ settings: BrokerConfiguration) -> [NodeAlert] {
-        guard settings.roles.isBroker, settings.admin.services.contains(.catalog),
-            !settings.admin.masks.isEmpty, !refusesMasked(settings)
-        else { return [] }
-        return [
-            NodeAlert(
-                .maskedTables, subject: "catalog",
-                problem: "the catalog serves the fields of strom.api.masked.fields in the clear",
-                advice: "Set strom.api.masked.tables=refuse to refuse the tables of those topics.")
-        ]
-    }
-
-    private static func refusesMasked(_ settings: BrokerConfiguration) -> Bool {
-        SettingValues(settings.layers).text("strom.api.masked.tables") == "refuse"
-    }
-
     private init(_ context: ServiceContext) {
         log = context.log.part("catalog")
         queue = WorkQueue(
@@ -68,9 +51,7 @@ package final class CatalogService: Service {
         }
         let files = FileAccess(broker, vended: vended)
         let catalog = RestCatalog(
-            broker: broker, lake: lake, files: files,
-            masks: Self.refusesMasked(settings) ? settings.admin.masks : [], queue: queue,
-            quickQueue: quickQueue)
+            broker: broker, lake: lake, files: files, queue: queue, quickQueue: quickQueue)
         let bucket = ServedBucket(broker: broker, lake: lake, keys: files.served)
         return [
             HttpRoute(

@@ -15,8 +15,6 @@ struct RestCatalog: Sendable {
     let broker: BrokerCore
     let lake: LakeService
     let files: FileAccess
-    /// The masks whose topics' tables are refused (`strom.api.masked.tables`).
-    let masks: [FieldMask]
     /// The queues for loading tables, and for answers that need no store.
     let queue: WorkQueue
     let quickQueue: WorkQueue
@@ -165,15 +163,15 @@ struct RestCatalog: Sendable {
         }
         if let table, isMasked(table) {
             throw CatalogError(
-                403, "the table \(name) has masked fields, and strom.api.masked.tables is refuse")
+                403,
+                "the files of the table \(name) have fields that strom.api.masked.fields hides; "
+                    + "use the catalog of a broker without that mask")
         }
         return table
     }
 
     private func isMasked(_ table: LakeTable) -> Bool {
-        let names: [String] = [table.topicName, broker.image.input(of: table.topicName)?.name]
-            .compactMap { $0 }
-        return masks.contains { names.contains(where: $0.applies) }
+        !broker.masks(of: table.topicName).isEmpty
     }
 
     /// Returns the topic to flush before a table is loaded; nil for a table that has outlived its topic.

@@ -28,6 +28,10 @@ final class RunningRegistry: Sendable {
     private static let maxBytes = 32 << 20
     private static let busy = RegistryResponse(
         error: 503, "Too many requests wait for the registry")
+    private static let readOnly = RegistryResponse(
+        error: 40301,
+        "With strom.api.read.only this registry deletes nothing and keeps its settings; "
+            + "use a broker without that setting")
     private static let liftsMask = RegistryResponse(
         error: 42205,
         "A permanent deletion, an import or an alias could lift a mask of strom.api.masked.fields; "
@@ -80,10 +84,12 @@ final class RunningRegistry: Sendable {
             }
             granted[Change.RequiredPermission(permission)] = true
         }
-        if request.mayChange, runner.broker.configuration.admin.masksRelyOnSchemas,
-            request.mayRewriteHistory
-        {
-            return done(Self.liftsMask)
+        if request.mayChange {
+            let settings: AdminConfiguration = runner.broker.configuration.admin
+            if settings.isReadOnly, !request.isRegistration { return done(Self.readOnly) }
+            if settings.masksRelyOnSchemas, request.mayRewriteHistory {
+                return done(Self.liftsMask)
+            }
         }
         if let answer = reader.answerAtOnce(request, permissions) { return done(answer) }
         let bytes = request.body.count

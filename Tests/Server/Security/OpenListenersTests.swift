@@ -14,24 +14,6 @@ struct OpenListenersTests {
         #expect(configuration.listeners.map(\.isLoopback) == [false])
     }
 
-    @Test(arguments: [
-        ("SASL_PLAINTEXT", "", false, true), ("SASL_PLAINTEXT", "", true, false),
-        ("PLAINTEXT", "", false, false), ("SASL_PLAINTEXT", "127.0.0.2", false, false),
-        ("SASL_PLAINTEXT", "127.example", false, true),
-        ("SASL_PLAINTEXT", "127.0.0.1.example", false, true),
-    ])
-    func `metrics beside a login are open without users or loopback`(
-        listener: String, host: String, hasUsers: Bool, isOpen: Bool
-    ) throws {
-        var given = [
-            "listeners": "\(listener)://:1", "strom.admin.listener": "HTTP://\(host):2",
-            "strom.sasl.plain.without.tls": "true",
-        ]
-        if hasUsers { given["strom.admin.users"] = "a:b" }
-        let configuration = try BrokerConfiguration(BrokerLayers(given: given))
-        #expect(OpenListeners.hasOpenMetrics(configuration) == isOpen)
-    }
-
     @Test(
         arguments: [
             (

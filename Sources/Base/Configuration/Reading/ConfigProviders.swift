@@ -37,11 +37,12 @@ package struct ConfigProviders {
 
     /// Returns the value of a setting with its references replaced.
     ///
-    /// As in Kafka, a reference to a provider that is not declared is plain text, and so is what a provider returns.
+    /// What a provider returns is plain text. Kafka also takes a reference to a provider that is not declared for plain text,
+    /// so that a misspelt one becomes the password; here that is an error.
     package func resolved(_ value: String, of name: String) throws(SettingError) -> String {
         var result: String = ""
         var rest: Substring = value[...]
-        while !names.isEmpty, let start = rest.firstRange(of: "${") {
+        while let start = rest.firstRange(of: "${") {
             result += rest[..<start.lowerBound]
             rest = rest[start.upperBound...]
             let inside: Substring = rest.prefix { $0 != "}" }
@@ -49,6 +50,7 @@ package struct ConfigProviders {
                 inside.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
                 .map(String.init)
             guard inside.endIndex < rest.endIndex, parts.count > 1, names.contains(parts[0]) else {
+                guard !Self.beginsReference(rest, in: name) else { throw undeclared(in: name) }
                 result += "${"
                 continue
             }
@@ -61,6 +63,38 @@ package struct ConfigProviders {
             rest = rest[inside.endIndex...].dropFirst()
         }
         return result + rest
+    }
+
+    /// Whether a value that no provider reads has the form of a reference.
+    static func hasReference(_ value: String, in name: String) -> Bool {
+        value.ranges(of: "${").contains { beginsReference(value[$0.upperBound...], in: name) }
+    }
+
+    /// Whether the text behind `${` is meant as a reference; in a secret, so is a variable that no shell has expanded.
+    ///
+    /// A setting that Strom does not know belongs to another program, which may have another syntax.
+    private static func beginsReference(_ text: Substring, in name: String) -> Bool {
+        guard let row = BrokerSettings.row(name) else { return false }
+        let word: Substring = text.prefix { $0.isLetter || $0.isNumber || "_-. ".contains($0) }
+        let next: Character? = text[word.endIndex...].first
+        return !word.isEmpty && (next == ":" || next == "}" && row.isSensitive)
+    }
+
+    /// The error for a value with a reference, in a place that no provider reads.
+    static func unreplaced(in name: String) -> SettingError {
+        .conflict(
+            [name],
+            "\(name) would have its reference ${...} as its text, because providers replace references "
+                + "only in a node's properties, variables and flags")
+    }
+
+    /// The sentence does not quote the value, which may be a password after all.
+    private func undeclared(in name: String) -> SettingError {
+        .conflict(
+            [name],
+            "\(name) has a reference that is not ${PROVIDER:...} with a provider of \(Self.setting), which lists "
+                + (names.isEmpty ? "none" : names.joined(separator: ", "))
+                + ". Correct it. If this text is meant, let a provider read it from a file")
     }
 
     private func text(of key: String, at path: String, from provider: String) throws(Problem)

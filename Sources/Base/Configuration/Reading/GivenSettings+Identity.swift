@@ -3,6 +3,9 @@ extension GivenSettings {
     /// Whether somebody has given the node's id.
     package var namesNode: Bool { values["node.id"] != nil || values["broker.id"] != nil }
 
+    /// Whether a file, a variable or a flag has the setting.
+    package func names(_ key: String) -> Bool { origins[key] != nil }
+
     /// Sets `node.id` for a node whose settings have no id.
     package mutating func adopt(nodeID: Int32) { values["node.id"] = "\(nodeID)" }
 

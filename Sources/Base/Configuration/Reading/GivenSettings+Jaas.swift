@@ -72,6 +72,8 @@ extension GivenSettings {
                     guard values[key] == nil else { continue }
                     values[key] = entry.text
                     origins[key] = .file(name, line: entry.line)
+                    guard ConfigProviders.hasReference(entry.text, in: key) else { continue }
+                    throw ConfigProviders.unreplaced(in: key)
                 }
             }
         }

@@ -13,8 +13,8 @@ package struct GivenSettings: Sendable {
     package internal(set) var sparePorts: [UInt16] = []
     /// Whether a variable of OpenTelemetry names the collector or a certificate, whose mistakes must not stop the start.
     package private(set) var hasOtlpVariables: Bool = false
-    /// The first reference to a provider that cannot be replaced; the settings must not be used then.
-    package private(set) var unresolvedReference: SettingError?
+    /// The references to providers that cannot be replaced; the settings must not be used if there is one.
+    package private(set) var unresolvedReferences: [SettingError] = []
     var origins: [String: SettingOrigin] = [:]
     /// Every data directory that was given.
     private var directories: [(key: String, value: String, origin: SettingOrigin)] = []
@@ -79,7 +79,7 @@ package struct GivenSettings: Sendable {
                 return trimmed(try providers.resolved(value, of: key))
             } catch {
                 origins[key] = origin
-                unresolvedReference = unresolvedReference ?? error
+                unresolvedReferences.append(error)
                 return value
             }
         }

@@ -35,6 +35,7 @@ extension BrokerSettings {
         "confluent.key.schema.validation": "nothing is validated until it is set on a topic",
         "confluent.value.schema.validation": "nothing is validated until it is set on a topic",
         "create.topics": "create topics with `strom topic create`",
+        "strom.api.masked.tables": "the catalog always refuses the tables of masked topics",
         "strom.host": "use KAFKA_LISTENERS or --host",
         "strom.port": "use KAFKA_LISTENERS or --port",
     ]

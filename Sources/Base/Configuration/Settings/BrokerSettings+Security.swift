@@ -10,7 +10,7 @@ extension BrokerSettings {
             "Maximum size in bytes of a request before the client has logged in."),
         Setting(
             "security.providers", .string, nil,
-            "Not supported. Java security providers. The broker warns if it is set."),
+            "Not supported. Java security providers. The broker does not start if it is set."),
         Setting(
             "principal.builder.class", .class,
             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
@@ -37,7 +37,7 @@ extension BrokerSettings {
             "No effect. ssl.enabled.protocols sets the TLS versions."),
         Setting(
             "ssl.provider", .string, nil, update: .perBroker,
-            "Not supported. Java security provider for TLS. The broker warns if it is set."),
+            "Not supported. Java security provider for TLS. The broker does not start if it is set."),
         Setting(
             "ssl.enabled.protocols", .list, "TLSv1.2,TLSv1.3", in: .distinct, update: .perBroker,
             "TLS versions that clients can use: TLSv1.2 and TLSv1.3."),
@@ -115,7 +115,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.admin.users", .password, nil,
-            "Users who may read the metrics of strom.admin.listener, by HTTP Basic: NAME:PASSWORD,NAME:PASSWORD. If it is not set, everybody may. The health pages need no authentication."
+            "Users who may read the metrics of strom.admin.listener, by HTTP Basic: NAME:PASSWORD,NAME:PASSWORD. If it is not set, the metrics take the credentials of Kafka's clients, if those need any. The health pages need no authentication."
         ),
         Setting(
             "strom.ssl.kernel.enable", .boolean, "true",

@@ -31,7 +31,7 @@ extension BrokerSettings {
         ),
         Setting(
             ConfigProviders.setting, .list, "", in: .distinct, update: .clusterWide,
-            "Names of the providers that replace ${provider:path:key} in the settings with which a node starts; config.providers.NAME.class has the class of each. It has no effect on values that are stored in the cluster."
+            "Names of the providers that replace ${provider:path:key} in the settings with which a node starts; config.providers.NAME.class has the class of each. Values that are stored in the cluster cannot have references."
         ),
         Setting(
             "authorizer.class.name", .string, "",
@@ -39,7 +39,7 @@ extension BrokerSettings {
         ),
         Setting(
             "super.users", .string, "",
-            "Principals that may do everything, such as User:admin;User:broker. They need an authorizer to have an effect."
+            "Principals that may do everything, such as User:admin;User:broker. The broker does not start with them and without an authorizer."
         ),
         Setting(
             "allow.everyone.if.no.acl.found", .boolean, "false",

@@ -41,15 +41,11 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.api.read.only", .boolean, "false",
-            "If true, the HTTP API and the console of this broker change nothing, and produce no records."
+            "If true, the HTTP API and the console of this broker change nothing, and produce no records. Its registry only registers schemas."
         ),
         Setting(
             "strom.api.masked.fields", .string, "",
-            "Fields of records that the HTTP API and the console of this broker hide: a list of [TOPIC:]PATH, such as pay*:value.card.number,headers.authorization."
-        ),
-        Setting(
-            "strom.api.masked.tables", .string, "serve", in: .oneOf(["serve", "refuse"]),
-            "Whether the catalog of this broker serves or refuses the lake tables of topics that strom.api.masked.fields applies to. Their files have all fields in the clear."
+            "Fields of records that the HTTP API and the console of this broker hide: a list of [TOPIC:]PATH, such as pay*:value.card.number,headers.authorization. Its catalog refuses the lake tables of those topics."
         ),
         Setting(
             "strom.sso.client.id", .string, "",
@@ -78,6 +74,10 @@ extension BrokerSettings {
             "Host names by which unauthenticated clients may call strom.admin.services. IP addresses, names without a dot and advertised names need no entry."
         ),
         Setting(
+            "strom.admin.metrics.open", .boolean, "false",
+            "If true, everybody who can connect reads the metrics, with the names of all topics and groups, even if Kafka's clients must authenticate."
+        ),
+        Setting(
             "strom.admin.kafka.metrics", .boolean, "false",
             "If true, the metrics page also has the names of the JMX exporter for Apache Kafka, for existing dashboards."
         ),
@@ -91,7 +91,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.data.marker", .string, "",
-            "File outside the data disks in which the broker notes its data directories. It warns if a later start finds another directory at such a path, as when a disk is not mounted."
+            "File outside the data disks in which the broker notes its data directories. It does not start if it later finds another directory or none at such a path, as when a disk is not mounted."
         ),
         Setting(
             "strom.join", .list, "",

@@ -17,13 +17,15 @@ package struct AdminConfiguration: Sendable, Equatable {
     package var listeners: [ListenerEndpoint] = []
     /// What it serves; empty if it listens nowhere.
     package var services: [AdminService] = []
-    /// Who may read the metrics; empty for everybody.
+    /// Who may read the metrics; empty if they have no users of their own.
     package var users: [BasicCredentials] = []
+    /// Whether everybody may read the metrics, even if Kafka's clients must authenticate.
+    package var hasOpenMetrics: Bool = false
     /// More names by which unauthenticated clients may call the services, in small letters.
     package var hosts: [String] = []
     /// Whether other machines may send passwords without TLS.
     package var takesClearPasswords = false
-    /// Whether the API and the console refuse changes.
+    /// Whether the API and the console refuse changes, and the registry all but new schemas.
     package var isReadOnly: Bool = false
     /// Where clients reach this broker's API, without a slash at the end; empty if that is not known.
     package var advertisedURL: String = ""
@@ -59,6 +61,9 @@ package struct AdminConfiguration: Sendable, Equatable {
 
     /// Whether it serves more than metrics and health.
     package var hasServices: Bool { services.contains { $0 != .metrics } }
+
+    /// Whether the metrics are protected as the services are, by the logins of Kafka's clients.
+    package var metricsFollowClients: Bool { users.isEmpty && !hasOpenMetrics }
 
     private static func services(_ text: String) throws(SettingError) -> [AdminService] {
         let names = listItems(text.lowercased())
@@ -98,13 +103,18 @@ package struct AdminConfiguration: Sendable, Equatable {
     private mutating func readUsers(_ values: SettingValues) throws(SettingError) {
         let key = "strom.admin.users"
         let option = "strom.sasl.plain.without.tls"
+        let open = "strom.admin.metrics.open"
         takesClearPasswords = values.flag(option)
+        hasOpenMetrics = values.flag(open)
         // An empty value, such as that of a missing secret, must not open the listener.
         guard let text = values.layers.given[key] else { return }
         let items = listItems(text)
         users = items.compactMap { BasicCredentials($0) }
         guard !items.isEmpty, users.count == items.count else {
             throw .conflict([key], "\(key) is not a list like NAME:PASSWORD,NAME:PASSWORD")
+        }
+        guard !hasOpenMetrics else {
+            throw .conflict([key, open], "\(key) would have no effect with \(open)=true")
         }
         guard !listeners.allSatisfy(takesPasswords) else { return }
         throw .conflict(

@@ -3,7 +3,7 @@ import Security
 
 /// Finds the settings of security that have no effect on a node.
 ///
-/// An ineffective setting that should restrict access or encrypt traffic is an error. Any other is only a warning,
+/// An ineffective setting that should restrict access, encrypt traffic or keep records is an error. Any other is only a warning,
 /// because nodes with different listeners often share their settings.
 package struct SecurityReview {
     /// What a listener must have for a setting to count.
@@ -70,11 +70,22 @@ package struct SecurityReview {
         BrokerSettings.security.filter { row in
             !row.summary.hasPrefix("No effect") && !row.name.hasSuffix(".password")
                 && !row.name.hasPrefix("sasl.login.") && !kerberos.contains(row.name)
-                && !plugins.contains(row.name)
         }.map(\.name) + authorization + [
             "strom.api.read.only", "strom.api.masked.fields", "strom.sso.groups",
             "strom.lake.reader.keys.outlast.token",
         ]
+
+    /// The settings whose defaults can delete records, or lose them with a disk.
+    private static let safeguards: [String] = [
+        "log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.cleanup.policy",
+        "offsets.retention.minutes", "min.insync.replicas", "delete.topic.enable",
+        "strom.require.data", "strom.data.marker",
+    ]
+    /// Names that people give to a broker's retention, and that are near no setting of a broker.
+    private static let retentions: [String] = [
+        "log.retention", "log.retention.days", "log.retention.seconds", "retention.ms",
+        "retention.hours",
+    ]
 
     /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
     private static let classes = [
@@ -86,11 +97,13 @@ package struct SecurityReview {
             "OAuthBearerValidatorCallbackHandler", "OAuthBearerUnsecuredValidatorCallbackHandler",
         ],
     ]
-    /// Other Java classes that an operator may rely on.
+    /// Java classes that limit what clients may do, or supply the cryptography.
     private static let plugins = [
-        "create.topic.policy.class.name", "alter.config.policy.class.name", "security.providers",
-        "ssl.provider",
+        "create.topic.policy.class.name", "alter.config.policy.class.name",
+        "client.quota.callback.class", "security.providers", "ssl.provider",
     ]
+    private static let withoutJava: Finding = .lost(
+        "Strom cannot load Java classes. Remove the setting to run without them")
 
     /// The protections of this node: without its rules for Kerberos, `admin/laptop` would be the user `admin`.
     private var guarded: [String] {
@@ -136,7 +149,7 @@ package struct SecurityReview {
 
     /// Reviews the dynamic settings of this node.
     package func check(changed settings: [String: String]) throws(SettingError) {
-        try checkUnknown(settings)
+        try checkForAnyNode(settings)
         let known = settings.filter { BrokerSettings.row($0.key) != nil }
         // Such a change is for one node, and its answer has no room for a warning.
         for warning in try check(known)
@@ -147,8 +160,10 @@ package struct SecurityReview {
         }
     }
 
-    /// Reviews only the unknown names, which any node can do for another one.
-    package func checkUnknown(_ settings: [String: String]) throws(SettingError) {
+    /// Reviews only the references and unknown names in dynamic settings, which any node can do for another one.
+    package func checkForAnyNode(_ settings: [String: String]) throws(SettingError) {
+        let referring = settings.filter { ConfigProviders.hasReference($1, in: $0) }
+        if let name = referring.keys.min() { throw ConfigProviders.unreplaced(in: name) }
         // The search for misspellings is slow, and other clients wait meanwhile.
         for name in settings.keys.filter({ BrokerSettings.row($0) == nil }).sorted().prefix(1000) {
             _ = try check([name: settings[name] ?? ""])
@@ -202,9 +217,11 @@ package struct SecurityReview {
 
     /// Reviews a setting for all listeners.
     private func finding(ofGeneral key: String, _ value: String) -> Finding? {
-        if Self.plugins.contains(key) { return .harmless("Strom cannot load Java classes") }
+        if Self.plugins.contains(key) { return Self.withoutJava }
         if Self.authorization.contains(key), configuration.authorization == nil {
-            return .harmless("authorizer.class.name is not set, so every client may do everything")
+            let reason = "authorizer.class.name is not set, so every client may do everything"
+            return key == "super.users"
+                ? .lost("\(reason). Set that too, or remove \(key)") : .harmless(reason)
         }
         let isOfLogins: Bool = [
             SaslConfiguration.fileKey, BearerConfiguration.groupsClaim,
@@ -280,7 +297,7 @@ package struct SecurityReview {
     private func finding(
         ofUsed key: String, _ value: String, at names: [String], mechanism: String?
     ) -> Finding? {
-        if Self.plugins.contains(key) { return .harmless("Strom cannot load Java classes") }
+        if Self.plugins.contains(key) { return Self.withoutJava }
         if key == "sasl.jaas.config", mechanism == nil {
             return .harmless("it needs the prefix listener.name.LISTENER.MECHANISM.")
         }
@@ -329,7 +346,10 @@ package struct SecurityReview {
             return .lost(
                 "it is not a setting; the API has strom.api.read.only and strom.api.masked.fields")
         }
-        let candidates = guarded + choices(madeBy: value)
+        if Self.retentions.contains(bare) {
+            return .lost("it is not a setting; a broker has log.retention.ms, .minutes and .hours")
+        }
+        let candidates = guarded + Self.safeguards + Self.plugins + choices(madeBy: value)
         let key =
             Self.meant(by: text, among: candidates)
             ?? (bare == text

@@ -43,7 +43,7 @@ final class NodeAdmission: Sendable {
     ) {
         guard let sender, sender.incarnation != core.incarnation else { return done(nil) }
         if let conflict = conflict(with: sender.history, in: request.epoch) {
-            if conflict == .otherCluster { doubtFounding(after: request) }
+            if conflict == .otherCluster { doubtFounding() }
             return done(refuse(sender.node, NodeRefusal(conflict)))
         }
         guard sender.node != core.nodeID else { return done(refuse(sender.node, .duplicate)) }
@@ -69,7 +69,7 @@ final class NodeAdmission: Sendable {
     func noteOtherCluster(_ request: RaftRequest?, _ sender: QuorumSender?) {
         // Clients that change the voters get the error themselves.
         guard let request, request.epoch != nil else { return }
-        doubtFounding(after: request)
+        doubtFounding()
         admission.refusals.noteRefusal(of: sender?.node ?? request.sender?.rawValue, .otherCluster)
     }
 
@@ -131,11 +131,8 @@ final class NodeAdmission: Sendable {
 
     // MARK: A cluster that should not have been founded
 
-    private func doubtFounding(after request: RaftRequest) {
-        // The only voter of a cluster without volumes is called by brokers, whose requests name no voter.
-        guard request.voter?.rawValue == core.nodeID || core.configuration.archivesMetadata,
-            !core.isClustered
-        else { return }
+    private func doubtFounding() {
+        guard !core.isClustered else { return }
         let hasTopics = core.image.topics.count > 0
         let now = core.clock()
         guard admission.founding.withLock({ $0.noteCall(hasTopics: hasTopics, at: now) }) else {

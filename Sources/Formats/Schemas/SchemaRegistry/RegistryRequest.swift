@@ -25,6 +25,9 @@ package struct RegistryRequest: Sendable {
     /// Whether only the leader of `_schemas` may answer it, with ``Registry/decide(_:allowing:)``.
     package var mayChange: Bool { (try? route.get())?.mayChange ?? false }
 
+    /// Whether it registers a schema, as a producer's serializer does.
+    package var isRegistration: Bool { (try? route.get().action) == .register }
+
     /// Whether its answer may take long, because it goes through all subjects.
     package var isList: Bool {
         [.listSubjects, .listSchemas, .listReferrers, .listContexts].contains(

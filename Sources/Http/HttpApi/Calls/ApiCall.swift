@@ -192,20 +192,3 @@ final class ApiCall {
             ? Array(request.body[3...]) : request.body
     }
 }
-
-extension ApiCall {
-    /// Returns the paths of a topic's masked fields; a merged table and its input have the same.
-    func masks(of topic: String) -> [[String]] {
-        guard !settings.masks.isEmpty else { return [] }
-        let other: String? =
-            broker.image.mergedTable(of: topic) ?? broker.image.input(of: topic)?.name
-        let paths: [[String]] = settings.masks.filter {
-            $0.applies(to: topic) || other.map($0.applies) == true
-        }.map(\.path)
-        // The tombstone of a versioned row repeats a field of its value in a header.
-        guard case .merged(.versioned?) = broker.image.topics[topic]?.definition.role,
-            paths.contains(where: { $0.first == "value" })
-        else { return paths }
-        return paths + [["headers", "strom", "version"]]
-    }
-}

@@ -1,7 +1,10 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Filtering
+import RecordText
 import SchemaClient
+import SchemaCore
 import SchemaFormats
 import SchemaService
 import Telemetry
@@ -55,6 +58,24 @@ final class MaskedSchemas {
 }
 
 extension ApiCall {
+    /// Returns the paths that are hidden in a topic's records: its masks, and the fields of the key that repeat a masked one.
+    ///
+    /// The schemas of the key tell which fields it has, whatever the caller may read. Asking for them needs a thread.
+    func masks(of topic: String) throws -> [[String]] {
+        let named: [[String]] = broker.masks(of: topic)
+        guard var hidden = MaskPaths(named, of: .value), !named.contains(["key"]) else {
+            return named
+        }
+        try requireThread()
+        let catalog: SchemaCatalog = OwnRegistry(self, permissions: .all).catalog
+        let formats: TopicFormats = formats(of: topic)
+        let keys: [CompiledSchema] = try formats.schemas(of: .key, catalog).versions()
+        guard !keys.isEmpty else { return named }
+        hidden.learn(try formats.schemas(of: .value, catalog).versions())
+        let fields: Set<String> = Set(keys.flatMap(\.schema.outerFieldNames))
+        return named + fields.filter { hidden.mayHide(["value", $0]) }.sorted().map { ["key", $0] }
+    }
+
     /// A catalog that raises an alert if a record names an id which a registration could still get.
     ///
     /// The alert stays when the id gets a schema, because nobody can tell whether that is the producer's. It does not name

@@ -25,16 +25,17 @@ private final class CallerTableSource: TableSource {
     private let call: ApiCall
     private let topic: TopicImage
     private let keyed: KeyedTopics
+    let masks: [[String]]
 
     init(of topic: TopicImage, for call: ApiCall) throws {
         guard let keyed = call.broker.service(KeyedTopics.self) else { throw ApiError.stopping }
         self.keyed = keyed
         self.topic = topic
         self.call = call
+        masks = try call.masks(of: topic.name)
     }
 
     var caller: any TableCaller { call }
-    var masks: [[String]] { call.masks(of: topic.name) }
     var clusterVersion: Int { Int(call.broker.image.clusterVersion) }
     var wallTime: Timestamp { call.broker.wallTime }
     var inputName: String? { call.broker.image.input(of: topic.name)?.name }

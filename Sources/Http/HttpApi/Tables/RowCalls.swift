@@ -73,7 +73,7 @@ enum RowCalls {
         let body: JSON = try call.body()
         _ = try BodyValue(body).object(["rows"])
         let (records, warning) = try encode(body, call)
-        let isShown: Bool = call.masks(of: call.parameters[0]).isEmpty
+        let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty
         try call.hold(records.reduce(0) { $0 + 4 * $1.byteCount })
         return .object([
             ("records", isShown ? .array(records.map(json)) : .null), ("warning", JSON(warning)),

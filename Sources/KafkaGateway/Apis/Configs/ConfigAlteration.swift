@@ -158,7 +158,7 @@ struct ConfigAlteration {
                 + "configuration value.")
     }
 
-    /// Refuses a misspelt security setting, which the controller would store as if it belonged to a plugin.
+    /// Refuses a misspelt security setting, which the controller would store as if it belonged to a plugin, and a reference to a provider.
     private static func misspelling(
         in changes: [some AskedChange], in context: RequestContext
     ) -> ClusterError? {
@@ -167,7 +167,7 @@ struct ConfigAlteration {
             values[change.name] = change.value
         }
         do {
-            try SecurityReview(context.loop.configuration).checkUnknown(values)
+            try SecurityReview(context.loop.configuration).checkForAnyNode(values)
             return nil
         } catch {
             return .invalidRequest(error.message)

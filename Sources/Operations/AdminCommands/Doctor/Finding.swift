@@ -1,9 +1,12 @@
 import Administration
+import Commands
 internal import Encoding
+import Syscalls
 
 /// What one check has found.
-struct Finding {
-    enum Verdict: String {
+package struct Finding {
+    /// How serious a finding is.
+    package enum Verdict: String {
         case fine = "ok"
         case doubtful = "warning"
         case failed
@@ -45,5 +48,19 @@ struct Finding {
         ]).with(
             remedy.map { [("command", .string($0.command)), ("restart", .bool($0.needsRestart))] }
                 ?? [])
+    }
+}
+
+extension Finding {
+    /// Makes a finding that no command repairs.
+    package init(_ verdict: Verdict, _ check: String, _ sentence: String, advice: String? = nil) {
+        self.init(verdict: verdict, check: check, sentence: sentence, advice: advice)
+    }
+
+    /// Prints findings, and fails if one of them has failed.
+    package static func report(_ findings: [Finding], asJSON: Bool) throws {
+        try asJSON
+            ? Output.print(.array(findings.map(\.json))) : Output.print(findings.flatMap(\.lines))
+        if findings.contains(where: { $0.verdict == .failed }) { throw Failure.reported }
     }
 }

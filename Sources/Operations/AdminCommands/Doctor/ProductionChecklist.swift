@@ -239,6 +239,7 @@ struct ProductionChecklist {
             },
             // The brokers of a cluster without volumes begin empty at each start.
             review.any("strom.metadata.in.tier") { $0 == "true" }
+                || !review.any("strom.data.marker", has: \.isEmpty)
                 ? nil
                 : review.setting(
                     "strom.require.data", .doubtful, to: "true",
@@ -283,6 +284,10 @@ struct ProductionChecklist {
             ) {
                 listItems($0).contains { $0.hasPrefix("http://") && !BrokerReview.isLocal($0) }
             },
+            review.setting(
+                "strom.admin.metrics.open", .doubtful, to: "false",
+                "Everybody who can connect reads the names of all topics and groups."
+            ) { $0 == "true" },
             gap(
                 if: openAcl != nil, .failed,
                 "every user may alter the cluster, and so give themselves any right",

@@ -48,10 +48,10 @@ struct TierTraffic {
             throw Failure(error.message)
         }
         // Basic sends the password as it is, which SCRAM with the same properties never does.
-        let login = address.isPrivate ? try properties.basicCredentials() : nil
+        let login = address.isPrivate ? try properties.authorization() : nil
         do throws(WebError) {
             return try WebClient.get(
-                address, largest: 256 << 20, tls: tls, authorization: login?.header)
+                address, largest: 256 << 20, tls: tls, authorization: login)
         } catch {
             throw Failure(
                 "cannot read \(url): \(error.reason.prefix { !$0.isNewline })",

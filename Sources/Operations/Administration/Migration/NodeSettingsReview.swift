@@ -131,7 +131,7 @@ struct NodeSettingsReview {
             found.add(
                 .blocker, "plug-ins", sentence, of: node,
                 advice:
-                    "It decides who gets in, so Strom does not start. Change to Kafka's own class first."
+                    "It protects the cluster, so Strom does not start. Remove it, or change to Kafka's own class first."
             )
         }
         return true
@@ -149,9 +149,7 @@ struct NodeSettingsReview {
         case "ssl.keystore.type", "ssl.truststore.type":
             return ["PEM", "PKCS12", "JKS"].contains(value.uppercased())
                 ? nil : "Convert the store to PEM, PKCS12 or JKS."
-        default:
-            return row.kind != .class && row.summary.hasPrefix("Not supported")
-                ? "Strom runs without it." : nil
+        default: return nil
         }
     }
 

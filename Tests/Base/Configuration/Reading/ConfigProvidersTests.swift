@@ -47,6 +47,27 @@ import Testing
         #expect(throws: SettingError.self) { try resolved(value) }
     }
 
+    @Test(arguments: [
+        ("strom.admin.users", "a:${ENV:A}", true), ("strom.admin.users", "a:${env:A", true),
+        ("listener.name.ssl.ssl.key.password", "${A}", true), ("log.dirs", "${DATA:-/a}", true),
+        ("ssl.key.password", "a${:b}$c{d}${", false), ("log.dirs", "${A}", false),
+        ("ssl.key.password", "${env:B}", false),
+    ])
+    func `a misspelt reference is no value of a setting`(name: String, value: String, isRefused: Bool) {
+        let providers = ConfigProviders(settings, environment: ["A": "1", "B": "${ENV:A}"])
+        #expect(((try? providers.resolved(value, of: name)) == nil) == isRefused)
+    }
+
+    @Test func `a JAAS file cannot have a reference`() {
+        var given = GivenSettings(flags: [.init("--override", "listeners", "SASL_PLAINTEXT://:1")])
+        let module = "org.apache.kafka.common.security.plain.PlainLoginModule"
+        let error = #expect(throws: SettingError.self) {
+            try given.adopt(
+                jaasFile: "KafkaServer { \(module) required user_a=\"${env:A}\"; };", named: "f")
+        }
+        #expect(error?.message.contains("reference") == true)
+    }
+
     @Test func `a provider reads only what its parameters allow`() throws {
         settings["config.providers.env.param.allowlist.pattern"] = "A.*"
         settings["config.providers.file.param.allowed.paths"] = "/etc/none, \(folder)/"
@@ -69,7 +90,7 @@ import Testing
                 ("DATA", "/data"), ("KAFKA_LISTENER_NAME_SSL_SSL_KEY_PASSWORD", "${env:DATA}"),
             ],
             file: ("file", text))
-        #expect(given.unresolvedReference == nil)
+        #expect(given.unresolvedReferences == [])
         #expect(given.values["log.dirs"] == "/data")
         #expect(given.values["listener.name.ssl.ssl.key.password"] == "/data")
         #expect(given.warnings + given.notes == [])

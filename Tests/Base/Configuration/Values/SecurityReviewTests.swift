@@ -150,7 +150,9 @@ import Testing
         ("authorizer.classname", "x"), ("principal.builder.class", "com.example.Principals"),
         ("listener.name.out_side.super.users", "User:a"),
         ("listener.name.out_side.scram-sha-512.sasl.server.callback.handler.class", "a.Passwords"),
-        ("ssl.endpoint.identification.algorithm", "htps"),
+        ("ssl.endpoint.identification.algorithm", "htps"), ("super.users", "User:a"),
+        ("create.topic.policy.class.name", "a.Policy"), ("client.quota.callback.class", "a.Quotas"),
+        ("log.retention.hour", "-1"), ("log.retention.days", "30"), ("min.insync.replica", "2"),
         ("listener.security.protocol.map", "OUT_SIDE:SASL_SSL,out_side:PLAINTEXT"),
     ])
     func `other protections that would be lost stop the start`(name: String, value: String) throws {
@@ -215,7 +217,10 @@ import Testing
         ("strom.sasl.jaas.file", "logins"), ("ssl.enabled.mechanisms", "PLAIN,SSL"),
     ])
     func `a mistake that protects nothing less is a warning`(name: String, value: String) throws {
-        let base = Self.base(.plaintext).merging(["super.users": "User:a"]) { $1 }
+        let base = Self.base(.plaintext).merging([
+            "super.users": "User:a",
+            "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        ]) { $1 }
         #expect(try outcome(name, value, beside: base) == .warning)
     }
 
@@ -242,12 +247,20 @@ import Testing
         }
     }
 
+    @Test func `a stored value cannot have a reference`() throws {
+        let review = SecurityReview(try BrokerConfiguration(BrokerLayers(given: [:])))
+        try review.checkForAnyNode(["listener.name.ssl.ssl.key.password": "a$b"])
+        #expect(throws: SettingError.self) {
+            try review.checkForAnyNode(["listener.name.ssl.ssl.key.password": "${env:A}"])
+        }
+    }
+
     @Test func `a misspelling is found among many changes, also for other nodes`() throws {
         var changes = Dictionary(uniqueKeysWithValues: (0..<200).map { ("plugin.\($0)", "1") })
         let review = SecurityReview(try BrokerConfiguration(BrokerLayers(given: [:])))
-        try review.checkUnknown(changes)
+        try review.checkForAnyNode(changes)
         changes["super.user"] = "User:a"
-        #expect(throws: SettingError.self) { try review.checkUnknown(changes) }
+        #expect(throws: SettingError.self) { try review.checkForAnyNode(changes) }
         #expect(throws: SettingError.self) { try review.check(changed: changes) }
     }
 

@@ -12,16 +12,15 @@ struct NodeSettingsReviewTests {
     @Test(arguments: [
         "authorizer.class.name", "principal.builder.class", "ssl.engine.factory.class",
         "listener.name.out.plain.sasl.server.callback.handler.class",
-        "sasl.oauthbearer.jwt.validator.class",
+        "sasl.oauthbearer.jwt.validator.class", "create.topic.policy.class.name",
+        "client.quota.callback.class", "security.providers",
     ])
-    func `a class that decides who gets in is a blocker`(name: String) {
+    func `a class that protects the cluster is a blocker`(name: String) {
         #expect(kinds([name: "com.example.Own"]) == ["blocker plug-ins"])
     }
 
     @Test(arguments: [
-        "create.topic.policy.class.name", "client.quota.callback.class", "metric.reporters",
-        "replica.selector.class", "group.consumer.assignors", "sasl.login.class",
-        "security.providers",
+        "metric.reporters", "replica.selector.class", "group.consumer.assignors", "sasl.login.class",
     ])
     func `other classes are lost`(name: String) {
         #expect(kinds([name: "com.example.Own"]) == ["warning plug-ins"])

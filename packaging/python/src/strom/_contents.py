@@ -41,12 +41,13 @@ class Contents:
             return settings
         if "listeners" in settings:
             raise TypeError("users= makes its own listener. With listeners=, name the users in strom_add_scram=, and create topics yourself.")
+        super_users = ";".join(filter(None, [f"User:{NODE_USER}", settings.get("super.users")]))
         return {
             **settings, "listeners": "SASL_PLAINTEXT://127.0.0.1:0",
             "sasl.enabled.mechanisms": ",".join(dict.fromkeys(["SCRAM-SHA-512", *settings.get("sasl.enabled.mechanisms", "SCRAM-SHA-256").split(",")])),
             "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config": _LOGIN,
             "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
-            "super.users": ";".join(filter(None, [f"User:{NODE_USER}", settings.get("super.users")])),
+            **({"super.users": super_users} if settings.get("authorizer.class.name") else {}),
         }
 
     def create(self, binary: str, bootstrap: str, environment: Dict[str, str], failure: Callable[[str], Exception]) -> None:

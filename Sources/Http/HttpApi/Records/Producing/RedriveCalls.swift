@@ -38,8 +38,8 @@ enum RedriveCalls {
             guard call.request.permissions.shows(.write, onTopic: topic) else {
                 return "you may not write the topic"
             }
-            let masks = call.masks(of: topic)
-            return query.masks.allSatisfy { masks.contains($0) }
+            let masks = call.broker.masks(of: topic)
+            return call.broker.masks(of: query.topic).allSatisfy { masks.contains($0) }
                 ? nil : "the topic lacks a mask that \(query.topic) has"
         }
         let deadline = Instant.now().advanced(byMilliseconds: query.timeoutMs)

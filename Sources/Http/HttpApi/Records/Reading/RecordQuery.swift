@@ -64,7 +64,7 @@ struct RecordQuery {
         limit = Int(try call.query.integer("limit", in: 1...10_000) ?? 100)
         maxBytes = try call.query.integer("maxBytes", in: 1...1 << 36) ?? 1 << 30
         timeoutMs = try call.query.integer("timeoutMs", in: 1...30_000) ?? 5000
-        masks = call.masks(of: topic)
+        masks = try call.masks(of: topic)
         memory = ReservedMemory { try call.hold($0) }
         filter = try call.filter()
         let formats = call.formats(of: topic)
