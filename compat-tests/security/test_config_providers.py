@@ -1,5 +1,7 @@
 """Secrets that a broker's and a command's settings take from files and environment variables."""
 
+from pathlib import Path
+
 import pytest
 from lib.commands import run, strom
 from lib.strom import NotReady
@@ -34,11 +36,18 @@ def test_a_missing_secret_stops_the_start(broker_with, tmp_path):
         broker_with([*PROVIDERS, f"delegation.token.secret.key=${{dir:{tmp_path}:none}}"])
 
 
+def test_a_misspelt_provider_stops_the_start(broker_with):
+    with pytest.raises(NotReady, match="strom.admin.users has a reference .* which lists dir, env"):
+        broker_with([*PROVIDERS, "strom.admin.users=prometheus:${ENV:HOME}"])
+
+
 def test_a_value_from_the_network_is_never_resolved(broker_with, tmp_path):
     (tmp_path / "secret").write_text("12345")
     broker, reference = broker_with(PROVIDERS), f"${{dir:{tmp_path}:secret}}"
-    strom(broker, "config", "set", "--broker", "all", *PROVIDERS, f"metric.reporters={reference}")
+    assert "as its text" in run(broker, "config", "set", "--broker", "all", f"metric.reporters={reference}", code=1).stderr
+    strom(broker, "config", "set", "--broker", "all", *PROVIDERS, f"plugin.secret={reference}")
     assert "12345" not in run(broker, "config", "set", "--broker", "all", f"message.max.bytes={reference}", code=1).stderr
     broker.restart()
-    described = strom(broker, "config", "describe", "--broker", "all", "--json")
-    assert reference in described and '"12345"' not in described
+    broker.end()
+    stored = b"".join(path.read_bytes() for path in Path(broker.data, "__cluster_metadata-0").glob("*.log"))
+    assert reference.encode() in stored and b"12345" not in stored

@@ -8,10 +8,10 @@ import time
 import warnings
 from pathlib import Path
 
+import pytest
 from lib.certificates import Certificates
 from lib.cluster import until
-from lib.strom import Broker
-from security.keystores import suggested
+from lib.strom import Broker, NotReady
 
 VERSIONS = [ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1, ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3]
 
@@ -51,17 +51,17 @@ def test_the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings() 
                 assert shakes_hands(port, client(certificates.authority, VERSIONS[2], f"ALL:!{suite}")) == (not more), more
 
 
-def test_the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list() -> None:
+def test_the_admin_listener_accepts_no_suite_beyond_the_list() -> None:
     listed = ["ECDHE-ECDSA-AES256-GCM-SHA384", "TLS_AES_128_GCM_SHA256"]
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
-        with Broker(certificates.listener(certificates.broker(), "strom.admin.listener=HTTPS://localhost:0",
-                                          f"ssl.cipher.suites={','.join(listed)}")) as broker:
+        settings = certificates.listener(certificates.broker(), "strom.admin.listener=HTTPS://localhost:0", f"ssl.cipher.suites={','.join(listed)}")
+        with pytest.raises(NotReady, match="does not list: TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384"), Broker(settings):
+            pass
+        with Broker([*settings, f"listener.name.https.ssl.cipher.suites={listed[0]},TLS_AES_256_GCM_SHA384"]) as broker:
             port = int(broker.admin.rpartition(":")[2])
-            assert shakes_hands(port, client(certificates.authority, VERSIONS[2], "ECDHE-ECDSA-AES128-GCM-SHA256"))
-            assert not shakes_hands(port, client(certificates.authority, VERSIONS[2], "ALL:!AESGCM"))
-            assert broker.says("does not list: TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384.")
-            assert suggested(broker, certificates.properties()) == ["unlistedSuites"]
+            assert shakes_hands(port, client(certificates.authority, VERSIONS[2], listed[0]))
+            assert not shakes_hands(port, client(certificates.authority, VERSIONS[2], f"ALL:!{listed[0]}"))
 
 
 def issue(home: str, name: str, issuer: str, end: float, is_authority: bool = False) -> str:

@@ -28,8 +28,9 @@ def is_admitted(broker, source, topic="t", host="127.0.0.1"):
 
 
 def named(broker):
-    status = json.loads(strom(broker, "cluster", "status", "--check", "--json"))
-    return [each["problem"] for each in status["suggestions"] if each["kind"] == "ineffectiveAcl"]
+    """The alerts about ACLs: first the problems, which are those of a DENY, and then the suggestions."""
+    status = json.loads(strom(broker, "cluster", "status", "--json"))
+    return [each["problem"] for each in status["problems"] + status["suggestions"] if each["kind"] in ("unusedSetting", "ineffectiveAcl")]
 
 
 def test_rules_apply_to_the_addresses_of_their_networks(broker_with):
@@ -82,12 +83,25 @@ def test_an_earlier_allow_grants_only_when_it_is_added_again():
 def test_a_rule_that_matches_nobody_gets_a_warning(broker_with):
     broker = broker_with(OPEN)
     for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Team:staff"):
-        assert "matches nobody" in add(broker, "deny", host, user=user)
+        assert "matches nobody" in add(broker, "allow", host, user=user)
     until(lambda: len(named(broker)) == 4, "the warnings")
+    strom(broker, "cluster", "status", "--check")
+    assert "matches nobody" in add(broker, "deny", "example.org")
+    until(lambda: len(named(broker)) == 5, "the alert of the DENY")
+    assert run(broker, "cluster", "status", "--check").returncode == 1
     assert broker.says("from example.org")
     api = Api(broker)
     many = [{"resource_type": "TOPIC", "name": "t", "principal": "ann", "operation": "READ", "host": f"host{n}"} for n in range(20)]
     assert all("warning" in acl for acl in api.post("/acls", {"acls": many}, 201))
-    until(lambda: named(broker)[-1].startswith("24 ACLs"), "the count")
+    until(lambda: named(broker)[-1].startswith("25 ACLs"), "the count")
     api.post("/acls/delete", {"acls": api.get("/acls")})
     until(lambda: not named(broker), "the end of the warnings")
+
+
+def test_acls_without_an_authorizer_fail_the_check():
+    with Broker(OPEN) as broker:
+        add(broker, "deny", "*")
+        broker.settings = []
+        broker.restart()
+        until(lambda: named(broker), "the alert")
+        assert "every client of this node may do everything" in run(broker, "cluster", "status", "--check", code=1).stdout

@@ -54,7 +54,8 @@ struct AdminListener {
     /// Returns a failure for each setting of TLS that the listener cannot keep to.
     ///
     /// It authenticates clients as the Kafka listeners do, and GnuTLS takes no list of cipher suites.
-    static func refusals(_ configuration: BrokerConfiguration, _ given: GivenSettings) -> [Failure] {
+    static func refusals(_ configuration: BrokerConfiguration, _ given: GivenSettings) -> [Failure]
+    {
         guard !configuration.admin.listeners.isEmpty else { return [] }
         var keys = ["ssl.client.auth"]
         if configuration.admin.hasServices, configuration.protocols["HTTPS"] == nil {
@@ -67,7 +68,8 @@ struct AdminListener {
             Failure(
                 given.explained(
                     .conflict(
-                        [$0], "the listener for metrics cannot ask clients for certificates of its own")),
+                        [$0],
+                        "the listener for metrics cannot ask clients for certificates of its own")),
                 advice:
                     "Its services take the certificates that the listeners for Kafka's clients take."
             )
@@ -84,7 +86,8 @@ struct AdminListener {
                 given.explained(.conflict([tls.cipherSetting], problem)),
                 advice:
                     "It combines each listed cipher with each listed key exchange and version. Set "
-                    + "listener.name.https.ssl.cipher.suites to a list that has all its combinations.")
+                    + "listener.name.https.ssl.cipher.suites to a list that has all its combinations."
+            )
         ]
     }
 

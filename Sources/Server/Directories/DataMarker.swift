@@ -47,7 +47,8 @@ struct DataMarker {
     private func isReplaced(_ directory: String) -> Bool {
         guard let known = ids[directory] else { return false }
         if let properties = NodeIdentity.properties(in: directory) {
-            return !([properties.directoryID] + properties.formerIDs).map(\.description).contains(known)
+            return !([properties.directoryID] + properties.formerIDs).map(\.description).contains(
+                known)
         }
         do throws(Errno) {
             _ = try FileSystem.contents(of: "\(directory)/\(MetaProperties.fileName)")
@@ -86,6 +87,7 @@ struct DataMarker {
     private func failure(_ error: Errno) -> Failure {
         Failure(
             "the file \(path) of strom.data.marker cannot be used: \(error)",
-            advice: "Name a file that this user can read and replace, on another disk than the data.")
+            advice:
+                "Name a file that this user can read and replace, on another disk than the data.")
     }
 }

@@ -44,7 +44,8 @@ enum TakeoverCheck {
     /// Refuses to apply the default retention to Kafka's records, whose own is in Kafka's settings and not in its directories.
     ///
     /// Kafka cannot start without `process.roles`, so settings that lack it are not Kafka's.
-    static func checkRetention(_ location: MetadataLocation, _ given: GivenSettings) throws(Failure) {
+    static func checkRetention(_ location: MetadataLocation, _ given: GivenSettings) throws(Failure)
+    {
         let signs: [String] = [
             "process.roles", "log.retention.ms", "log.retention.minutes", "log.retention.hours",
         ]
@@ -54,6 +55,7 @@ enum TakeoverCheck {
                 + "the default would delete all records that are older than seven days",
             advice:
                 "Name Kafka's properties file with --config, or set log.retention.hours, for example by "
-                + "STROM_LOG_RETENTION_HOURS. -1 keeps all records. Give every later start the same settings.")
+                + "STROM_LOG_RETENTION_HOURS. -1 keeps all records. Give every later start the same settings."
+        )
     }
 }

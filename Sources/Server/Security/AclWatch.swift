@@ -60,7 +60,8 @@ final class AclWatch: Sendable {
         let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in
             acl.warning.map {
                 NodeAlert(
-                    acl.deniesTooLittle ? .unusedSetting : .ineffectiveAcl, subject: "\(acl)", problem: "the ACL \(acl) \($0.problem)",
+                    acl.deniesTooLittle ? .unusedSetting : .ineffectiveAcl, subject: "\(acl)",
+                    problem: "the ACL \(acl) \($0.problem)",
                     advice: $0.advice)
             }
         }

@@ -77,7 +77,8 @@ package struct StartReview {
             warnings += sentences.map { "\(address.name)://\(address.host):\(address.port): \($0)" }
         }
         if admin.services.contains(.catalog), !admin.masks.isEmpty {
-            warnings.append("the catalog refuses the tables of the topics in strom.api.masked.fields")
+            warnings.append(
+                "the catalog refuses the tables of the topics in strom.api.masked.fields")
         }
     }
 }

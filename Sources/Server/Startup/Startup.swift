@@ -150,7 +150,8 @@ package struct Startup {
         return [dataDirectory(of: given)] + logDirectories(of: given)
     }
 
-    static func metadataLocation(of given: GivenSettings, on host: any NodeHost) -> MetadataLocation {
+    static func metadataLocation(of given: GivenSettings, on host: any NodeHost) -> MetadataLocation
+    {
         MetadataLocation([dataDirectory(of: given)] + logDirectories(of: given), on: host)
     }
 

@@ -159,6 +159,16 @@ def test_founded_again(three_voters) -> None:
     assert first.start().cluster == rest[0].cluster
 
 
+def test_only_voter_founded_again(cluster_of) -> None:
+    """The only voter with a new disk is called by brokers, whose requests name no voter."""
+    first = cluster_of(2).nodes[0]
+    first.end(signal.SIGKILL)
+    shutil.rmtree(first.data)
+    first.start()
+    until(lambda: not serves(first), "it refuses clients")
+    assert first.says("another cluster expects its voter at this address")
+
+
 def test_replaced_voter() -> None:
     """A named voter with a new disk learns the id that its cluster was given."""
     os.environ["CLUSTER_ID"] = "MkU3OEVBNTcwNTJENDM2Qk"

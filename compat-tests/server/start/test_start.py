@@ -1,13 +1,16 @@
 """How a broker starts with what people give it: empty variables, files from Windows, agents that change the environment, lost data."""
 
+import json
 import os
 import shutil
 import signal
 import subprocess
+from pathlib import Path
 from unittest import mock
 
 import pytest
 from lib.cluster import until
+from lib.commands import run
 from lib.strom import Broker, NotReady, binary
 
 pytestmark = pytest.mark.smoke
@@ -93,27 +96,43 @@ def test_a_missing_data_directory_is_noticed(home):
     assert not os.path.exists(broker.data)
 
 
-def test_a_disk_that_is_not_mounted_is_noticed_by_the_marker(home):
-    marker = f"{home}/elsewhere/directories"
-
-    def is_suspected():
-        with mock.patch.dict(os.environ, STROM_DATA_MARKER=marker), Broker(keep=home) as broker:
-            command = [binary(), "cluster", "status", "--check", "--json", "-b", broker.bootstrap]
-            status = subprocess.run(command, capture_output=True, text=True, check=True, timeout=30).stdout
-            return "replacedDirectory" in status and broker.says("is not the one that this node had before")
-
-    # The first start is that of a version without the marker.
+def test_a_broker_without_the_disk_of_its_marker_does_not_start(home):
+    marker, data = f"{home}/elsewhere/directories", f"{home}/data"
+    # The first start is one without the marker.
     Broker(keep=home).start().end()
-    assert not is_suspected()
-    os.rename(f"{home}/data", f"{home}/disk")
-    assert is_suspected()
-    assert is_suspected(), "a restart does not hide it"
-    os.rename(f"{home}/data", f"{home}/covered")
-    os.rename(f"{home}/disk", f"{home}/data")
-    assert not is_suspected()
+    with mock.patch.dict(os.environ, STROM_DATA_MARKER=marker):
+        Broker(keep=home).start().end()
+        os.rename(data, f"{home}/disk")
+        os.mkdir(data)
+        assert "is not the one that this node had before" in refusal(home)
+        assert not os.listdir(data), "nothing is written to the mount point"
+        Broker(["strom.data.marker="], keep=home).start().end()
+        assert "is not the one that this node had before" in refusal(home)
+        shutil.rmtree(data)
+        os.rename(f"{home}/disk", data)
+        Broker(keep=home).start().end()
+        shutil.rmtree(data)
+        os.remove(marker)
+        Broker(keep=home).start().end()
+    with mock.patch.dict(os.environ, STROM_DATA_MARKER=f"{marker}/below-a-file"):
+        assert "of strom.data.marker cannot be used" in refusal(home)
+
+
+def test_the_doctor_lists_all_that_a_start_would_refuse(home):
+    def doctor(*lines):
+        Path(home, "settings").write_text("\n".join([f"log.dirs={home}/data", f"strom.data.marker={home}/marker", *lines]))
+        done = run("doctor", "--settings", "--config", f"{home}/settings", "--json")
+        failed = [each["finding"] for each in json.loads(done.stdout) if each["verdict"] == "failed"]
+        assert done.returncode == bool(failed)
+        return failed
+
+    with Broker([f"strom.data.marker={home}/marker"], keep=home):
+        assert not doctor("strom.api.masked.tables=refuse")
     shutil.rmtree(f"{home}/data")
-    os.remove(marker)
-    assert not is_suspected()
+    lines = ["strom.admin.users=a:${ENV:A}", "num.partitions=0", "create.topic.policy.class.name=a.Policy", "super.users=User:a"]
+    found = doctor(*lines)
+    assert len(found) == 5 and all(any(line.split("=")[0] in each for each in found) for line in lines), found
+    assert "is not the one that this node had before" in found[-1] and not os.path.exists(f"{home}/data")
 
 
 def refusal(home):

@@ -44,7 +44,7 @@ def answer(broker, path, headers=None, status=200):
 
 
 def test_a_reader_needs_no_keys_of_its_own_and_gets_only_those_of_one_table(minio, broker_with):
-    masks = ["strom.api.masked.fields=cards:value.number", "strom.api.masked.tables=refuse"]
+    masks = ["strom.api.masked.fields=cards:value.number"]
     broker = broker_with([*HTTP, *SCRAM, *minio.settings(), ROLE, *masks, f"strom.lake.reader.endpoint=http://localhost:{minio.port}"])
     strom(broker, "topic", "create", "tiered", "-c", "diskless.enable=true")
     for topic in "orders", "orders-2", "cards":

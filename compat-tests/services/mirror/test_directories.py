@@ -11,6 +11,8 @@ from lib.commands import run
 from lib.mirror.directories import DIRECTORY_ID, as_kafka, feature, format_as_kafka, metadata_record, sized
 from lib.strom import Broker
 
+KEEP_ALL = "log.retention.hours=-1"
+
 
 def says(*words):
     done = run(*words, seconds=30)
@@ -33,8 +35,22 @@ def test_growth_after_a_takeover(cluster_of):
     first = cluster.nodes[0]
     first.end()
     as_kafka(first.data, [feature("share.version", 1), feature("streams.version", 1)])
+    first.settings.append(KEEP_ALL)
     first.start()
     cluster.join()
+
+
+def test_a_takeover_needs_a_retention(broker):
+    """The retention is in Kafka's settings. Neither its absence nor a file that is not Kafka's stands for seven days."""
+    broker.end()
+    as_kafka(broker.data)
+    settings = Path(broker.home, "server.properties")
+    settings.write_text(f"log.dirs={broker.data}\n")
+    for words in ["serve", "--port", "0", "--data-dir", broker.data], ["log", "check", "--config", settings]:
+        assert "its retention is not known" in says(*words), words
+    assert "strom." not in Path(broker.data, "meta.properties").read_text()
+    settings.write_text(f"log.dirs={broker.data}\nprocess.roles=broker,controller\nnode.id=1\n")
+    assert "can start on it" in says("log", "check", "--config", settings)
 
 
 def test_directory_of_4_3():
@@ -54,6 +70,7 @@ def test_directory_of_4_3():
             metadata_record(17, change, 3, b"\1" + uuids(3, own)),
             metadata_record(4, b"\4" + sized(b"1") + sized(b"cordoned.log.dirs") + sized(b"*")),
         ])
+        broker.settings.append(KEEP_ALL)
         broker.start()
         assert "orders" in says("topic", "list", "-b", broker.bootstrap)
         assert "cordoned" in says("topic", "create", "more", "-b", broker.bootstrap)

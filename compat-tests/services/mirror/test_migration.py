@@ -11,6 +11,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.clients import stable_ends
 from lib.cluster import until
+from lib.commands import run
 from lib.mirror.directories import as_kafka
 from lib.mirror.steps import copiers, strom
 from lib.strom import binary
@@ -124,11 +125,12 @@ def test_takeover(broker):
     broker.end()
     as_kafka(broker.data)
     files = checksums(broker.data)
-    told = json.loads(subprocess.run([binary(), "log", "check", broker.data, "--json"], capture_output=True, check=True).stdout)
+    told = json.loads(run("log", "check", broker.data, "--json", environment={"STROM_LOG_RETENTION_HOURS": "-1"}).stdout)
     assert told["writtenBy"] == "Apache Kafka" and told["unusable"] == [], told
     records = {topic["topic"]: topic["records"] for topic in told["topics"]}
     assert records["orders"] == sum(end - first for first, end in before[0][0].values()), records
     assert checksums(broker.data) == files
+    broker.settings.append("log.retention.hours=-1")
     broker.start()
     assert [read(broker.bootstrap, topic) for topic in topics] == before
     consumer = Consumer({"bootstrap.servers": broker.bootstrap, "group.id": "billing"})

@@ -13,6 +13,7 @@ import pytest
 from lib.api import SERVED, Api
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
+from lib.commands import strom
 from lib.provider import Key, Provider, settings as trusting
 from lib.strom import Broker, NotReady
 
@@ -79,6 +80,11 @@ def test_other_pages_neither_read_nor_change(broker_with):
         assert ask(broker, "GET /api/v1/topics", headers).status == 403, headers
     for headers, status in ({"Origin": f"http://{broker.admin}"}, 403), ({}, 200):
         assert ask(broker, "POST /subjects/a/versions", headers, {"schema": '"int"'}).status == status
+    for line, body in [("DELETE /subjects/a", None), ("DELETE /subjects/a/versions/1", None), ("DELETE /config/a", None),
+                       ("PUT /config", {"compatibility": "NONE"}), ("PUT /mode", {"mode": "READONLY"})]:
+        refused = ask(broker, line, body=body)
+        assert refused.status == 403 and "strom.api.read.only" in refused.text, line
+    assert ask(broker, "POST /subjects/a", body={"schema": '"int"'}).status == 200
     assert json.loads(ask(broker, "POST /topics/t", body={"records": []}).text)["error_code"] == 403
 
 
@@ -96,6 +102,18 @@ def test_a_cookie_opens_api_and_registry_until_the_password_changes(broker_with)
         assert ask(broker, "PUT /api/v1/users/ann/password", ann, {"password": "new"}).status == 200
         assert any(b'"status":401' in stream.readline() for _ in range(12))
     assert ask(broker, "GET /api/v1/session", ann).status == 401
+
+
+def test_the_metrics_need_credentials_if_clients_do(broker_with):
+    def statuses(*settings):
+        users = USERS[2] + ",SCRAM-SHA-512=[name=admin,password=secret]"
+        broker = broker_with([*USERS[:2], users, AUTHORIZER, "super.users=User:admin", SERVED[0], *settings])
+        assert ask(broker, "GET /readyz").status == 200
+        logins = [{}, *(Api(broker, login).headers for login in ("admin:wrong", "ann:secret", "admin:secret"))]
+        return [ask(broker, "GET /metrics", login).status for login in logins]
+
+    assert statuses() == [401, 401, 403, 200]
+    assert statuses("strom.admin.metrics.open=true") == [200] * 4
 
 
 def test_a_token_of_the_identity_provider_becomes_a_cookie():
@@ -145,19 +163,31 @@ def test_a_logout_and_a_withdrawn_right_hold_on_every_broker(cluster_of) -> None
         assert any(b'"status":403' in stream.readline() for _ in range(12))
 
 
-def test_masked_tables_are_named_or_refused() -> None:
-    for choice, status, names in ("serve", 200, ["open", "pay"]), ("refuse", 403, ["open"]):
-        with Broker([*SERVED, "strom.api.masked.fields=pay:value.card", f"strom.api.masked.tables={choice}"]) as broker:
-            api, tables = Api(broker), "GET /iceberg/v1/namespaces/strom/tables"
-            for topic in "open", "pay":
-                api.post("/topics", {"topic": topic, "configs": {"strom.lake": "iceberg"}}, status=201)
-                api.post(f"/topics/{topic}/records", {"value": {"card": 1}})
-                until(lambda: api.post(f"/tables/{topic}/flush"), "the table", 120)
-            assert [ask(broker, f"{tables}/{name}").status for name in ("open", "pay")] == [200, status]
-            assert (ask(broker, f"{tables}/PAY").status == 200) == (choice == "serve")
-            assert [table["name"] for table in json.loads(ask(broker, tables).text)["identifiers"]] == names
-            assert ("maskedTables" in json.dumps(api.get("/cluster")["suggestions"])) == (choice == "serve")
-            assert choice == "refuse" or broker.says("strom.api.masked.tables=refuse")
+def test_the_catalog_refuses_masked_tables(broker_with) -> None:
+    broker = broker_with([*SERVED, "strom.api.masked.fields=pay:value.card"])
+    api, tables = Api(broker), "GET /iceberg/v1/namespaces/strom/tables"
+    for topic in "open", "pay":
+        api.post("/topics", {"topic": topic, "configs": {"strom.lake": "iceberg"}}, status=201)
+        api.post(f"/topics/{topic}/records", {"value": {"card": 1}})
+        until(lambda: api.post(f"/tables/{topic}/flush"), "the table", 120)
+    assert [ask(broker, f"{tables}/{name}").status for name in ("open", "pay", "PAY")] == [200, 403, 404]
+    assert [table["name"] for table in json.loads(ask(broker, tables).text)["identifiers"]] == ["open"]
+
+
+def test_a_masked_column_is_hidden_in_the_primary_key_too(broker_with, tmp_path) -> None:
+    broker = broker_with([*SERVED, "strom.api.masked.fields=value.email"])
+    (file := tmp_path / "people.csv").write_text("email,city\nann@example.com,Oslo\n")
+    for table, key in ("people", "email,city"), ("cities", "city"):
+        strom(broker, "table", "load", table, file, "--primary-key", key, "--registry", f"http://{broker.admin}")
+    topic = "GET /api/v1/topics/people"
+    (record,) = json.loads(ask(broker, f"{topic}/records").text)["records"]
+    assert record["key"] == {"email": "***", "city": "Oslo"}
+    for query in "keyFormat=hex", "keyEncoding=base64", "keyEncoding=text":
+        assert json.loads(ask(broker, f"{topic}/records?{query}").text)["records"][0]["key"] in ("***", record["key"]), query
+    assert not json.loads(ask(broker, f"{topic}/records?search=ann").text)["records"]
+    for path in f"partitions/{record['partition']}/records/0/key", "keys":
+        assert ask(broker, f"{topic}/{path}").status == 403, path
+    assert ask(broker, "GET /api/v1/topics/cities/keys").status == 200
 
 
 def test_other_nodes_see_the_certificate_and_the_address_of_the_caller():

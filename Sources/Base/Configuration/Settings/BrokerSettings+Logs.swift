@@ -120,7 +120,8 @@ extension BrokerSettings {
         ),
         Setting(
             "create.topic.policy.class.name", .class, nil,
-            "Not supported. Java class that checks new topics. The broker does not start if it is set."),
+            "Not supported. Java class that checks new topics. The broker does not start if it is set."
+        ),
         Setting(
             "alter.config.policy.class.name", .class, nil,
             "Not supported. Java class that checks changes of settings. The broker does not start if it is set."

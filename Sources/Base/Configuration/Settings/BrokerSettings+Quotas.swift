@@ -28,7 +28,8 @@ extension BrokerSettings {
             "Length in seconds of a window for quotas for changes of topics."),
         Setting(
             "client.quota.callback.class", .class, nil,
-            "Not supported. Java class that chooses quotas. The broker does not start if it is set."),
+            "Not supported. Java class that chooses quotas. The broker does not start if it is set."
+        ),
         Setting(
             "metrics.num.samples", .int, "2", in: .atLeast(1),
             "No effect. Number of samples of Kafka's metrics."),

@@ -37,7 +37,8 @@ extension BrokerSettings {
             "No effect. ssl.enabled.protocols sets the TLS versions."),
         Setting(
             "ssl.provider", .string, nil, update: .perBroker,
-            "Not supported. Java security provider for TLS. The broker does not start if it is set."),
+            "Not supported. Java security provider for TLS. The broker does not start if it is set."
+        ),
         Setting(
             "ssl.enabled.protocols", .list, "TLSv1.2,TLSv1.3", in: .distinct, update: .perBroker,
             "TLS versions that clients can use: TLSv1.2 and TLSv1.3."),

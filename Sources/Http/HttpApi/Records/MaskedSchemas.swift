@@ -73,7 +73,8 @@ extension ApiCall {
         guard !keys.isEmpty else { return named }
         hidden.learn(try formats.schemas(of: .value, catalog).versions())
         let fields: Set<String> = Set(keys.flatMap(\.schema.outerFieldNames))
-        return named + fields.filter { hidden.mayHide(["value", $0]) }.sorted().map { ["key", $0] }
+        return named
+            + fields.filter { hidden.mayHide(["value", $0]) }.sorted().map { ["key", $0] }
     }
 
     /// A catalog that raises an alert if a record names an id which a registration could still get.

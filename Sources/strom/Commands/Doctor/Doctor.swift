@@ -57,10 +57,12 @@ struct Doctor: ParsableCommand {
     func validate() throws {
         guard settings || start == ServeOptions() else {
             throw ValidationError(
-                "--config, --data-dir and --override need --settings. A client's file is --command-config.")
+                "--config, --data-dir and --override need --settings. A client's file is --command-config."
+            )
         }
         guard settings, production || address != nil else { return }
-        throw ValidationError("--settings asks no broker, so it takes no address and no --production.")
+        throw ValidationError(
+            "--settings asks no broker, so it takes no address and no --production.")
     }
 
     func run() throws {

@@ -53,7 +53,9 @@ import Testing
         ("ssl.key.password", "a${:b}$c{d}${", false), ("log.dirs", "${A}", false),
         ("ssl.key.password", "${env:B}", false),
     ])
-    func `a misspelt reference is no value of a setting`(name: String, value: String, isRefused: Bool) {
+    func `a misspelt reference is no value of a setting`(
+        name: String, value: String, isRefused: Bool
+    ) {
         let providers = ConfigProviders(settings, environment: ["A": "1", "B": "${ENV:A}"])
         #expect(((try? providers.resolved(value, of: name)) == nil) == isRefused)
     }

@@ -20,7 +20,8 @@ struct NodeSettingsReviewTests {
     }
 
     @Test(arguments: [
-        "metric.reporters", "replica.selector.class", "group.consumer.assignors", "sasl.login.class",
+        "metric.reporters", "replica.selector.class", "group.consumer.assignors",
+        "sasl.login.class",
     ])
     func `other classes are lost`(name: String) {
         #expect(kinds([name: "com.example.Own"]) == ["warning plug-ins"])

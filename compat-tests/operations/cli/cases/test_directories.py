@@ -69,15 +69,16 @@ def test_commands_change_no_part_of_a_broker():
 
 
 def test_half_a_broker_of_kafka_is_not_taken_over():
+    retention = "log.retention.hours=-1"
     with stopped_broker() as (a, b, _):
         for directory in (a, b):
             as_kafka(directory)
         before = contents(a, b)
         for directory in (a, b):
-            refusal = strom("serve", "--port", "0", "--data-dir", directory, code=1)
+            refusal = strom("serve", "--port", "0", "--data-dir", directory, "--override", retention, code=1)
             assert "a data directory is missing" in refusal
         assert contents(a, b) == before
-        with Broker([f"log.dirs={a},{b}"]) as broker:
+        with Broker([f"log.dirs={a},{b}", retention]) as broker:
             assert strom("consume", "t", broker=broker) == "x\n" * 4
 
 
