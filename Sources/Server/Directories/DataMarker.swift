@@ -14,7 +14,7 @@ struct DataMarker {
     private let directories: [String]
     private var ids: [String: String] = [:]
 
-    /// Reads the file. A node whose metadata is in the tier needs none, because its disks are caches.
+    /// Reads the file, unless the metadata is in the tier and the disks are only caches.
     init(for configuration: BrokerConfiguration) throws(Failure) {
         let named: String? = SettingValues(configuration.layers).text("strom.data.marker")
         path = configuration.diskless.isMetadataInTier ? "" : named ?? ""
