@@ -93,6 +93,7 @@ mirror:
   topics: [] # all, if none is named
   exclude: []
   secretName: "" # a Secret with client.properties for that cluster; its files are in /secrets/mirror
+  acceptGaps: false # also copy topics that this cluster protects less than that one, or whose copies lack records
 
 # Copies lake tables to Lance data sets in buckets. It needs catalog and api in http.services.
 lance:

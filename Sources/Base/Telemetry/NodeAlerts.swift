@@ -64,6 +64,8 @@ package struct NodeAlert: Sendable, Equatable {
         case failingRescaling
         /// No `strom mirror` feeds a copied topic, or its copying keeps failing.
         case staleCopy
+        /// A running `strom mirror` reports that its copies are less protected than their originals, or lack records.
+        case unsafeCopy
         /// A share group cannot write its dead letters or its state.
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.

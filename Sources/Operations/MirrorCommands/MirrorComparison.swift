@@ -1,4 +1,6 @@
+import Administration
 import Bytes
+import ClusterMetadata
 import Commands
 import Configuration
 import KafkaClient
@@ -18,6 +20,13 @@ struct MirrorComparison {
     func offsets(in partitions: [PartitionName]) -> MirrorGaps {
         var gaps: MirrorGaps = MirrorGaps()
         guard !partitions.isEmpty else { return gaps }
+        do {
+            try source.requireCoordinators(
+                in: TopicName.consumerOffsets,
+                or: "the groups of the old cluster cannot all be compared")
+        } catch {
+            gaps.losses.append((error as? Failure)?.sentence ?? "groups are not compared: \(error)")
+        }
         let topics: Set<String> = Set(partitions.map(\.topic))
         gaps.add(or: "offsets of groups are not compared") { () throws(ClientError) in
             let ends = try target.offsets(.end, of: partitions)

@@ -15,9 +15,9 @@ struct MirrorFinish: ParsableCommand {
         abstract: "Open copied topics for producers.",
         discussion: """
             Stop the producers of the other cluster first, and let `strom mirror` copy the
-            rest. This command checks that no record is missing. Then it lets clients write
-            to the topics, and says what to change in the clients, and which protections
-            of the other cluster this one lacks. With --strict it opens nothing then.
+            rest. This command checks that no record, position of a group, setting or
+            protection is missing. Then it lets clients write to the topics, and says what
+            to change in the clients. With --accept-gaps, only records must be complete.
 
             It ends when every leader takes writes, and has aborted the transactions that
             were copied while open. If it is interrupted, run it again.
@@ -84,7 +84,7 @@ struct MirrorFinish: ParsableCommand {
         }
         let ofClosed: [String] =
             closed.isEmpty ? [] : gaps + offsets.losses + queues.losses + hidden
-        try mirror.check(gaps: records + ofClosed)
+        try mirror.check(gaps: records + ofClosed, refused: !force)
         try target.requireClusterVersion()
         for warning in hidden + offsets.doubts { Notice.print(warning) }
         var torn: [String] = []
@@ -97,7 +97,7 @@ struct MirrorFinish: ParsableCommand {
                 let open = producers.filter { $0.transactionStart != nil }
                 records += try comparison?.transactions(of: open) ?? []
             }
-            try mirror.check(gaps: records)
+            try mirror.check(gaps: records, refused: !force)
         }
         try report(
             copies.map(\.name), aborted: aborted,

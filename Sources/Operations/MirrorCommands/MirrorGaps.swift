@@ -2,9 +2,9 @@ import KafkaClient
 
 /// A sentence for each thing that the groups of the new cluster lack.
 struct MirrorGaps {
-    /// These fail `--strict`.
+    /// These fail `strom mirror finish`, and `--strict`.
     var losses: [String] = []
-    /// What no run can or should change: the old cluster has not stored it, or the group has moved on.
+    /// What no run can or should change: the group has moved on.
     var doubts: [String] = []
 
     /// Adds the gaps that `body` finds, or `failure` with the reason if a request fails.

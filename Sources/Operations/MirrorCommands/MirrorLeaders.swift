@@ -67,6 +67,7 @@ final class MirrorLeaders {
             brokers = try target.metadata(of: []).brokers.map(\.nodeId)
             request.source = try source.forBrokers()
             request.topics = overview.topics
+            request.gap = overview.gap
             request.bytesPerSecond = rate.map { Int64(max(1, $0 / busyCount())) } ?? -1
             reports = brokers.compactMap { report(of: $0, noting: &found) }
         } catch {

@@ -25,18 +25,31 @@ struct MirrorOptions: ParsableArguments {
 
     @Flag(
         help:
-            "Fail if this cluster lacks a protection of the other one, such as an ACL, or offsets or state of a group, or if topics may be hidden from the user."
+            "Fail at any gap: also at a missing quota, setting or position of a group, if the copies exist, and with --force."
     )
     var strict = false
 
-    /// With --strict, throws if this cluster is more open than the other one, or a group or a copy lacks something.
-    func check(gaps: [String]) throws(Failure) {
-        guard strict, !gaps.isEmpty else { return }
-        throw Failure(
-            gaps.joined(separator: "; "), advice: "Without --strict this is only a warning.")
+    @Flag(
+        help:
+            "Go on although this cluster protects the topics less than the other one, or their copies lack something."
+    )
+    var acceptGaps: Bool = false
+
+    func validate() throws {
+        guard !strict || !acceptGaps else {
+            throw ValidationError("--strict and --accept-gaps cannot be used together.")
+        }
     }
 
-    /// A warning if all topics are to be copied, and the other cluster may not list all of them to this user.
+    /// Throws if there are gaps and --strict is given, or if they are `refused` by default and not accepted.
+    func check(gaps: [String], refused: Bool = false) throws(Failure) {
+        guard strict || refused && !acceptGaps, !gaps.isEmpty else { return }
+        throw Failure(
+            gaps.joined(separator: "; "),
+            advice: strict ? nil : "Close these gaps, or accept them with --accept-gaps.")
+    }
+
+    /// A gap if all topics are to be copied, and the other cluster may not list all of them to this user.
     func hiddenTopics(in source: KafkaClient) throws(ClientError) -> [String] {
         guard topics.isEmpty, try source.mayHideTopics(except: exclude) else { return [] }
         return [

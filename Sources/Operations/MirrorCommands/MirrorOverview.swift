@@ -26,6 +26,7 @@ final class MirrorOverview: Sendable {
         /// The partitions whose copying has failed in a way that does not pass, by the id of the copy.
         var halted: [Uuid: Set<Int32>] = [:]
         var leftOutCount: Int = 0
+        var gap: String = ""
         var byteCount: Int64 = 0
         var isStopped = false
         var failure: Failure?
@@ -60,6 +61,12 @@ final class MirrorOverview: Sendable {
                 $1
             }
         }
+    }
+
+    /// What the brokers are to raise an alert for; empty if there is nothing.
+    var gap: String {
+        get { state.withLock { $0.gap } }
+        set { state.withLock { $0.gap = newValue } }
     }
 
     subscript(partition: PartitionName) -> CopyProgress? {

@@ -23,6 +23,10 @@ struct MirrorRun: ParsableCommand {
             other cluster has meanwhile purged a deletion or the end of a transaction
             that a copy needs, that partition stops with an error.
 
+            It makes no copy that this cluster would protect less than the other one
+            does, or that would lack records, unless you add --accept-gaps. Copies that
+            exist are kept up to date, and `strom cluster status --check` then fails.
+
             EXAMPLES
               strom mirror --from kafka.example.org:9092
               strom mirror --from kafka:9092 --until-caught-up
@@ -64,6 +68,8 @@ struct MirrorRun: ParsableCommand {
         try target.client().requireClusterVersion()
         try follower.update()
         try mirror.check(gaps: follower.gaps)
+        // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
+        try mirror.check(gaps: follower.risks, refused: overview.topics.isEmpty)
         let thread = ThreadGroup()
         try thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
             MirrorLeaders(
@@ -78,6 +84,7 @@ struct MirrorRun: ParsableCommand {
         if let signal = try outcome.get() { Process.end(128 + signal) }
         if let failure = overview.failure { throw failure }
         try mirror.check(gaps: follower.gaps)
+        try mirror.check(gaps: follower.risks, refused: true)
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
         }
@@ -90,7 +97,9 @@ struct MirrorRun: ParsableCommand {
     ) throws -> Int32? {
         var lastReport = Instant.now()
         var isEnding: Bool = false
+        defer { follower.notifyOfGaps() }
         while true {
+            follower.notifyOfGaps()
             if let signal = try signals.wait(milliseconds: 200) {
                 Signals.endAtNext()
                 return signal

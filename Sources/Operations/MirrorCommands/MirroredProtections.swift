@@ -16,9 +16,47 @@ struct MirroredProtections {
     /// The ACLs created by one request, well below the 10,000 changes that a controller accepts.
     private static let aclsInRequest = 1000
 
-    /// Copies ACLs and quotas, and returns a sentence for each kind that could not be copied.
-    func copy() -> [String] {
-        attempt("ACLs", copyAcls) + attempt("quotas", copyQuotas)
+    /// The ways in which the new cluster lets more clients read a copy than the old one does.
+    struct Exposure {
+        /// Those that concern all topics.
+        var general: [String] = []
+        /// The entries that allow reading only in the new cluster.
+        var extra: [Acl] = []
+
+        /// A sentence for each way that concerns one of these topics.
+        func gaps(of topics: [String]) -> [String] {
+            general + MirroredProtections.gaps(allowing: extra, on: topics)
+        }
+    }
+
+    /// Copies ACLs, and returns where the new cluster's are more open all the same.
+    func copyAcls() -> Exposure {
+        var extra: [Acl] = []
+        let failures: [String] = attempt("ACLs") { () throws(ClientError) in
+            let difference = try compareAcls()
+            extra = difference.extra.filter { $0.decides(about: .read) }
+            for acls in Self.requests(creating: difference.missing) {
+                try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
+                    try target.createAcls(acls)
+                }
+            }
+            return nil
+        }
+        return Exposure(general: failures, extra: extra)
+    }
+
+    /// Copies quotas, and returns a sentence if that fails.
+    func copyQuotas() -> [String] {
+        attempt("quotas") { () throws(ClientError) in
+            for quota in try missingQuotas() {
+                try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") {
+                    () throws(ClientError) in
+                    try target.changeQuotas(
+                        of: quota.entity, quota.values.map { ($0.key, $0.value) })
+                }
+            }
+            return nil
+        }
     }
 
     /// Returns a sentence for each way in which the new cluster is more open, in general or for these topics.
@@ -27,16 +65,22 @@ struct MirroredProtections {
         let lacking =
             attempt("ACLs") { () throws(ClientError) in
                 let difference = try compareAcls()
-                extra = difference.extra.filter {
-                    $0.pattern.type == .topic && topics.contains(where: $0.pattern.matches)
-                }
+                extra = difference.extra
                 return missing(difference.missing.count, "ACL")
             }
             + attempt("quotas") { () throws(ClientError) in
                 missing(try missingQuotas().count, "quota")
             } + otherGaps()
-        guard let first = extra.inOrder.first else { return lacking }
-        return lacking + [
+        return lacking + Self.gaps(allowing: extra, on: topics)
+    }
+
+    /// A sentence if some of the ACLs that only the new cluster has concern these topics.
+    private static func gaps(allowing acls: [Acl], on topics: [String]) -> [String] {
+        let extra: [Acl] = acls.filter {
+            $0.pattern.type == .topic && topics.contains(where: $0.pattern.matches)
+        }
+        guard let first = extra.inOrder.first else { return [] }
+        return [
             "the new cluster allows what the old one does not, by \(Count.of(extra.count, "ACL")) "
                 + "such as \(first); `strom acl delete` removes them"
         ]
@@ -61,15 +105,6 @@ struct MirroredProtections {
         return gaps
     }
 
-    private func copyAcls() throws(ClientError) -> String? {
-        for acls in Self.requests(creating: try compareAcls().missing) {
-            try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
-                try target.createAcls(acls)
-            }
-        }
-        return nil
-    }
-
     /// Splits ACLs into groups, one for each CreateAcls request.
     ///
     /// DENY entries come first, so that an interrupted copy admits nobody whom the old cluster keeps out.
@@ -80,15 +115,6 @@ struct MirroredProtections {
                 Array(acls[$0...].prefix(aclsInRequest))
             }
         }
-    }
-
-    private func copyQuotas() throws(ClientError) -> String? {
-        for quota in try missingQuotas() {
-            try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
-                try target.changeQuotas(of: quota.entity, quota.values.map { ($0.key, $0.value) })
-            }
-        }
-        return nil
     }
 
     /// Returns the ACLs that the new cluster lacks, and the ALLOW entries that only the new cluster has.

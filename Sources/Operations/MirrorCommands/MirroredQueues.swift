@@ -32,14 +32,14 @@ struct MirroredQueues {
                 let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
                     () throws(ClientError) in try source.startOffsets(of: group.id)
                 }.filter { topics.contains($0.topic) }
-                let ends = try unstoredStarts(of: group.id, starts)
-                let begun = starts.filter { $0.offset.rawValue >= 0 || ends[$0.place] != nil }
+                let firsts = try unstoredStarts(of: group.id, starts)
+                let begun = starts.filter { $0.offset.rawValue >= 0 || firsts[$0.place] != nil }
                 var own: MirrorGaps = MirrorGaps(
-                    losses: leftovers(of: group.id, beside: Set(begun.map(\.place))),
-                    doubts: try skippedRecords(of: group.id, before: ends))
+                    losses: leftovers(of: group.id, beside: Set(begun.map(\.place)))
+                        + (try unknownRecords(of: group.id, from: firsts)))
                 guard !starts.isEmpty else { return own }
                 own.losses += updateSettings(of: group.id)
-                found.append(try readState(of: group.id, begun, unstored: ends, noting: &own))
+                found.append(try readState(of: group.id, begun, unstored: firsts, noting: &own))
                 return own
             }
         }
@@ -77,10 +77,10 @@ struct MirroredQueues {
         }
     }
 
-    /// The ends of the partitions in which a group with `latest` still waits for its first record.
+    /// The first offsets of the partitions in which a group has acknowledged nothing, unless it starts there anyway.
     ///
-    /// Kafka stores no start offset until then. Without one, the group would start at the end of the new cluster's log,
-    /// and skip the records written before its first fetch there.
+    /// Kafka stores no start offset until then, so any of their records may be waiting for the group. Its copy starts
+    /// before all of them: a later start would skip them, also once the old cluster has stored an earlier one.
     private func unstoredStarts(
         of group: String, _ starts: [CommittedOffset]
     ) throws(ClientError) -> [PartitionName: FoundOffset] {
@@ -89,23 +89,22 @@ struct MirroredQueues {
         guard !places.isEmpty,
             let settings = try? source.configs(
                 of: .group(group), keys: [GroupSettings.shareOffsetReset]),
-            settings.first?.value == "latest"
+            settings.first?.value != "earliest"
         else { return [:] }
-        return try source.offsets(.end, of: places)
+        return try source.offsets(.beginning, of: places)
     }
 
-    /// Names the partitions without a stored start that have records, which the copied group will not get.
-    private func skippedRecords(
-        of group: String, before ends: [PartitionName: FoundOffset]
+    /// Names the partitions without a stored start that have records, some of which may be from before the group.
+    private func unknownRecords(
+        of group: String, from firsts: [PartitionName: FoundOffset]
     ) throws(ClientError) -> [String] {
-        guard !ends.isEmpty else { return [] }
-        let starts = try source.offsets(.beginning, of: Array(ends.keys))
-        let places: [String] = ends.filter { starts[$0.key]?.offset != $0.value.offset }.keys
+        let ends = try source.offsets(.end, of: Array(firsts.keys))
+        let places: [String] = firsts.filter { ends[$0.key]?.offset != $0.value.offset }.keys
             .sorted().map(\.description)
         guard !places.isEmpty else { return [] }
         return [
-            "share group \(group) has no start offset in \(places.joined(separator: ", ")), so its copy starts at "
-                + "the end there, and skips any record that its consumers have not acknowledged"
+            "share group \(group) has no start offset in \(places.joined(separator: ", ")), so its copy gets all "
+                + "records there, also those from before it began: give it a start with `strom group reset` in the old cluster"
         ]
     }
 

@@ -13,6 +13,10 @@ struct MirroredTopics {
     private let target: KafkaClient
     /// The topics that should be copied, and were not at the last update.
     private(set) var leftOut: [String] = []
+    /// Those of them that have no copy because of a gap.
+    private(set) var refused: [String] = []
+    /// A sentence for each topic whose copy has, or would have, outdated records.
+    private(set) var outdated: [String] = []
     private var differences: [String: [String]] = [:]
     /// When the settings of a topic were compared last.
     private var compared: [String: Instant] = [:]
@@ -29,8 +33,11 @@ struct MirroredTopics {
     var gaps: [String] { differences.sorted { $0.key < $1.key }.flatMap(\.value) }
 
     /// Returns the topics to copy; one that a cluster refuses is left out, and tried again by the next call.
+    ///
+    /// `risks` names the gaps that a new copy would have, and is told whether no other copy exists.
     mutating func update(
-        _ options: MirrorOptions, _ notify: (String) -> Void
+        _ options: MirrorOptions, _ notify: (String) -> Void,
+        risks: (_ topic: String, _ isFirst: Bool) -> [String]
     ) throws(ClientError) -> [MirrorOverview.Topic] {
         var present = try target.topicsByName()
         let originals = try source.topicsByName()
@@ -42,6 +49,10 @@ struct MirroredTopics {
             } catch {
                 notify("topic \(name) is not copied: \(error.message)")
             }
+        }
+        (refused, outdated) = ([], [])
+        let isFirst: Bool = !originals.contains { name, topic in
+            !topic.isInternal && options.includes(name) && present[name] != nil
         }
         var copies: [MirrorOverview.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
@@ -57,8 +68,14 @@ struct MirroredTopics {
                     leftOut.append(name)
                     continue
                 }
+                let movedKeys: String? = Self.warning(aboutMovedKeysOf: topic)
+                if let movedKeys { outdated.append(movedKeys) }
                 if let copy = present[name] {
                     entry.topicId = copy.topicId
+                } else if !options.acceptGaps, movedKeys != nil || !risks(name, isFirst).isEmpty {
+                    refused.append(name)
+                    leftOut.append(name)
+                    continue
                 } else {
                     entry.topicId = try create(name, like: topic, notify)
                     if topic.isMerged {
@@ -71,7 +88,6 @@ struct MirroredTopics {
                 leftOut.append(name)
                 continue
             }
-            if let warning = Self.warning(aboutMovedKeysOf: topic) { notify(warning) }
             if try !follow(topic, with: present[name], notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
                 leftOut.append(name)

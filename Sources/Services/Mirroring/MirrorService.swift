@@ -109,6 +109,19 @@ package final class MirrorService: Service {
         }
     }
 
+    /// An alert for each command that has reported a gap; only the command can compare the two clusters.
+    private func gaps(at now: Instant) -> [NodeAlert] {
+        jobs.withLock { Array($0.values) }.compactMap { job in
+            guard let assignment = job.assignment(at: now), !assignment.gap.isEmpty else {
+                return nil
+            }
+            return NodeAlert(
+                .unsafeCopy, subject: assignment.source.brokers,
+                problem: "the mirror of \(assignment.source.brokers) has a gap: \(assignment.gap)",
+                advice: "Close it, or give `strom mirror` the option --accept-gaps.")
+        }
+    }
+
     // MARK: Service
 
     package func follow(
@@ -124,6 +137,7 @@ package final class MirrorService: Service {
                 guard let found = measureLags(on: broker, at: round.now)?.alerts(at: round.now)
                 else { return }
                 alerts.set(found, of: .staleCopy, log: log)
+                alerts.set(gaps(at: round.now), of: .unsafeCopy, log: log)
             }
         ]
     }

@@ -12,8 +12,10 @@ extension KafkaClient {
     ///
     /// - Returns: false if the client may not see those partitions.
     @discardableResult
-    package func requireCoordinators(or consequence: String) throws -> Bool {
-        let states = try metadata(of: [TopicName.transactionState]).topics
+    package func requireCoordinators(
+        in topic: String = TopicName.transactionState, or consequence: String
+    ) throws -> Bool {
+        let states = try metadata(of: [topic]).topics
         guard states.flatMap(\.partitions).allSatisfy({ $0.leaderId >= 0 }) else {
             throw Failure(
                 "\(consequence) while a coordinator is offline",

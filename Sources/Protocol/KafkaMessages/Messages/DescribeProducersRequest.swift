@@ -70,6 +70,7 @@ package struct DescribeProducersRequest: RequestMessage {
         package var connections: Int32 = 0
         package var source: Source = Source()
         package var topics: [Topics] = []
+        package var gap: String = ""
 
         package init() {}
 
@@ -80,7 +81,13 @@ package struct DescribeProducersRequest: RequestMessage {
             connections = reader.int32()
             source = Source(fieldsFrom: &reader, version: version)
             topics = reader.structs(true, version)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: gap = reader.string(true)
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -90,10 +97,15 @@ package struct DescribeProducersRequest: RequestMessage {
             writer.int32(connections)
             source.encode(to: &writer, version: version)
             writer.structs(topics, true, version)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if !gap.isEmpty {
+                writer.begin(10000, &tags)
+                writer.string(gap, true)
+                writer.end(&tags)
+            }
         }
 
-        var holdsDefaults: Bool { !(!id.isZero || leaseMs != 0 || bytesPerSecond != -1 || connections != 0 || !source.holdsDefaults || !topics.isEmpty) }
+        var holdsDefaults: Bool { !(!id.isZero || leaseMs != 0 || bytesPerSecond != -1 || connections != 0 || !source.holdsDefaults || !topics.isEmpty || !gap.isEmpty) }
 
         /// What `source` holds.
         package struct Source: Fields {
