@@ -51,6 +51,14 @@ extension Acl {
         if namesGroup, ["", "*"].contains(Principal(principal)?.name) {
             return ("names no group", "\(replace) for a group's name, or for User:*.")
         }
+        if pattern.type == .topic, pattern.name.contains("*"),
+            pattern.name != "*" || pattern.kind != .literal
+        {
+            return (
+                "matches no topic, because names have no wildcards",
+                "\(replace) with the pattern prefixed and without *, or for the literal name *."
+            )
+        }
         if isOfMergeInput {
             let table: Substring = pattern.name.dropLast(MergeInput.suffix.count)
             return (

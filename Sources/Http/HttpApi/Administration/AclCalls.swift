@@ -55,6 +55,7 @@ enum AclCalls {
             let acl = try acl(item)
             _ = try item["operation"].choice(
                 of: [.all] + acl.pattern.type.operations, \.description)
+            try ApiError.failing(with: 400) { try acl.requireEffect() }
             return acl
         }
         try call.client.createAcls(acls)

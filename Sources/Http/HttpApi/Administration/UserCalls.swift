@@ -32,7 +32,6 @@ enum UserCalls {
     private static func changePassword(_ call: ApiCall) throws -> JSON {
         let body = try call.object("password", "mechanisms", "iterations")
         let user = try user(call)
-        // By default all of the user's mechanisms change, so that none still accepts the old password.
         return try setPassword(of: user, for: user.mechanisms, body, call)
     }
 
@@ -58,14 +57,15 @@ enum UserCalls {
         }
         // Duplicate mechanisms are dropped, because hashing a password is slow.
         let mechanisms = UserPasswords.mechanisms.filter { (chosen ?? usual).contains($0) }
+        guard !mechanisms.isEmpty else { throw ApiError(400, "mechanisms must not be empty") }
         let range = ScramCredential.iterationRange
         let given = try body["iterations"].given?.integer(
             from: Int64(range.lowerBound), to: Int64(range.upperBound))
         let iterations = given.map { Int($0) } ?? range.lowerBound
-        try call.client.setPassword(
-            body["password"].name(), of: user.name, for: mechanisms, iterations: iterations)
-        var all = user.iterations
-        for mechanism in mechanisms { all[mechanism] = iterations }
-        return UserPasswords(user.name, all).json
+        try call.client.replacePasswords(
+            of: user, by: body["password"].name(), for: mechanisms, iterations: iterations)
+        return UserPasswords(
+            user.name, Dictionary(uniqueKeysWithValues: mechanisms.map { ($0, iterations) })
+        ).json
     }
 }

@@ -10,6 +10,9 @@ struct AclAdd: ParsableCommand {
         commandName: "add",
         abstract: "Allow or deny something.",
         discussion: """
+            A name has no wildcards: '*' alone stands for all, and --pattern prefixed
+            makes it a prefix.
+
             EXAMPLES
               strom acl add --allow alice --producer --topic orders
               strom acl add --allow bob --consumer --topic orders --group billing
@@ -35,6 +38,7 @@ struct AclAdd: ParsableCommand {
 
     func run() throws {
         let acls = try entries.acls(for: resources)
+        for acl in acls where !KafkaTool.isCalled { try acl.requireEffect() }
         let client: KafkaClient = try options.client()
         try client.createAcls(acls)
         let added: [Acl] = try client.withWarnings(acls)

@@ -5,7 +5,7 @@ import Commands
 /// A command prints them in the place of its own if it is called by the full name of a tool.
 enum KafkaOutput {
     /// Whether the program was called as one of Kafka's tools: `strom kafka-topics`.
-    static let isWanted = LeadingOptions.moved(Arguments.all()).first?.hasPrefix("kafka-") ?? false
+    static let isWanted: Bool = KafkaTool.isCalled
 
     /// Prints each row as a line, with tabs between its cells.
     static func print(rows: [[String]]) throws {

@@ -10,7 +10,8 @@ struct UserPassword: ParsableCommand {
         commandName: "password",
         abstract: "Change the password of a user.",
         discussion: """
-            Connections that are open stay open.
+            The old password stops working: with --mechanism, the user keeps only the
+            mechanisms that are named. Connections that are open stay open.
 
             EXAMPLES
               strom user password alice
@@ -26,11 +27,9 @@ struct UserPassword: ParsableCommand {
     func run() throws {
         let client = try options.client()
         guard let user = try client.users([name]).first else { throw Failure(noUser: name) }
-        // By default all of the user's mechanisms are changed, or the old password would still work with one.
-        let present = user.mechanisms
-        try client.setPassword(
-            try password.read(for: name), of: name,
-            for: password.chosen.isEmpty ? present : password.chosen,
+        try client.replacePasswords(
+            of: user, by: try password.read(for: name),
+            for: password.chosen.isEmpty ? user.mechanisms : password.chosen,
             iterations: password.iterations)
         try Output.print(users: [name], "changed", asJSON: options.json)
     }

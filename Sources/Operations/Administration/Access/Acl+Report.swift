@@ -3,6 +3,7 @@ package import Encoding
 package import KafkaClient
 import KafkaMessages
 package import Security
+import Syscalls
 
 extension Acl {
     /// The principal that `alice` or `User:alice` stands for.
@@ -20,6 +21,29 @@ extension Acl {
     /// Its warning, in whole sentences.
     package var warningText: String? {
         warning.map { "The ACL \(self) \($0.problem). \($0.advice)" }
+    }
+
+    /// Refuses a new ACL for a name that no topic can have, and a DENY that would match nobody.
+    package func requireEffect() throws {
+        let isLiteral: Bool = pattern.kind == .literal
+        let isImpossible: Bool =
+            isLiteral
+            ? pattern.name != "*" && TopicName.validationError(about: pattern.name) != nil
+            : pattern.name.contains("*")
+        if pattern.type == .topic, isImpossible {
+            let prefix: String = String(pattern.name.prefix { $0 != "*" })
+            throw Failure(
+                "no topic can \(isLiteral ? "have the name" : "begin with") \(pattern.name), so the ACL would have no effect",
+                advice: prefix.isEmpty
+                    ? "The literal name * stands for all topics."
+                    : "For all names that begin with \(prefix), use --topic \(prefix.shellWord) --pattern prefixed."
+            )
+        }
+        if permission == .deny, let warning {
+            throw Failure(
+                "the ACL \(self) \(warning.problem)",
+                advice: "Name a user or a group, and as the host an IP address, a network or *.")
+        }
     }
 
     /// As commands and the HTTP API show it.

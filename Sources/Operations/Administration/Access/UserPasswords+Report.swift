@@ -19,6 +19,16 @@ extension UserPasswords {
 }
 
 extension KafkaClient {
+    /// Gives a user a password for these mechanisms, and deletes those for the others, so that no old one stays valid.
+    package func replacePasswords(
+        of user: UserPasswords, by password: String, for mechanisms: [SaslMechanism],
+        iterations: Int
+    ) throws(ClientError) {
+        try setPassword(password, of: user.name, for: mechanisms, iterations: iterations)
+        try deletePasswords(
+            of: user.name, for: user.mechanisms.filter { !mechanisms.contains($0) })
+    }
+
     /// Fails if a user has the name: to add it would replace the password.
     package func requireNoUser(_ name: String) throws {
         guard try !users([name]).isEmpty else { return }
