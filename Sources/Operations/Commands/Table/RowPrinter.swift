@@ -6,9 +6,13 @@ import TableFiles
 struct RowPrinter {
     enum Style {
         case aligned, csv, json
+        /// CSV without apostrophes before formulas.
+        case exactCSV
     }
 
     private(set) var rowCount: Int = 0
+    /// How many cells have got an apostrophe.
+    private(set) var guardedCount: Int = 0
     private let style: Style
     /// The columns whose cells in CSV are JSON text, so that the text "7" and the number 7 stay apart.
     private let jsonNames: Set<String>
@@ -33,8 +37,8 @@ struct RowPrinter {
                 "the table has got other columns while it was read",
                 advice: "Run the command again.")
         }
-        if names == nil, style == .csv {
-            try Output.print(verbatim: [CSV.line(given.map(CSV.harmless))])
+        if names == nil, style == .csv || style == .exactCSV {
+            try Output.print(verbatim: [CSV.line(given.map { guarded($0) })])
         }
         names = given
         rowCount += rows.count
@@ -42,8 +46,10 @@ struct RowPrinter {
         case .json:
             try Output.print(
                 verbatim: rows.map { JSON.object(Array(zip(given, $0.items ?? []))).text })
-        case .csv:
-            try Output.print(verbatim: rows.map { CSV.line(zip(given, $0.items ?? []).map(cell)) })
+        case .csv, .exactCSV:
+            try Output.print(
+                verbatim: rows.map { CSV.line(zip(given, $0.items ?? []).map { cell(in: $0, $1) }) }
+            )
         case .aligned:
             waiting += rows.map { $0.items ?? [] }
             if waiting.count >= Self.blockRows { try printWaiting() }
@@ -55,10 +61,17 @@ struct RowPrinter {
         if style == .aligned, !waiting.isEmpty || rowCount == 0 { try printWaiting() }
     }
 
-    private func cell(in name: String, _ value: JSON) -> String? {
+    private mutating func cell(in name: String, _ value: JSON) -> String? {
         if case .null = value { return nil }
         guard let text = value.string, !jsonNames.contains(name) else { return value.text }
-        return text == "-Infinity" ? text : CSV.harmless(text)
+        return text == "-Infinity" ? text : guarded(text)
+    }
+
+    private mutating func guarded(_ text: String) -> String {
+        guard style == .csv else { return text }
+        let harmless: String = CSV.harmless(text)
+        if harmless.utf8.count > text.utf8.count { guardedCount += 1 }
+        return harmless
     }
 
     private mutating func printWaiting() throws {

@@ -15,7 +15,7 @@ struct TableRead: ParsableCommand {
             With --json, each row is an object on a line. `strom table load` reads both.
 
             In CSV, a text that a spreadsheet would run as a formula gets an apostrophe
-            before it, and bytes are Base64.
+            before it, unless you add --exact. Bytes are Base64.
 
             EXAMPLES
               strom table read orders --where 'price > 3' --limit 10
@@ -42,6 +42,11 @@ struct TableRead: ParsableCommand {
     @Flag(help: "Print CSV, also on a terminal.")
     var csv: Bool = false
 
+    @Flag(
+        help: "Print CSV without apostrophes before formulas, for programs other than spreadsheets."
+    )
+    var exact: Bool = false
+
     @Flag(help: "Print aligned columns, also into a pipe or a file.")
     var aligned: Bool = false
 
@@ -52,8 +57,8 @@ struct TableRead: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
-        guard [csv, aligned, options.json].count(where: { $0 }) <= 1 else {
-            throw ValidationError("Only one of --csv, --aligned and --json can be used.")
+        guard [csv || exact, aligned, options.json].count(where: { $0 }) <= 1 else {
+            throw ValidationError("Only one of --csv or --exact, --aligned and --json can be used.")
         }
     }
 
@@ -62,7 +67,9 @@ struct TableRead: ParsableCommand {
             let table: JSON = try api.describe()
             let list: TableColumnList = TableColumnList(table)
             var printer: RowPrinter = RowPrinter(
-                options.json ? .json : aligned || Output.isTerminal && !csv ? .aligned : .csv,
+                options.json
+                    ? .json
+                    : exact ? .exactCSV : aligned || Output.isTerminal && !csv ? .aligned : .csv,
                 list.columns)
             var warnings: [String] = table["warnings"]?.items?.compactMap(\.string) ?? []
             let masked: [String] = (table["columns"]?.items ?? []).filter {
@@ -96,6 +103,11 @@ struct TableRead: ParsableCommand {
                 }
             }
             try printer.finish()
+            if printer.guardedCount > 0 {
+                Notice.print(
+                    "an apostrophe keeps spreadsheets from running \(Count.of(printer.guardedCount, "cell")) as a formula; "
+                        + "--exact prints the values as they are")
+            }
             if skipped > 0 {
                 warnings.append("\(Count.of(Int(skipped), "record")) could not be decoded")
             }

@@ -3,7 +3,7 @@
 /** @import {Progress} from "../ui/dialog.js" */
 /** @import {Exact} from "./record.js" */
 import { call, Failure, path } from "../lib/api.js";
-import { csvLine } from "../lib/csv.js";
+import { Apostrophes, csvLine, guardAnywhere } from "../lib/csv.js";
 import { download, find } from "../lib/dom.js";
 import { bytes, count, plural } from "../lib/format.js";
 import { members, objectOf, parse, pieces } from "../lib/json.js";
@@ -27,12 +27,21 @@ const cellsOf = (record) => ({
     ...record.fields
         ? fieldsOf(record)
         : { key: textOf(record, "key"), value: textOf(record, "value"), headers: record.json.headers },
-    transaction: record.transaction ?? null,
 });
 
-/** @param {string} topic @param {Query} query @param {boolean} isCsv @param {number} most @param {Progress} progress */
-async function collect(topic, query, isCsv, most, { signal, say }) {
-    const whole = { ...query, fields: isCsv && query.fields, limit: Math.min(most, 1000), previewBytes: 4 * 2 ** 20 };
+/**
+ * @param {string} topic @param {Query} query @param {Apostrophes?} csv null for JSON @param {number} most
+ * @param {Progress} progress
+ */
+async function collect(topic, query, csv, most, { signal, say }) {
+    const whole = {
+        ...query,
+        fields: !!csv && query.fields,
+        // Without a level, the API gives all committed records, or says that it cannot.
+        isolation: query.isolation === "read_committed" && query.isolation,
+        limit: Math.min(most, 1000),
+        previewBytes: 4 * 2 ** 20,
+    };
     /** @type {string[]} */
     const lines = [];
     let size = 0, head = "";
@@ -42,9 +51,9 @@ async function collect(topic, query, isCsv, most, { signal, say }) {
                 throw new Error("A field is too large for a cell. Export JSON instead.");
             }
             const record = await uncut(topic, found, signal);
-            const line = isCsv ? csvLine(Object.values(cellsOf(record))) : objectOf(record.json);
+            const line = csv ? csvLine(Object.values(cellsOf(record)), csv) : objectOf(record.json);
             if ((size += line.length) > FILE_BYTES) throw new Error(TOO_LARGE);
-            head ||= csvLine(Object.keys(cellsOf(record)));
+            if (csv) head ||= csvLine(Object.keys(cellsOf(record)), csv);
             lines.push(line);
         }
         if (lines.length >= most) break;
@@ -59,19 +68,21 @@ export function exportRecords(topic, query) {
         title: "Export records",
         verb: "Export",
         body: () => [
-            dim("The file gets the records that match your search, also those that are not shown yet."),
+            dim("The file gets the committed records that match your search, also those that are not shown yet."),
             row(
-                choice("Format", "format", { json: "JSON, which can be imported", csv: "CSV, for spreadsheets" }),
+                choice("Format", "format", { json: "JSON, which can be imported", csv: "CSV, for spreadsheets", exact: "CSV with exact values" }),
                 field("At most", "most", { type: "number", min: 1, value: 10000, required: true }),
             ),
         ],
         async act({ format, most }, progress) {
-            const { head, lines } = await collect(topic, query, format === "csv", +most, progress);
+            const csv = format === "json" ? null : new Apostrophes(format === "csv" ? guardAnywhere : null);
+            const { head, lines } = await collect(topic, query, csv, +most, progress);
             download(
-                `${topic}.${format}`,
-                format === "csv" ? ["\ufeff", head, lines.join("")] : ["[\n", lines.join(",\n"), "\n]\n"],
+                `${topic}.${csv ? "csv" : "json"}`,
+                csv ? ["\ufeff", head, lines.join("")] : ["[\n", lines.join(",\n"), "\n]\n"],
             );
-            return `Exported ${plural(lines.length, "record")}${lines.length < +most ? "" : ", which is your limit"}`;
+            const limit = lines.length < +most ? "" : ", which is your limit";
+            return `Exported ${plural(lines.length, "record")}${limit}${csv?.note ?? ""}`;
         },
     });
 }
