@@ -23,7 +23,7 @@ struct LakeDelete: ParsableCommand {
             --grace, all earlier snapshots and their files are deleted. This cannot be
             undone. The topic keeps its records. If the command fails, run it again.
             It ends with 1 if it cannot search some rows, or if records are not rows yet.
-            Without --where it is `strom lake drop`, which deletes the whole table.
+            `strom lake drop` deletes a whole table.
 
             EXAMPLES
               strom lake delete orders --where "email = 'ann@example.com'" --dry-run
@@ -36,7 +36,7 @@ struct LakeDelete: ParsableCommand {
     @Option(
         name: .customLong("where"),
         help: ArgumentHelp("The condition, as for `strom consume --decode`.", valueName: "filter"))
-    var condition: String
+    var condition: String = ""
 
     @Option(
         help: ArgumentHelp(
@@ -61,7 +61,8 @@ struct LakeDelete: ParsableCommand {
     func validate() throws {
         guard try FilterOptions.filter(condition).paths.isEmpty else { return }
         throw ValidationError(
-            "--where is empty. To erase all rows, write --where 'partition >= 0'.")
+            "--where needs a condition. To erase all rows, write --where 'partition >= 0'; "
+                + "`\(commandLine("lake drop", table))` deletes the table itself.")
     }
 
     func run() throws {

@@ -35,11 +35,6 @@ struct LakeDrop: ParsableCommand {
     @Flag(help: "Do not ask on a terminal after a warning.")
     var yes = false
 
-    @Flag(
-        help: ArgumentHelp(
-            "The command was `strom lake delete` without --where.", visibility: .private))
-    var asDelete = false
-
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -64,23 +59,19 @@ struct LakeDrop: ParsableCommand {
 
     /// Warns of what the user may not expect, and asks on a terminal if rows may be lost by that.
     private func confirm(_ report: TableReport) throws {
-        var doubts: [String] = []
-        if asDelete {
-            doubts.append(
-                "without --where, `strom lake delete` drops the whole table \(report.name)")
-        }
-        if report.mayBeShared, report.outsideName == nil, report.state != "inherited" {
-            doubts.append(
-                "\(report.name) has had no commit since the broker started; if this cluster is a copy "
+        let mayBeShared: Bool =
+            report.mayBeShared && report.outsideName == nil && report.state != "inherited"
+        if mayBeShared {
+            Notice.print(
+                "warning: \(report.name) has had no commit since the broker started; if this cluster is a copy "
                     + "of one that is stopped, that one loses the table too")
         }
-        for doubt in doubts { Notice.print("warning: \(doubt)") }
         if report.hasErasures, report.state == "off", report.outsideName == nil {
             Notice.print(
                 "warning: rows were erased from \(report.name); a new table gets those again that the topic still has"
             )
         }
-        guard !doubts.isEmpty, !yes, !dryRun, StandardStream.input.isTerminal else { return }
+        guard mayBeShared, !yes, !dryRun, StandardStream.input.isTerminal else { return }
         Notice.print("type yes to drop it")
         try Confirmation.read()
     }

@@ -10,6 +10,8 @@ struct TopicDelete: ParsableCommand {
         commandName: "delete",
         abstract: "Delete topics and all their records.",
         discussion: """
+            --matching spares the brokers' own topics, such as _schemas.
+
             EXAMPLES
               strom topic delete orders
               strom topic delete orders cache --if-exists
@@ -43,7 +45,9 @@ struct TopicDelete: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
-        let names = try matching.map { try TopicPattern.names(matching: $0, by: client) } ?? names
+        let names =
+            try matching.map { try TopicPattern.names(matching: $0, sparesOwn: true, by: client) }
+            ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
         let tables = try LakeClient(beside: client)?.filledTables() ?? [:]
         try Each.delete(names, asJSON: options.json) { name in

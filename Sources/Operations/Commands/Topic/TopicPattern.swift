@@ -5,18 +5,20 @@ package import Syscalls
 
 /// Topics by a regular expression, which must match the whole name.
 package enum TopicPattern {
-    /// The names that match, sorted; topics of the broker's own only if `internal` is set.
+    /// The names that match, sorted, without the internal topics.
     ///
-    /// As in Kafka's tools, a comma stands between alternatives.
+    /// As in Kafka's tools, a comma stands between alternatives. With `sparesOwn`, it also leaves out the other topics that
+    /// the brokers have made for themselves: that of the schema registry, and the inputs of merged tables.
     package static func names(
-        matching pattern: String, internal: Bool = false, by client: KafkaClient
+        matching pattern: String, sparesOwn: Bool = false, by client: KafkaClient
     ) throws -> [String] {
         guard let expression = RegularExpression(withAlternatives(pattern)) else {
             throw Failure(
                 "invalid regular expression: \(pattern)",
                 advice: "The syntax is RE2's, for example 'orders-.*' or 'orders|payments'.")
         }
-        return try client.metadata(of: nil).topics.filter { `internal` || !$0.isInternal }
+        return try client.metadata(of: nil).topics.filter { !$0.isInternal }
+            .filter { !sparesOwn || !$0.isMergeInput && $0.name != SchemasTopic.name }
             .compactMap(\.name).filter { expression.matches($0) }.sorted()
     }
 

@@ -70,23 +70,14 @@ struct CommandWords {
         arguments[0] = Self.toolName(first)
         if arguments[0] != first {
             arguments = Self.withMilliseconds(arguments)
-            // By its full name, the console consumer waits for new records, as scripts expect of it.
+            // By its full name, the console consumer has the defaults that scripts expect of it.
             if arguments[0] == "console-consumer" {
-                arguments.insert(contentsOf: ["--from", "end", "--follow"], at: 1)
+                arguments.insert(
+                    contentsOf: [
+                        "--from", "end", "--follow", "--isolation-level=read_uncommitted",
+                    ],
+                    at: 1)
             }
-        }
-        // With a table and without a condition, `lake delete` is a released name of `lake drop`.
-        if first == "lake", arguments.count > 2,
-            let place = arguments[1] == "delete" ? 1 : arguments.firstIndex(of: "--delete"),
-            place == 1 || arguments[1].hasPrefix("-"),
-            !arguments.contains(where: { $0.hasPrefix("--where") || $0 == "--help" || $0 == "-h" }),
-            // A condition whose --where was forgotten must not drop the table.
-            !zip(arguments, arguments.dropFirst()).contains(where: {
-                !$0.hasPrefix("-") && !$1.hasPrefix("-") && !Set($1).isDisjoint(with: " =<>")
-            })
-        {
-            return ["lake", "drop", "--as-delete"] + arguments[1..<place]
-                + arguments[(place + 1)...]
         }
         let isReassignTool = arguments[0] == "reassign-partitions"
         if isReassignTool || arguments.starts(with: ["topic", "reassign"]),

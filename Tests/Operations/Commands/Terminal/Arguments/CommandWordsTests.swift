@@ -10,10 +10,7 @@ struct CommandWordsTests {
     @Test(arguments: [
         ("topics", "topic"), ("topic ls", "topic list"), ("topics rm x", "topic delete x"),
         ("version", "--version"), ("help topics", "help topic"),
-        ("lake delete t", "lake drop --as-delete t"),
-        ("lake delete t --where=a", "lake delete t --where=a"),
-        ("lake delete t id=7", "lake delete t id=7"),
-        ("lake delete t -X a=b", "lake drop --as-delete t -X a=b"),
+        ("lake delete t", "lake delete t"),
         ("lake rm t", "lake delete t"), ("help lake delete", "help lake delete"),
         ("create topic x", "topic create x"),
         ("list topics", "topic list"), ("get topics", "topic list"),
@@ -40,7 +37,7 @@ struct CommandWordsTests {
         ("console-consumer --topic t", "consume --topic t"),
         (
             "kafka-console-consumer.sh --topic t --from-beginning",
-            "consume --from end --follow --topic t --from-beginning"
+            "consume --from end --follow --isolation-level=read_uncommitted --topic t --from-beginning"
         ),
         ("get-offsets --topic t", "topic offsets --topic t"), ("topic consume t", "consume t"),
         ("kafka-reassign-partitions.sh --list", "topic reassign-partitions --list"),
