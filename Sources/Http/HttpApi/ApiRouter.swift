@@ -28,6 +28,7 @@ package final class ApiRouter: Sendable {
     private let memory: ApiMemory
     private let workers: ApiWorkers
     private let columns: ColumnsCache = ColumnsCache()
+    private let hashes: HashCache = HashCache()
     private let clients: ClientPool = ClientPool()
     private let pauses: QuotaPauses = QuotaPauses()
 
@@ -116,7 +117,8 @@ package final class ApiRouter: Sendable {
         let lease = client(of: Caller(principal: request.principal, address: request.address))
         defer { clients.takeBack(lease) }
         let call = ApiCall(
-            request, parameters, lease.client, broker, access, memory, workers, columns, log)
+            request, parameters, lease.client, broker, access, memory, workers, columns, hashes, log
+        )
         call.mayWait = false
         let result = Result { try endpoint.run(call) }
         guard !call.needsThread else { return nil }
@@ -140,7 +142,8 @@ package final class ApiRouter: Sendable {
         }
         let lease = client(of: caller)
         let call = ApiCall(
-            request, parameters, lease.client, broker, access, memory, workers, columns, log)
+            request, parameters, lease.client, broker, access, memory, workers, columns, hashes, log
+        )
         call.beginPoll = beginPoll
         // A change that has begun is finished.
         if !endpoint.changes { lease.client.isAbandoned = request.hasLeft }

@@ -43,6 +43,24 @@ package struct RecordSource {
         return offsets.merging(timed) { $1 }
     }
 
+    /// Throws if the offsets behind an open transaction have a committed record, or if the budget ends before that is known.
+    func requireNoneCommitted(
+        in unstable: Range<Offset>, of partition: Int32, _ budget: ScanBudget
+    ) throws {
+        let heldBack: ClientError = .refused(
+            .offsetNotAvailable, subject: "partition \(partition) of \(leaders.name)",
+            message:
+                "a transaction that is open at offset \(unstable.lowerBound) holds back later records; "
+                + "ask again, or end before it with isolation=read_committed")
+        let end: Offset = try leaders.client.committedEnd(
+            in: unstable, of: PartitionName(leaders.name, partition),
+            admits: { [memory] in (try? memory.need($0, for: .fetched)) != nil }
+        ) { end in
+            guard end == unstable.lowerBound, !budget.isOverdue else { throw heldBack }
+        }
+        guard end == unstable.lowerBound else { throw heldBack }
+    }
+
     /// Calls `body` with at least one batch; `offset` must be before the partition's end.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, in epoch: LeaderEpoch = .none,

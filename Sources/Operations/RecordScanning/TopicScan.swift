@@ -22,6 +22,10 @@ package final class TopicScan {
     package private(set) var gaps: [ScanGap] = []
     /// Where the page begins.
     package private(set) var start: ScanCursor
+    /// Whether a partition fails if the scan has come to an open transaction that holds back committed records.
+    package var reportsHeldBack: Bool = false
+    /// The offsets from the last stable one to the end, in partitions with an open transaction.
+    private var unstable: [Int32: Range<Offset>] = [:]
     private let tools: PartitionScan.Tools
     private var scans: [PartitionScan] = []
     /// The partitions that have records left, sorted so that the next one is last.
@@ -67,6 +71,7 @@ package final class TopicScan {
     /// A spent budget stops it only when the cursor has moved.
     package func run(_ scope: ScanScope, isFirstPage: Bool) throws -> Stop {
         open(scope, isLate: !isFirstPage && !tools.isBackward)
+        if tools.isBackward, isFirstPage { checkHeldBack(at: start) }
         let budget = tools.budget
         var stop = Stop.end
         while let scan = queue.popLast() {
@@ -87,7 +92,19 @@ package final class TopicScan {
             }
             enqueue(scan)
         }
+        if !tools.isBackward, stop == .end { checkHeldBack(at: cursor) }
         return stop
+    }
+
+    private func checkHeldBack(at cursor: ScanCursor) {
+        for (partition, offsets) in unstable.sorted(by: { $0.key < $1.key })
+        where cursor.offsets[Int(partition)] >= offsets.lowerBound {
+            do {
+                try tools.source.requireNoneCommitted(in: offsets, of: partition, tools.budget)
+            } catch {
+                failures.append((partition, error))
+            }
+        }
     }
 
     private func open(_ scope: ScanScope, isLate: Bool) {
@@ -97,8 +114,15 @@ package final class TopicScan {
         let isolation = tools.source.isolation
         // The offsets must not be older than the versions that the cursor gets with them.
         let versions = leaders.versions
+        // These ends are looked up first, so that they are beyond the others only if a transaction is open.
+        let written =
+            reportsHeldBack ? leaders.offsets(.end, of: partitions, .readUncommitted) : [:]
         let ranges = leaders.ranges(of: partitions, isolation)
         let logs = ranges.compactMapValues { try? $0.get() }
+        for (partition, log) in logs {
+            guard let end = try? written[partition]?.get(), end > log.upperBound else { continue }
+            unstable[partition] = log.upperBound..<end
+        }
         let origins = tools.source.offsets(
             at: origin, in: logs.filter { start.offsets[Int($0.key)] < .zero })
         let scopes = scope.offsets(

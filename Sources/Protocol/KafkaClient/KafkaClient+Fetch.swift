@@ -231,6 +231,15 @@ package struct FetchedRecords: ~Copyable {
         return (first..<next, range.count - rest.count, largest)
     }
 
+    /// Calls `body` with the header of each whole batch, and with whether that is the marker of an aborted transaction.
+    func forEachBatch(_ body: (RecordBatchHeader, _ aborts: Bool) -> Void) {
+        var rest: Range<Int> = range
+        while let header = try? soundHeader(frame.bytes.extracting(rest)) {
+            body(header, header.abortsTransaction(frame.bytes.extracting(rest)))
+            rest = rest.dropFirst(header.byteCount)
+        }
+    }
+
     /// Calls `body` with each record from the requested offset on, until it returns false.
     ///
     /// Control records are left out, and with ``IsolationLevel/readCommitted`` those of aborted transactions.

@@ -9,7 +9,8 @@ package import Syscalls
 package final class RecordProducer {
     private let client: KafkaClient
     private let topic: String
-    private let partitioner: KeyPartitioner
+    /// The hash for records that name no partition.
+    package var partitioner: KeyPartitioner
     private let compression: Compression
     private let acknowledged: Acknowledgement
     private let batchBytes: Int

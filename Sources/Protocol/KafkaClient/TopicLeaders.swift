@@ -12,7 +12,8 @@ package final class TopicLeaders {
     package let id: Uuid
     /// Whether a parent may still have records of keys that have left it.
     package let isRescaled: Bool
-    private let partitioner: KeyPartitioner
+    /// The hash of `strom.keys.partitioner`.
+    package let declaredHash: KeyPartitioner?
     /// The leader's broker id for each partition; negative if there is no leader.
     package private(set) var leaders: [Int32]
     /// The leader epoch and loss count of each partition, from the metadata.
@@ -31,7 +32,7 @@ package final class TopicLeaders {
         self.name = name
         id = topic.topicId
         isRescaled = topic.isRescaled
-        partitioner = topic.hash
+        declaredHash = KeyPartitioner(rawValue: topic.partitioner)
         leaders = topic.partitions.map { _ in -1 }
         versions = topic.partitions.map { _ in .unknown }
         note(topic)
@@ -47,7 +48,7 @@ package final class TopicLeaders {
 
     /// The partition to which a key is written.
     package func partition(ofKey key: [UInt8]) -> Int32 {
-        partitioner.partition(of: key, count: max(1, leaders.count))
+        (declaredHash ?? .murmur2).partition(of: key, count: max(1, leaders.count))
     }
 
     /// Any partition, and one with a leader if there is one.

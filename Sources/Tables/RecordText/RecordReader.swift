@@ -57,8 +57,7 @@ package final class RecordReader {
         for flag in ["masked", "truncated"] where json[flag] != nil {
             throw InputError("the field \(flag) says that this is not the whole record")
         }
-        let notes = Self.isUncommitted(json) ? Self.notes + ["transaction"] : Self.notes
-        let rest = members.filter { !notes.contains($0.0) }
+        let rest = members.filter { !Self.notes.contains($0.0) }
             .map { RecordPart(rawValue: $0.0) == nil ? $0 : ($0.0, JSON.null) }
         var record = try ProducedRecord(edited: .object(rest))
         if let name = record.unknownField { throw InputError("a record has no field \(name)") }

@@ -27,6 +27,7 @@ final class ApiCall {
     let workers: ApiWorkers
     /// The columns of topics, which all calls share.
     let columns: ColumnsCache
+    let hashes: HashCache
     private var heldBytes: Int = 0
     private var wasAbandoned: Bool = false
     private var nextCheck: Instant = .now()
@@ -53,7 +54,7 @@ final class ApiCall {
     init(
         _ request: RouteRequest, _ parameters: [String], _ client: KafkaClient,
         _ broker: BrokerCore, _ access: ApiTransport, _ memory: ApiMemory, _ workers: ApiWorkers,
-        _ columns: ColumnsCache, _ log: Log
+        _ columns: ColumnsCache, _ hashes: HashCache, _ log: Log
     ) {
         self.request = request
         self.parameters = parameters
@@ -63,6 +64,7 @@ final class ApiCall {
         self.memory = memory
         self.workers = workers
         self.columns = columns
+        self.hashes = hashes
         self.log = log
     }
 

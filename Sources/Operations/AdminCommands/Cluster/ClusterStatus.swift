@@ -21,7 +21,7 @@ struct ClusterStatus: ParsableCommand {
               strom cluster status --check && echo "all is well"
             """)
 
-    @Flag(help: "Exit with code 1 if there is a problem.")
+    @Flag(help: "Exit with code 1 if there is a problem, or if topics are hidden from the user.")
     var check = false
 
     @Flag(help: "Show the versions of the nodes even if they are the same.")
@@ -32,7 +32,8 @@ struct ClusterStatus: ParsableCommand {
     func run() throws {
         let inspector: ClusterInspector = try ClusterInspector(options)
         let overview = try inspector.overview()
-        if inspector.mayMissTopics {
+        let mayMissTopics: Bool = inspector.mayMissTopics
+        if mayMissTopics {
             Notice.print(
                 "warning: this leaves out the topics that you may not describe; a restart may not be safe for them"
             )
@@ -47,7 +48,7 @@ struct ClusterStatus: ParsableCommand {
             try Output.print(
                 Self.lines(of: overview, problems + suggestions, showsVersions: versions))
         }
-        if check, !problems.isEmpty { throw Failure.reported }
+        if check, mayMissTopics || !problems.isEmpty { throw Failure.reported }
     }
 
     static func lines(

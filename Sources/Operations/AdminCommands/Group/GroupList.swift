@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import ClusterMetadata
 import Commands
 internal import Encoding
 import KafkaClient
@@ -31,9 +32,14 @@ struct GroupList: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let groups = try options.client().groups().filter { group in
-            Self.matches(group.state, state) && Self.matches(group.type, type)
-        }
+        let client: KafkaClient = try options.client()
+        try print(
+            client.groups().filter { Self.matches($0.state, state) && Self.matches($0.type, type) })
+        guard !KafkaTool.isCalled else { return }
+        try client.requireCoordinators(in: TopicName.consumerOffsets, or: "groups may be missing")
+    }
+
+    private func print(_ groups: [GroupListing]) throws {
         guard !options.json else { return try Output.print(.array(groups.map(\.json))) }
         guard !KafkaOutput.isWanted else {
             return try Output.print(

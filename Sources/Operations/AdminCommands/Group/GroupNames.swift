@@ -1,4 +1,6 @@
+import Administration
 internal import ArgumentParser
+import ClusterMetadata
 import KafkaClient
 
 /// The groups that a command works on.
@@ -16,8 +18,12 @@ struct GroupNames: ParsableArguments {
     }
 
     /// The names; those of all groups of the cluster if that is what is meant.
-    func resolved(by client: KafkaClient) throws(ClientError) -> [String] {
+    func resolved(by client: KafkaClient) throws -> [String] {
         guard allGroups else { return names }
+        if !KafkaOutput.isWanted {
+            try client.requireCoordinators(
+                in: TopicName.consumerOffsets, or: "not all groups can be listed")
+        }
         // kafka-consumer-groups leaves these types to other tools.
         return try client.groups().filter {
             !KafkaOutput.isWanted || !($0.isShare || $0.type == "streams")

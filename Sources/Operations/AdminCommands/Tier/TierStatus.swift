@@ -46,8 +46,12 @@ struct TierStatus: ParsableCommand {
             return try Output.print(TierTraffic.lines(brokers))
         }
         let client = try options.client()
-        let rows = try TieredPartition.all(
-            among: TopicSelection.places(of: topics, by: client), by: client, client)
+        let partitions: [PartitionName] = try TopicSelection.places(of: topics, by: client)
+        try print(TieredPartition.all(among: partitions, by: client, client))
+        try client.requireLeaders(of: partitions)
+    }
+
+    private func print(_ rows: [TieredPartition]) throws {
         guard !options.json else { return try Output.print(.array(rows.map(\.json))) }
         var table = Table("TOPIC", "PARTITION", "TIERED", "LOCAL", "END", "WAITING")
         for row in rows {

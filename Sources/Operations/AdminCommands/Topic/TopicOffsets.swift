@@ -12,7 +12,8 @@ struct TopicOffsets: ParsableCommand {
         commandName: "offsets",
         abstract: "Show the offset of a time in each partition.",
         discussion: """
-            Partitions that have no record at or after the time are left out.
+            Partitions that have no record at or after the time are left out. If one has
+            no leader, the exit code is 1.
 
             TIMES (--at)
               earliest, latest       the first record; after the last record
@@ -46,6 +47,11 @@ struct TopicOffsets: ParsableCommand {
         if let time = at.time { Notice.print(time, for: "--at") }
         let partitions = try TopicSelection.places(of: topics, by: client)
         let found = try client.offsets(at.query, of: partitions).sorted { $0.key < $1.key }
+        try print(found)
+        if !KafkaTool.isCalled { try client.requireLeaders(of: partitions) }
+    }
+
+    private func print(_ found: [(key: PartitionName, value: FoundOffset)]) throws {
         guard !options.json else { return try Output.print(.array(found.map(json(of:_:)))) }
         guard !KafkaOutput.isWanted else {
             return try Output.print(found.map { "\($0.topic):\($0.index):\($1.offset)" })

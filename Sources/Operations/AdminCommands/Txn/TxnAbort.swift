@@ -129,15 +129,16 @@ struct TxnAbort: ParsableCommand {
             ofTransactions: "transactional IDs with the prefix \(prefix)", prefix: prefix + "-"
         ) { $0.dropFirst(prefix.count + 1).allSatisfy { $0.isNumber || $0 == "-" } }
         guard seesCoordinators, seesAcls else {
-            return Notice.print(
-                "warning: other transactions of \(prefix) may stay open. To rule that out, your user needs DESCRIBE on "
+            throw Failure(
+                "other transactions of \(prefix) may stay open",
+                advice: "To rule that out, your user needs DESCRIBE on "
                     + (seesAcls ? "the topic __transaction_state." : "the cluster."))
         }
         guard aborted.isEmpty, !options.json else { return }
         try Output.print(["\(prefix): nothing to do, no transaction with this prefix is open"])
     }
 
-    /// Warns of the `loss` for each transaction that is prepared, and asks on a terminal.
+    /// Warns of the `loss` for each transaction that is prepared, and asks unless --yes is given.
     private func confirm(
         _ transactions: [TransactionDescription], _ loss: String, _ client: KafkaClient
     ) throws {
@@ -158,10 +159,13 @@ struct TxnAbort: ParsableCommand {
         }
     }
 
-    private var asks: Bool { !yes && StandardStream.input.isTerminal }
+    private var asks: Bool { !yes && (StandardStream.input.isTerminal || !KafkaTool.isCalled) }
 
     private func ask(toAbort what: String) throws {
         guard asks else { return }
+        guard StandardStream.input.isTerminal else {
+            throw Failure("nothing was aborted", advice: "--yes aborts \(what) all the same.")
+        }
         Notice.print("type yes to abort \(what)")
         try Confirmation.read()
     }

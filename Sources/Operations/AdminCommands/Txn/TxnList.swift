@@ -51,9 +51,12 @@ struct TxnList: ParsableCommand {
         filter.producerIDs = producer.map { ProducerID(rawValue: $0) }
         filter.longerThanMs = longerThan?.milliseconds
         filter.pattern = matching
-        let found: [TransactionListing] = try options.client().transactions(filter).filter {
-            !prepared || $0.preparedTimeMs != nil
-        }
+        let client: KafkaClient = try options.client()
+        try print(client.transactions(filter).filter { !prepared || $0.preparedTimeMs != nil })
+        if !KafkaTool.isCalled { try client.requireCoordinators(or: "transactions may be missing") }
+    }
+
+    private func print(_ found: [TransactionListing]) throws {
         guard !options.json else { return try Output.print(.array(found.map(\.json))) }
         guard !found.isEmpty else { return }
         var table = Table("TRANSACTIONAL ID", "PRODUCER", "STATE", "COORDINATOR")

@@ -28,6 +28,21 @@ package struct TopicSelection: Equatable, Sendable {
     }
 }
 
+extension KafkaClient {
+    /// Throws if one of the partitions had no leader when the client last asked, so that lookups have left it out.
+    package func requireLeaders(of partitions: [PartitionName]) throws {
+        let wanted: Set<PartitionName> = Set(partitions)
+        let offline: [PartitionName] = try Set(partitions.map(\.topic)).sorted().flatMap { name in
+            try topic(name).partitions.filter { $0.leaderId < 0 }
+                .map { PartitionName(name, $0.partitionIndex) }.filter(wanted.contains)
+        }
+        guard let first = offline.min() else { return }
+        throw Failure(
+            "the answer lacks \(Count.of(offline.count, "partition")) without a leader, such as \(first)",
+            advice: "`strom cluster status` shows which node to start.")
+    }
+}
+
 extension Failure {
     /// A partition that the topic does not have.
     package static func noPartition(_ index: Int32, of topic: String, count: Int) -> Failure {

@@ -12,8 +12,9 @@ struct Consume: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Print the records of a topic.",
         discussion: """
-            Prints the values of all records that the topic has now, one per line and
-            partition by partition. With --follow it then waits for new records.
+            Prints the values of all committed records that the topic has now, one per
+            line and partition by partition. With --follow it then waits for new records.
+            If an open transaction holds committed records back, it waits for them.
 
             --decode prints Avro, Protobuf and JSON Schema as JSON, by the schemas in a
             registry (see `strom help schema`). A record that cannot be decoded is printed
@@ -51,7 +52,7 @@ struct Consume: ParsableCommand {
               strom consume orders --group billing --follow
               strom consume jobs --share workers --count 1
               strom consume orders --decode --registry http://localhost:8081
-              strom consume --matching 'orders-.*' --isolation-level read_committed
+              strom consume --matching 'orders-.*' --isolation-level read_uncommitted
             """)
 
     @Argument(help: "The topic.")
@@ -105,9 +106,9 @@ struct Consume: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "read_uncommitted for all records, read_committed to leave out those of open and aborted transactions.",
+            "read_uncommitted also prints the records of open and aborted transactions; read_committed ends before the first open one.",
             valueName: "level"))
-    var isolationLevel = IsolationLevel.readUncommitted
+    var isolationLevel: IsolationLevel?
 
     @Option(help: ArgumentHelp("Print each record in this format.", valueName: "text"))
     var format: String?
@@ -141,17 +142,24 @@ struct Consume: ParsableCommand {
             throw ValidationError("--group cannot be used together with --partition or --to.")
         }
         if share != nil { try validateShare(isolationLevel) }
+        if let word = format?.lowercased(), ["csv", "tsv", "json", "table"].contains(word) {
+            let hint: String =
+                word == "json"
+                ? "--json prints JSON"
+                : "`\(commandLine("table read", topic ?? "TOPIC")) --csv` prints CSV"
+            throw ValidationError("--format takes tokens such as %k and %s; \(hint).")
+        }
         _ = try printer()
     }
 
-    private func validateShare(_ isolation: IsolationLevel) throws {
+    private func validateShare(_ isolation: IsolationLevel?) throws {
         guard share != "" else { throw ValidationError("--share needs the name of a group.") }
         guard group == nil, partition.isEmpty, to == nil, filtering.condition == nil else {
             throw ValidationError(
                 "--share cannot be used together with --group, --partition, --to or --where: the group chooses the records."
             )
         }
-        guard isolation == .readUncommitted else {
+        guard isolation != .readCommitted else {
             throw ValidationError(
                 "With --share, the group has the isolation level: `strom config set --group NAME share.isolation.level=read_committed`."
             )
@@ -186,15 +194,6 @@ struct Consume: ParsableCommand {
     func run() throws {
         let client = try options.client(movesRecords: true)
         let properties = try options.properties()
-        if let word = format?.lowercased(), ["csv", "tsv", "json", "table"].contains(word) {
-            let hint: String =
-                word == "json"
-                ? "--json prints JSON"
-                : "`\(commandLine("table read", topic ?? "TOPIC")) --csv` prints CSV"
-            Notice.print(
-                "warning: --format takes tokens such as %k and %s, so each record is printed as the word \(word); \(hint)"
-            )
-        }
         for (place, option) in [(from, "--from"), (to, "--to")] {
             if case .time(let time)? = place { Notice.print(time, for: option) }
         }
@@ -204,9 +203,11 @@ struct Consume: ParsableCommand {
             : decoding.decoder(
                 options, client, keyFormat: keyFormat, filtering,
                 needsRegistry: topic != TopicName.consumerOffsets)
+        let isolation: IsolationLevel? =
+            try properties.value(of: "isolation.level") ?? isolationLevel
         var run = ConsumeRun(
             client: client, printer: try printer(), decoder: decoder,
-            isolation: try properties.value(of: "isolation.level") ?? isolationLevel,
+            isolation: isolation,
             left: count ?? .max, follows: follow, idleMs: idleTimeout?.milliseconds)
         run.filter = decoder?.options.filter
         let source = PartitionSource(topic: topic, pattern: matching, only: partition)
@@ -214,7 +215,7 @@ struct Consume: ParsableCommand {
             throw Failure.noMatch(matching)
         }
         if let share {
-            try validateShare(run.isolation)
+            try validateShare(isolation)
             // Each run that fails with records in hand uses up one of their delivery attempts.
             try decoder?.checkRegistry()
             let member = QueueMember(client, group: share)
@@ -227,6 +228,7 @@ struct Consume: ParsableCommand {
             follow ? try run.follow(source) : try run.read()
         }
         try decoder?.finish()
+        try run.finish()
     }
 }
 
@@ -241,6 +243,4 @@ extension IsolationLevel: ExpressibleByArgument {
     }
 
     package static var allValueStrings: [String] { ["read_uncommitted", "read_committed"] }
-
-    package var defaultValueDescription: String { Self.allValueStrings[Int(rawValue)] }
 }

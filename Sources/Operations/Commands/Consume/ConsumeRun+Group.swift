@@ -55,14 +55,17 @@ extension ConsumeRun {
         }
         positions = []
         for partition in member.assignment {
+            try requireSame(partition.topic)
             let last = try OffsetSpecifier.end.offset(in: partition, isolation, by: client)
+            // Another consumer of the group may have read beyond the last stable offset.
+            let end = try OffsetSpecifier.end.offset(in: partition, .readUncommitted, by: client)
             var next = committed[partition] ?? .zero
-            if committed[partition] == nil || next > last {
+            if committed[partition] == nil || next > end {
                 next = try from.offset(in: partition, isolation, by: client)
             }
             positions.append(
                 Position(
-                    partition: partition, next: min(next, last), first: next,
+                    partition: partition, next: min(next, end), first: next,
                     end: follows ? nil : last))
         }
         return committed

@@ -13,17 +13,21 @@ extension ConsumeRun {
     ) throws {
         var short: [(partition: PartitionName, end: Offset)] = []
         let partitions = try source.partitions(by: client)
-        for topic in Set(partitions.map(\.topic)) where !follows {
-            plannedCounts[topic] = try client.topic(topic).partitions.count
+        for topic in Set(partitions.map(\.topic)) {
+            try requireSame(topic)
+            if !follows { plannedCounts[topic] = try client.topic(topic).partitions.count }
         }
+        // A place can be among the records that are held back.
+        let level: IsolationLevel = awaitsHeldBack ? .readUncommitted : isolation
+        let startLevel: IsolationLevel = if case .beforeEnd = from { isolation } else { level }
         for partition in partitions {
             guard let bounds = filter == nil ? .all : filter?.bounds(in: partition.index) else {
                 positions.append(
                     Position(partition: partition, next: .zero, first: .zero, end: .zero))
                 continue
             }
-            var start = try from.offset(in: partition, isolation, by: client)
-            let last = try OffsetSpecifier.end.offset(in: partition, isolation, by: client)
+            var start = try from.offset(in: partition, startLevel, by: client)
+            let (stable, last) = try ends(of: partition)
             if start > last, let end = try end(of: partition, before: start) {
                 short.append((partition, end))
             }
@@ -32,18 +36,30 @@ extension ConsumeRun {
             if let time = bounds.startTime, start < last {
                 let first = try client.offset(
                     .atOrAfter(time), topic: partition.topic, partition: partition.index,
-                    isolation: isolation)
+                    isolation: level)
                 start = max(start, min(first, last))
             }
-            let stop = try to?.offset(in: partition, isolation, by: client) ?? last
+            let stop = try to?.offset(in: partition, level, by: client) ?? last
             let waits = follows && bounds.range.upperBound > last
             positions.append(
                 Position(
                     partition: partition, next: min(start, last), first: start,
-                    end: waits ? nil : min(stop, last, bounds.range.upperBound), times: bounds.times
-                ))
+                    end: waits ? nil : min(stop, last, bounds.range.upperBound),
+                    times: bounds.times,
+                    heldFrom: stable < last ? stable : nil))
         }
         try notify(short, isAll: short.count == partitions.count, from: from, isBounded: to != nil)
+    }
+
+    /// Where the records end that can be read now, and where those end that the run must print.
+    private func ends(of partition: PartitionName) throws -> (stable: Offset, last: Offset) {
+        // This end is looked up first, so that it is beyond the other only if a transaction is open.
+        let written: Offset? =
+            try awaitsHeldBack
+            ? OffsetSpecifier.end.offset(in: partition, .readUncommitted, by: client) : nil
+        let stable: Offset = try OffsetSpecifier.end.offset(in: partition, isolation, by: client)
+        guard let written, written > stable else { return (stable, stable) }
+        return (stable, try client.committedEnd(in: stable..<written, of: partition))
     }
 
     /// The partition's end if it is before `start` even with uncommitted records; otherwise nil.

@@ -1,5 +1,8 @@
+import Bytes
+import Encoding
 import Filtering
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import RecordText
 import Syscalls
@@ -21,6 +24,9 @@ struct ConsumeRun {
         /// Records with other timestamps cannot meet the filter, and are not decoded.
         var times: ClosedRange<Int64> = RecordBounds.all.times
 
+        /// Where an open transaction began that held back records before the end.
+        var heldFrom: Offset?
+
         var isAtEnd: Bool { end.map { next >= $0 } ?? false }
     }
 
@@ -28,6 +34,8 @@ struct ConsumeRun {
     let printer: RecordPrinter
     private let decoder: RecordDecoder?
     let isolation: IsolationLevel
+    /// Whether a run with an end also gets the committed records that an open transaction holds back.
+    let awaitsHeldBack: Bool
     /// How many records may still be printed.
     private(set) var left: Int
     /// Whether it waits for new records.
@@ -39,6 +47,10 @@ struct ConsumeRun {
     var plannedCounts: [String: Int] = [:]
     /// Which records are printed; nil for all.
     var filter: Filter?
+    /// The ids that the topics had when their positions were first looked up.
+    private var topicIDs: [String: Uuid] = [:]
+    /// A partition in which records were deleted between two that were read.
+    private var overtaken: PartitionName?
     private var lastRecord = Instant.now()
     /// The waits for partitions that give no record before their end.
     private var stalls: [PartitionName: Wait] = [:]
@@ -53,15 +65,17 @@ struct ConsumeRun {
     /// How often new partitions are looked for.
     static let refreshMs: Int64 = 3000
 
+    /// Without an `isolation`, it reads all committed records.
     init(
         client: KafkaClient, printer: RecordPrinter, decoder: RecordDecoder?,
-        isolation: IsolationLevel, left: Int,
+        isolation: IsolationLevel?, left: Int,
         follows: Bool, idleMs: Int64?
     ) {
         self.client = client
         self.printer = printer
         self.decoder = decoder
-        self.isolation = isolation
+        self.isolation = isolation ?? .readCommitted
+        awaitsHeldBack = isolation == nil && !follows
         self.left = left
         self.follows = follows
         self.idleMs = idleMs
@@ -92,6 +106,7 @@ struct ConsumeRun {
             lastRefresh = .now()
             let known = Set(positions.map(\.partition))
             for partition in try source.partitions(by: client) where !known.contains(partition) {
+                try requireSame(partition.topic)
                 positions.append(
                     Position(partition: partition, next: .zero, first: .zero, end: nil))
             }
@@ -108,6 +123,23 @@ struct ConsumeRun {
         try output.flush()
     }
 
+    /// Throws if the output has a hole.
+    func finish() throws(Failure) {
+        guard let overtaken, !KafkaTool.isCalled else { return }
+        throw Failure(
+            "records of \(overtaken) were deleted before they were read, and are missing in the output",
+            advice: "Read faster, or raise the topic's retention.")
+    }
+
+    /// Throws if the topic is another one than when this was first called for its name, so that no offset applies.
+    mutating func requireSame(_ topic: String) throws {
+        let id: Uuid = try client.topic(topic).topicId
+        guard topicIDs.updateValue(id, forKey: topic) ?? id != id else { return }
+        throw Failure(
+            "topic \(topic) was deleted and created again while it was read",
+            advice: "Run the command again to read the new topic.")
+    }
+
     /// Prints what a fetch brings; if it fails, what came before is printed first.
     private mutating func fetch(_ index: Int, waitMs: Int32) throws {
         var lines: [[UInt8]] = []
@@ -118,7 +150,12 @@ struct ConsumeRun {
         } catch {
             failure = error
         }
-        // Without its registry the run ends in good order: a group gets the offsets of what was printed.
+        // A fetch asks for the topic that the client knows by this name, and may have learnt of a new one.
+        do { try requireSame(positions[index].partition.topic) } catch {
+            failure = error
+            lines = []
+        }
+        // If records cannot be decoded, the run ends in good order: a group gets the offsets of what was printed.
         left = decoder?.failure == nil ? left - lines.count : 0
         if !lines.isEmpty || (filter != nil && positions[index].next != before) {
             lastRecord = .now()
@@ -138,16 +175,22 @@ struct ConsumeRun {
         let wait = stalls[position.partition] ?? client.wait()
         stalls[position.partition] = wait
         try output.flush()
-        try wait.check(forRecordAt: before.rawValue, of: position.partition)
+        guard before >= position.heldFrom ?? Offset(rawValue: .max) else {
+            return try wait.check(forRecordAt: before.rawValue, of: position.partition)
+        }
+        try wait.check(
+            for: "an open transaction that holds back committed records of \(position.partition)",
+            advice: "`\(commandLine("txn producers", position.partition.topic))` shows it. "
+                + "--isolation-level read_committed ends before it.")
     }
 
     /// Adds the lines of the records that a fetch brings.
     ///
     /// - Returns: where to continue.
-    private func read(
+    private mutating func read(
         _ position: Position, waitMs: Int32, into lines: inout [[UInt8]]
     ) throws -> Offset {
-        let fetched = try fetched(position.partition, from: position.next, waitMs: waitMs)
+        let fetched = try fetched(position, waitMs: waitMs)
         decoder?.beginFetch()
         var isBeyond = false
         var unprinted: Offset?
@@ -184,7 +227,7 @@ struct ConsumeRun {
         return unprinted ?? (isBeyond ? position.end ?? next : next)
     }
 
-    /// The line of a record; nil if the filter leaves it out, or the registry has failed.
+    /// The line of a record; nil if the filter leaves it out, or the decoder has failed.
     private func line(
         of record: borrowing Record, at place: RecordPosition, in partition: PartitionName
     ) throws -> [UInt8]? {
@@ -193,10 +236,11 @@ struct ConsumeRun {
         return try decoder?.decode(&printed) ?? true ? printer.bytes(of: printed) : nil
     }
 
-    /// Fetches from an offset on, or from the first record if retention has passed the offset.
-    private func fetched(
-        _ partition: PartitionName, from offset: Offset, waitMs: Int32
-    ) throws(ClientError) -> FetchedRecords {
+    /// Fetches from a position on, or from the first record if retention has passed the position.
+    private mutating func fetched(_ position: Position, waitMs: Int32) throws(ClientError)
+        -> FetchedRecords
+    {
+        let (partition, offset) = (position.partition, position.next)
         do throws(ClientError) {
             return try client.fetch(
                 topic: partition.topic, partition: partition.index, from: offset,
@@ -209,7 +253,10 @@ struct ConsumeRun {
             Notice.print(
                 "partition \(partition.index) of \(partition.topic): the records before offset \(first) were deleted, so it is not read from \(offset)"
             )
-            return try fetched(partition, from: first, waitMs: waitMs)
+            if offset > position.first { overtaken = partition }
+            var moved: Position = position
+            moved.next = first
+            return try fetched(moved, waitMs: waitMs)
         }
     }
 }

@@ -20,14 +20,14 @@ final class RecordDecoder {
     private var decoders: [String: MaskingDecoder] = [:]
     /// Saves hashing the topic's name for each record.
     private var last: (topic: String, decoder: MaskingDecoder)?
-    /// The other parts whose fields are read, until one of them is seen to have a schema.
-    private var watched: [RecordPart]
+    /// The other parts whose fields are read, and which therefore must not have a schema.
+    private let watched: [RecordPart]
     /// How many records were left as they are although they name a schema.
     private var undecoded = 0
     /// The topics of which it has said that their keys may have a schema.
     private var doubted: Set<String> = []
     /// Why no more records can be decoded.
-    private(set) var failure: RegistryError?
+    private(set) var failure: Failure?
 
     init(
         _ parts: [RecordPart], _ options: MaskingDecoder.Options, _ client: KafkaClient,
@@ -57,21 +57,22 @@ final class RecordDecoder {
         for decoder in decoders.values { decoder.beginFetch() }
     }
 
-    /// Whether a record meets the filter; false also if the registry has failed.
+    /// Whether a record meets the filter; false also if there is a ``failure``.
     func passes(_ record: borrowing Record, at place: RecordPosition, in partition: PartitionName)
         throws -> Bool
     {
         guard options.filter != nil else { return true }
+        for part in watched
+        where record.headerCount > 0 || record.bytes(of: part)?.has("\0", at: 0) == true {
+            watch(PrintedRecord(record, at: place, of: partition.topic, partition.index))
+        }
+        guard failure == nil else { return false }
         let decoder = try decoder(of: partition.topic)
         do {
             if try decoder.passes(record, at: place, in: partition.index) { return true }
         } catch let error as RegistryError {
-            failure = error
+            failure = Failure(error)
             return false
-        }
-        for part in watched
-        where record.headerCount > 0 || record.bytes(of: part)?.has("\0", at: 0) == true {
-            watch(PrintedRecord(record, at: place, of: partition.topic, partition.index))
         }
         reportFlaws(decoder, at: place, of: partition.topic, partition.index)
         return false
@@ -79,21 +80,21 @@ final class RecordDecoder {
 
     /// Decodes what can be decoded, and names the rest on standard error.
     ///
-    /// - Returns: false if the registry has failed. The record must not be printed then.
+    /// - Returns: false if there is a ``failure``. The record must not be printed then.
     func decode(_ record: inout PrintedRecord) throws -> Bool {
         let decoder = try decoder(of: record.topic)
         do { try decoder.decode(&record) } catch let error as RegistryError {
-            failure = error
+            failure = Failure(error)
             return false
         }
         watch(record)
         reportFlaws(decoder, at: record.place, of: record.topic, record.partition)
-        return true
+        return failure == nil
     }
 
     /// Throws if a record was not decoded.
     func finish() throws(Failure) {
-        if let failure { throw Failure(failure) }
+        if let failure { throw failure }
         guard undecoded > 0 else { return }
         throw Failure(
             undecoded == 1
@@ -129,16 +130,15 @@ final class RecordDecoder {
         return decoder
     }
 
-    /// Says once that a part has no fields because it is not decoded.
+    /// Fails if the fields of a part would count as null because it is not decoded.
     private func watch(_ record: PrintedRecord) {
         for part in watched {
             guard let bytes = record.stored(part),
                 (try? SchemaFrame.identifier(of: bytes, header: record.header(for: part))) != nil
             else { continue }
-            Notice.print(
-                "topic \(record.topic) has \(part.rawValue)s that seem to have a schema; "
-                    + "their fields count as null unless you add --decode")
-            watched.removeAll { $0 == part }
+            failure = Failure(
+                "topic \(record.topic) has \(part.rawValue)s that seem to have a schema, so reading their fields needs --decode"
+            )
         }
     }
 

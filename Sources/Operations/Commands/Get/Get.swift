@@ -170,11 +170,6 @@ struct Get: ParsableCommand {
                 next = try reader.page(
                     search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
             }
-            if reader.undecodableCount > 0 {
-                Notice.print(
-                    "the search has left out records that cannot be decoded: \(reader.undecodableCount) or more"
-                )
-            }
         } else {
             let serializer = KeySerializer(notation, schemaID: keySchemaId) {
                 formats.schemas(of: .key, SchemaCatalog(try decoding.registry.client(options)))
@@ -196,6 +191,11 @@ struct Get: ParsableCommand {
             )
         }
         try decoder.finish()
+        guard !keys.isEmpty || reader.undecodableCount == 0 else {
+            throw Failure(
+                "the search has left out records that cannot be decoded: \(reader.undecodableCount) or more",
+                advice: "`\(commandLine("consume", topic)) --decode` names them.")
+        }
         guard missing.isEmpty else {
             throw Failure(
                 "not found in topic \(topic): \(missing.joined(separator: ", "))",

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
@@ -31,6 +32,7 @@ struct PerfConsume: ParsableCommand {
         let partitions = try source.partitions(by: client)
         let first = try client.offsets(.beginning, of: partitions)
         let end = try client.offsets(.end, of: partitions)
+        try client.requireLeaders(of: partitions)
         var records = 0
         var byteCount = 0
         var latencies: [Int] = []

@@ -30,6 +30,8 @@ struct LineSender {
     private var hasWarnedOfKeys: Bool = false
     /// Nil unless the topic is a merged table or its input.
     private let mergedTable: String?
+    /// Whether the topic takes each key in one partition only.
+    private let declaresHash: Bool
     private var hasCheckedSums: Bool = false
     /// The partitions of the topics that JSON lines come from.
     private var partitionCounts: [String: Int] = [:]
@@ -57,6 +59,13 @@ struct LineSender {
             described?.isMergeInput == true
             ? String(command.topic.dropLast(MergeInput.suffix.count))
             : described?.isMerged == true ? command.topic : nil
+        declaresHash = described?.partitioner.isEmpty == false
+        if hasKeys, command.partition == nil, placer == nil, producer.partitionCount > 1,
+            !KafkaTool.isCalled,
+            let hash = try TopicLeaders(of: command.topic, by: client).hashOfKeys()
+        {
+            producer.partitioner = hash
+        }
         self.command = command
         self.syntax = syntax
         self.keyFormat = keyFormat
@@ -92,10 +101,11 @@ struct LineSender {
     private mutating func record(printed line: [UInt8], number: Int) throws -> ProducedRecord? {
         let record =
             if let encoder { try encoder.record(printed: line) } else { ProducedRecord(line) }
-        guard record == nil, !hasWarned, ProducedRecord.resembles(line) else { return record }
-        if encoder == nil, ProducedRecord.isDecoded(line) {
-            warn("line \(number) is a decoded record, but is stored whole. --schema encodes it")
-        } else {
+        guard record == nil, ProducedRecord.resembles(line) else { return record }
+        guard encoder != nil || !ProducedRecord.isDecoded(line) else {
+            throw Failure("this is a decoded record", advice: "--schema encodes it again.")
+        }
+        if !hasWarned {
             warn(
                 "line \(number) looks like an edited record, but such lines are stored whole, "
                     + "as values. --records reads their key, value and headers")
@@ -180,7 +190,7 @@ struct LineSender {
 
     private mutating func send(_ record: ProducedRecord, number: Int) throws {
         var record: ProducedRecord = record
-        record.partition = command.partition ?? partition(of: record)
+        record.partition = try command.partition ?? partition(of: record)
         record.headers += headers
         guard placer != nil else { return try produce(record, number: number) }
         waiting.append((record, number))
@@ -223,18 +233,30 @@ struct LineSender {
             timestamp: record.timestamp.map { Timestamp(rawValue: $0) } ?? .now(), number: number)
     }
 
-    /// The partition that the record was in, if this topic has as many; otherwise its key decides.
-    private mutating func partition(of record: ProducedRecord) -> Int32? {
+    /// The partition that the record was in; nil if its key decides.
+    ///
+    /// A dump does not say how many partitions its topic had. The record keeps its partition unless this cluster has that
+    /// topic with another number of them.
+    private mutating func partition(of record: ProducedRecord) throws(Failure) -> Int32? {
         // A merged table takes a key in one partition only, and the record may be from a table with another hash.
         guard mergedTable == nil else { return nil }
         guard let topic = record.topic, let partition = record.partition else {
             return record.partition
         }
+        if declaresHash, record.key != nil { return nil }
+        let count: Int = producer.partitionCount
         if partitionCounts[topic] == nil {
             let source = try? client.metadata(of: [topic]).topics.first
             partitionCounts[topic] = source?.partitions.count ?? 0
         }
-        return partitionCounts[topic] == producer.partitionCount ? partition : nil
+        guard count > 1, [0, count].contains(partitionCounts[topic]) else { return nil }
+        guard partition < count else {
+            throw Failure(
+                "the record is of partition \(partition), but topic \(command.topic) has only \(count)",
+                advice: "Create the topic with the partitions of the original, or let the keys "
+                    + "decide: jq -c 'del(.partition)' | strom produce --records.")
+        }
+        return partition
     }
 }
 

@@ -13,9 +13,9 @@ struct Produce: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Write records to a topic, one for each line of input.",
         discussion: """
-            Records with the same key go to the same partition, and stay in order. That is
-            the one that Java's producer chooses, unless the topic is compacted and other
-            producers have put its keys elsewhere: a record then follows its key's row.
+            Records with the same key go to the same partition, and stay in order. They
+            follow the hash of the keys that the topic has, or else that of Java's
+            producer. In a compacted topic, a record follows its key's row.
             Records without a key are spread over all partitions. If the topic does not
             exist, the broker creates it if its settings allow that.
 
@@ -24,10 +24,13 @@ struct Produce: ParsableCommand {
             same records again: key, value, headers and timestamp. Other lines are values.
 
             --records reads such lines after a filter has changed them. Only the field
-            value is required, and a line that is no record stops the command. A record
-            stays in its partition if the topics have as many; without the field partition
-            its key decides. It also reads the console's export, and the pages of the HTTP
-            API, without the records that they mark as aborted or pending.
+            value is required, and a line that is no record stops the command. It also
+            reads the console's export, and the pages of the HTTP API, without the records
+            that they mark as aborted or pending.
+
+            A record keeps the partition that its line names. Its key decides instead if
+            the topic declares a hash, or if the record is from a topic of this cluster
+            with another number of partitions.
 
             In a merged table, the key always decides about the partition. If the table has
             sums, it takes exported records only with --add-to-sums.
@@ -166,10 +169,8 @@ struct Produce: ParsableCommand {
                     try producer.flush()
                 }
                 guard try lines.advance() else { break }
-                if lines.number == 1,
-                    let warning = InputCheck.warning(about: lines.line, of: self, try syntax())
-                {
-                    Notice.print("warning: \(warning)")
+                if lines.number == 1, !KafkaTool.isCalled {
+                    try InputCheck.check(lines.line, of: self, syntax())
                 }
                 try sender.send(lines.line, number: lines.number)
             }

@@ -64,17 +64,10 @@ struct TopicRedrive: ParsableCommand {
         let redrive = try Redrive(from: source, cursor: cursor, sends: !dryRun)
         redrive.group = group
         redrive.repeats = again
-        let undecoded = RecordPart.allCases.filter { !decode && asked.readsMembers(of: $0) }
         let signals: Signals = try Signals()
         var signal: Int32?
         do {
             try redrive.run { record, place, partition in
-                for part in undecoded {
-                    guard let bytes = record.bytes(of: part), bytes.byteCount > 0,
-                        bytes.has("\0", at: 0)
-                    else { continue }
-                    throw Failure("a letter seems to have a schema, so --where needs --decode")
-                }
                 let passes = try decoder.passes(
                     record, at: place, in: PartitionName(topic, partition))
                 if let failure = decoder.failure { throw failure }

@@ -17,7 +17,7 @@ struct ConsumeTests {
     }
 
     @Test func `the isolation level has Kafka's names`() throws {
-        #expect(try consume("t").isolationLevel == .readUncommitted)
+        #expect(try consume("t").isolationLevel == nil)
         let committed = try consume("t", "--isolation-level", "read_committed")
         #expect(committed.isolationLevel == .readCommitted)
     }
@@ -30,7 +30,8 @@ struct ConsumeTests {
     @Test(arguments: [
         ["consume"], ["consume", "t", "--matching", "t.*"],
         ["consume", "t", "--follow", "--to", "end"], ["consume", "t", "--count", "-1"],
-        ["consume", "t", "--format", "%x"], ["consume", "t", "--isolation-level", "committed"],
+        ["consume", "t", "--format", "csv"], ["consume", "t", "--format", "%x"],
+        ["consume", "t", "--isolation-level", "committed"],
         ["consume", "t", "--group", "g", "--partition", "0"],
         ["consume", "t", "--property", "print.nothing=true"],
         ["consume", "t", "--from", "2026-02-30"],

@@ -66,6 +66,7 @@ export class Detail {
             partitions,
             from,
             limit: 1,
+            isolation: "read_uncommitted",
             previewBytes: SHOWN_BYTES,
             keyEncoding: view.query.keyEncoding,
             valueEncoding: view.query.valueEncoding,

@@ -36,6 +36,8 @@ export function queryOf({ query }) {
     const all = Object.fromEntries(["search", "filter", ...OPTIONS].map((name) => [name, query[name]]));
     all.from &&= localised(all.from.trim());
     all.until &&= localised(all.until.trim());
+    // The list marks the records that are not committed.
+    all.isolation ||= "read_uncommitted";
     all.direction ||= all.from ? "forward" : "backward";
     // In the form, "until" is the later place in either order.
     if (all.until && all.direction === "backward") [all.from, all.until] = [all.until, all.from];

@@ -70,7 +70,11 @@ export function exportRecords(topic, query) {
         body: () => [
             dim("The file gets the committed records that match your search, also those that are not shown yet."),
             row(
-                choice("Format", "format", { json: "JSON, which can be imported", csv: "CSV, for spreadsheets", exact: "CSV with exact values" }),
+                choice("Format", "format", {
+                    json: "JSON, which can be imported",
+                    csv: "CSV, for spreadsheets",
+                    exact: "CSV with exact values",
+                }),
                 field("At most", "most", { type: "number", min: 1, value: 10000, required: true }),
             ),
         ],

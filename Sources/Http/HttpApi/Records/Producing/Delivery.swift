@@ -95,13 +95,38 @@ final class Delivery {
                 timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size))
     }
 
+    /// The entries whose keys decide about their partitions.
+    private var keyed: [Int] {
+        entries.indices.filter {
+            entries[$0].record.key != nil && entries[$0].record.partition == nil
+        }
+    }
+
+    /// Places the keys of a topic that is not keyed by the hash that its other producers use.
+    func followHash() {
+        let chosen: [Int] = keyed
+        guard !chosen.isEmpty, leaders.declaredHash == nil, leaders.partitions.count > 1,
+            let topic = call.broker.image.topics[leaders.name],
+            call.broker.image.mergedTable(of: topic.name) == nil,
+            !call.broker.configuration(of: topic).isKeyed
+        else { return }
+        let memory: ReservedMemory = ReservedMemory { [call] in try call.hold($0) }
+        let hash: KeyPartitioner? = call.hashes.hash(of: leaders.id) {
+            guard (try? call.requireRead(of: topic.name)) != nil else { return nil }
+            return leaders.hashOfKeys { (try? memory.need(2 * $0, for: .fetched)) != nil }
+        }
+        guard let hash else { return }
+        for index in chosen {
+            entries[index].partition = hash.partition(
+                of: entries[index].record.key ?? [], count: leaders.partitions.count)
+        }
+    }
+
     /// Moves each record of a keyed topic to the partition that has its key's row, unless it names a partition.
     ///
     /// A caller who may not read the topic gets the hash that the topic declares, or else Java's.
     func placeKeys() {
-        let chosen: [Int] = entries.indices.filter {
-            entries[$0].record.key != nil && entries[$0].record.partition == nil
-        }
+        let chosen: [Int] = keyed
         let image: MetadataImage = call.broker.image
         guard !chosen.isEmpty,
             let topic = image.topics[image.mergedTable(of: leaders.name) ?? leaders.name],

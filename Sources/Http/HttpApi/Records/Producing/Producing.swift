@@ -1,4 +1,3 @@
-import Administration
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -26,6 +25,14 @@ enum Producing {
         else {
             throw ApiError(400, "records must be a list of at most \(Delivery.maxRecords)")
         }
+        if let index = records.firstIndex(where: RecordReader.isUncommitted) {
+            throw ApiError(
+                400,
+                "records[\(index)] is marked as aborted or pending, and would become committed",
+                advice:
+                    "Read the topic without isolation=read_uncommitted, or remove the field transaction."
+            )
+        }
         let leaders = try TopicLeaders(forWritingTo: topic, by: call.client)
         if try !call.query.flag("addToSums"), records.contains(where: { $0["offset"] != nil }),
             let objection = call.formats(of: call.broker.image.mergedTable(of: topic) ?? topic)
@@ -42,19 +49,11 @@ enum Producing {
                 throw refusal(error, of: index)
             }
         }
+        delivery.followHash()
         delivery.placeKeys()
-        let uncommitted: Int = records.count(where: RecordReader.isUncommitted)
-        var warnings: [String] = delivery.warning.map { [$0] } ?? []
-        if uncommitted > 0 {
-            warnings.append(
-                "The body has \(Count.of(uncommitted, "record")) marked as aborted or pending, which "
-                    + "now count as committed. To copy a topic, read it with isolation=read_committed."
-            )
-        }
-        let warning: String? = warnings.isEmpty ? nil : warnings.joined(separator: " ")
         let transaction: String? =
             body["records"] == nil ? nil : try body.field("transaction", "text", \.string)
-        return try send(delivery, to: leaders, in: transaction, warning: warning, call)
+        return try send(delivery, to: leaders, in: transaction, warning: delivery.warning, call)
     }
 
     /// Sends records, within an import if there is the text of one, and answers with the outcome of each.

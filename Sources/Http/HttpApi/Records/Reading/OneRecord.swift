@@ -58,7 +58,8 @@ struct OneRecord {
     private func find(_ read: (RecordPosition, borrowing Record) throws -> [UInt8]) throws
         -> [UInt8]
     {
-        let source = try query.source(by: call.client)
+        // Who names an offset gets its record, with a mark if that is not committed.
+        let source = try query.source(by: call.client, usual: .readUncommitted)
         try source.leaders.check(partition)
         var found: [UInt8]?
         try source.find(offset, in: partition) { found = try read($0, $1) }

@@ -93,6 +93,7 @@ final class RecordPages {
             from: start, isBackward: query.isBackward, limit: query.limit,
             countsLosses: call.broker.image.usesOwnRecords, source, query.decoder,
             query.writer, budget)
+        scan.reportsHeldBack = query.isolation == nil && !query.follows
         let stop = try scan.run(
             ScanScope(partitions, query.filter, until: query.until), isFirstPage: cursor == nil)
         let failed = scan.failures.map(\.partition)

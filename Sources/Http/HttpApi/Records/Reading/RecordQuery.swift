@@ -24,7 +24,8 @@ struct RecordQuery {
     let cursor: ScanCursor?
     /// The partitions to read; nil means all.
     let partitions: [Int32]?
-    let isolation: IsolationLevel
+    /// Nil if the call names none.
+    let isolation: IsolationLevel?
     let limit: Int
     let maxBytes: Int64
     let timeoutMs: Int64
@@ -59,8 +60,11 @@ struct RecordQuery {
         }
         cursor = try scans ? call.cursor(follows: follows) : nil
         partitions = try call.partitions()
-        let level = try call.query.word("isolation", of: ["read_uncommitted", "read_committed"])
-        isolation = level == "read_committed" ? .readCommitted : .readUncommitted
+        isolation = try call.query.choice(
+            "isolation", of: [IsolationLevel.readUncommitted, .readCommitted]
+        ) {
+            $0 == .readCommitted ? "read_committed" : "read_uncommitted"
+        }
         limit = Int(try call.query.integer("limit", in: 1...10_000) ?? 100)
         maxBytes = try call.query.integer("maxBytes", in: 1...1 << 36) ?? 1 << 30
         timeoutMs = try call.query.integer("timeoutMs", in: 1...30_000) ?? 5000
@@ -94,9 +98,11 @@ struct RecordQuery {
         writer = RecordWriter(decoder, style)
     }
 
-    /// Returns a source of records, with fresh metadata of the topic.
-    func source(by client: KafkaClient) throws -> RecordSource {
-        RecordSource(try TopicLeaders(of: topic, by: client), isolation, memory)
+    /// Returns a source of records, with fresh metadata of the topic; `usual` applies unless the call names a level.
+    func source(by client: KafkaClient, usual: IsolationLevel = .readCommitted) throws
+        -> RecordSource
+    {
+        RecordSource(try TopicLeaders(of: topic, by: client), isolation ?? usual, memory)
     }
 }
 
