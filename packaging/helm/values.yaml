@@ -130,6 +130,7 @@ ingress:
 serviceMonitor:
   enabled: false
   interval: 30s
+  secretName: "" # a Secret with username and password for the metrics; by default the chart makes one if clients need credentials
   labels: {}
 
 # The alerts for the Prometheus Operator. They cover all releases that a Prometheus scrapes, so turn them on in one.

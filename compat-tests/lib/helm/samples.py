@@ -23,7 +23,7 @@ EVERYTHING = {
     "serviceAccount": {"create": False, "name": "7"},
     "topics": [{"name": "8"}], "acls": [{"allow": "9", "producer": True, "topic": "8"}],
     "image": {"digest": "sha256:" + "0" * 64, "pullSecrets": ["1"]},
-    "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True},
+    "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True, "secretName": "17"},
     "dashboard": {"enabled": True},
     "mirror": {"from": "old.test:9092", "topics": ["10"], "exclude": ["11"], "secretName": "12"},
     "external": {

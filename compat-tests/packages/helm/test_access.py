@@ -73,7 +73,7 @@ def get(client, path, credentials=None):
 def test_tls_and_users_with_odd_passwords_from_outside(release):
     auth = {"enabled": True, "secretName": "passwords", "users": ["admin", "007"], "superUsers": ["admin"]}
     values = {"auth": auth, "external": {"enabled": True, "domain": "kafka.test"}, "http": {"services": ["registry"]}}
-    objects = release.rendered(**values, tls=ISSUED, serviceMonitor={"enabled": True})
+    objects = release.rendered(**values, tls=ISSUED, serviceMonitor={"enabled": True, "secretName": "monitor"})
     authority, _ = issue(release, objects["Certificate", "strom"])
     passwords = {"strom-nodes": ODD + "\n", "admin": ADMINS, "007": "apples\r\n"}
     release.secret("passwords", passwords)
@@ -95,7 +95,9 @@ def test_tls_and_users_with_odd_passwords_from_outside(release):
         assert (get(web, "/subjects"), get(web, "/subjects", f"admin:{ADMINS}")) == (401, 200)
         (scrape,) = objects["ServiceMonitor", "strom"]["spec"]["endpoints"]
         place = scrape["tlsConfig"]["serverName"], release.pods["strom-0"].port(scrape["port"])
-        assert get(http.client.HTTPSConnection(*place, context=tls), scrape["path"]) == 200
+        assert scrape["basicAuth"] == {key: {"name": "monitor", "key": key} for key in ("username", "password")}
+        pod = http.client.HTTPSConnection(*place, context=tls)
+        assert (get(pod, scrape["path"]), get(pod, scrape["path"], f"admin:{ADMINS}")) == (401, 200)
 
         def served(port):
             with tls.wrap_socket(socket.create_connection((host, port)), server_hostname=host) as connection:
@@ -184,3 +186,21 @@ def test_the_tier_and_the_console_work(release):
             release.wait(has_segment, "the store has a segment")
         web = http.client.HTTPConnection(f"strom.{release.namespace}.svc", 9644)
         assert get(web, "/subjects") == 200 and get(web, "/") < 400
+
+
+@pytest.mark.long
+def test_the_monitor_gets_a_password_that_lasts(release):
+    kinds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+    anything = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    release.api("POST", kinds, {"metadata": {"name": "servicemonitors.monitoring.coreos.com"}, "spec": {
+        "group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"plural": "servicemonitors", "kind": "ServiceMonitor"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": anything}]}})
+    release.secret("passwords", {"strom-nodes": "apples"})
+    release.roll_out(auth={"enabled": True, "secretName": "passwords"}, brokers={"replicas": 1}, serviceMonitor={"enabled": True})
+    release.apply()
+    monitor = release.api("GET", f"/apis/monitoring.coreos.com/v1/namespaces/{release.namespace}/servicemonitors/strom")
+    (scrape,) = monitor["spec"]["endpoints"]
+    user, password = (base64.b64decode(release.api("GET", f"{release.base}/secrets/{each['name']}")["data"][each["key"]]).decode()
+                      for each in map(scrape["basicAuth"].get, ("username", "password")))
+    pod = http.client.HTTPConnection(release.pods["strom-0"].address, 9644)
+    assert (get(pod, scrape["path"]), get(pod, scrape["path"], f"{user}:{password}")) == (401, 200)

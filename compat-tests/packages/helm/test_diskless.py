@@ -99,4 +99,4 @@ def test_diskless_pods_roll_with_tls_and_users(release):
         with Load(release, client):
             release.roll_out(config={"strom.require.data": True})
             wipe(release)
-        assert all(pod.answers("/metrics") for pod in nodes(release))
+        assert all(pod.answers("/healthz") and not pod.answers("/metrics") for pod in nodes(release))

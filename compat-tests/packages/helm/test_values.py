@@ -23,6 +23,8 @@ CONTRADICTIONS = [
     ("the login of the nodes", {"auth": AUTH | {"users": ["strom-nodes"]}}),
     ("a is not in auth.users", {"auth": AUTH | {"superUsers": ["a"]}}),
     ("needs tls.enabled", {"auth": AUTH, "http": {"services": ["api"]}}),
+    ("Helm sees no cluster", {"auth": AUTH, "serviceMonitor": {"enabled": True}}),
+    ("if the metrics are open", {"serviceMonitor": {"enabled": True, "secretName": "a"}}),
     ("without external.enabled", {"external": {"domain": "a"}}),
     ("would admit everybody", {"external": {"enabled": True}}),
     ("not both", {"external": OPEN | {"domain": "a", "hosts": ["a"]}}),

@@ -66,3 +66,11 @@ namespace: {{ quote (first .).Release.Namespace }}
 labels:
   {{- include "strom.labels" (first .) | nindent 2 }}
 {{- end }}
+
+{{/* The Secret with which the ServiceMonitor logs in; empty if there is no monitor, or the metrics are open. */}}
+{{- define "strom.monitorSecret" -}}
+{{- $isOpen := eq (get .Values.config "strom.admin.metrics.open" | toString | lower) "true" -}}
+{{- if and .Values.serviceMonitor.enabled (or .Values.auth.enabled .Values.tls.requireClientCertificates) (not $isOpen) -}}
+{{ .Values.serviceMonitor.secretName | default (print (include "strom.name" .) "-monitor") }}
+{{- end -}}
+{{- end }}

@@ -101,6 +101,10 @@ strom.tier.region: {{ quote . }}
 {{- $isPair := and (eq (int $values.brokers.replicas) 2) (not ($values.diskless).enabled) }}
 {{- $_ := set $settings "min.insync.replicas" (ternary 1 2 $isPair) }}
 {{- $_ = set $settings "controller.quorum.auto.join.enable" (not (and $isPair (not $values.controllers.replicas))) }}
+{{- /* Without TLS the monitor has no other way to send its password, which is good only for the metrics. */}}
+{{- if and (include "strom.monitorSecret" (first .)) (not $values.tls.enabled) }}
+{{- $_ = set $settings "strom.sasl.plain.without.tls" true }}
+{{- end }}
 {{- if $values.racks.enabled }}
 {{- $_ = set $settings "replica.selector.class" "org.apache.kafka.common.replica.RackAwareReplicaSelector" }}
 {{- end }}

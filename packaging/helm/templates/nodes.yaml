@@ -149,6 +149,11 @@ spec:
             - {name: STROM_TIER_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: accessKey}}}
             - {name: STROM_TIER_SECRET_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secretKey}}}
             {{- end }}
+            {{- with include "strom.monitorSecret" . }}
+            - {name: MONITOR_USER, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: username}}}
+            - {name: MONITOR_PASSWORD, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}}
+            - {name: STROM_ADMIN_USERS, value: "$(MONITOR_USER):$(MONITOR_PASSWORD)"}
+            {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}

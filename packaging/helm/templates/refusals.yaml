@@ -121,6 +121,20 @@
   {{- end }}
 {{- end }}
 
+{{- if not (include "strom.monitorSecret" .) }}
+  {{- if .Values.serviceMonitor.secretName }}
+    {{- fail "serviceMonitor.secretName has no effect without serviceMonitor.enabled, or if the metrics are open" }}
+  {{- end }}
+{{- else if hasKey .Values.config "strom.admin.users" }}
+  {{- fail "config: the chart sets strom.admin.users for its ServiceMonitor. Put that user into serviceMonitor.secretName" }}
+{{- else }}
+  {{- range .Values.extraEnv }}
+    {{- if regexMatch "^((KAFKA|KAFKA_CFG|STROM)_)?STROM_ADMIN_USERS$" (toString .name) }}
+      {{- fail (printf "extraEnv: %s would lock out the ServiceMonitor. Put that user into serviceMonitor.secretName" .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- if include "strom.hasForeignAccount" . }}
   {{- if not .Values.serviceAccount.name }}
     {{- fail "serviceAccount.create=false needs serviceAccount.name" }}
