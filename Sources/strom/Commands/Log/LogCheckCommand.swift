@@ -11,10 +11,11 @@ struct LogCheckCommand: ParsableCommand {
         discussion: """
             The directories can be those of a stopped broker of Apache Kafka (KRaft, a
             single node). It shows what `strom serve` would take over, or what prevents it.
-            Name all directories of the broker, or its properties file.
+            Name all directories of the broker, or its properties file. Kafka's directories
+            need its file, or a retention in STROM_LOG_RETENTION_HOURS.
 
             EXAMPLES
-              strom log check /var/lib/kafka/data
+              strom log check /var/lib/strom
               strom log check /mnt/a /mnt/b --json
               strom log check --config server.properties
             """)
