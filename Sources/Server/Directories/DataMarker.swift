@@ -12,12 +12,18 @@ struct DataMarker {
     private let path: String
     /// The absolute paths of the node's data directories.
     private let directories: [String]
+    /// Whether the directories may be empty at any start, because the object store has their data.
+    private let areCaches: Bool
     private var ids: [String: String] = [:]
 
-    /// Reads the file, unless the metadata is in the tier and the disks are only caches.
+    /// Whether the node has served before.
+    var showsEarlierStart: Bool { !ids.isEmpty }
+
     init(for configuration: BrokerConfiguration) throws(Failure) {
-        let named: String? = SettingValues(configuration.layers).text("strom.data.marker")
-        path = configuration.diskless.isMetadataInTier ? "" : named ?? ""
+        path = SettingValues(configuration.layers).text("strom.data.marker") ?? ""
+        areCaches =
+            configuration.diskless.isMetadataInTier
+            || configuration.diskless.isDefault && !configuration.roles.isController
         let names: [String] = [configuration.metadataDirectory] + configuration.dataDirectories
         directories = Set(names.map { FileSystem.absolutePath($0) }).sorted()
         guard !path.isEmpty else { return }
@@ -45,7 +51,7 @@ struct DataMarker {
 
     /// A disk that fails is not replaced: the start reports it, and may go on with the others.
     private func isReplaced(_ directory: String) -> Bool {
-        guard let known = ids[directory] else { return false }
+        guard !areCaches, let known = ids[directory] else { return false }
         if let properties = NodeIdentity.properties(in: directory) {
             return !([properties.directoryID] + properties.formerIDs).map(\.description).contains(
                 known)

@@ -18,6 +18,8 @@ package struct MetadataTakeover {
     private let startup: Startup
     private let directory: DataDirectory
     private let address: String
+    /// Whether the store must have a cluster, because a setting or the node's marker says that there is one.
+    private let requiresData: Bool
 
     private static let maxAttempts: Int = 5
     /// The marker file that says that the local metadata log is only a copy of the archive; it holds the last claim's number.
@@ -39,6 +41,8 @@ package struct MetadataTakeover {
         self.startup = startup
         directory = directories.first
         address = "\(own)"
+        let marker: DataMarker = try DataMarker(for: configuration)
+        requiresData = startup.requiresData || marker.showsEarlierStart
     }
 
     /// Refuses to start without the archive if the metadata has one, because the next takeover would undo all changes.
@@ -104,7 +108,7 @@ package struct MetadataTakeover {
     {
         let last: String? = try archive.lastAddress()
         try checkAddress(last ?? address)
-        if !directory.log.isNew || startup.requiresData {
+        if !directory.log.isNew || requiresData {
             // The start is refused only if a second listing of the store gives the same result.
             do { try check(archive.load()) } catch is Failure { try check(archive.load()) }
         }
@@ -152,11 +156,11 @@ package struct MetadataTakeover {
 
     /// Refuses a store that lacks what the disk or the settings say it has.
     private func check(_ stored: MetadataImage?) throws(Failure) {
-        guard stored != nil || !startup.requiresData else {
+        guard stored != nil || !requiresData else {
             throw Failure(
-                "the object store has no metadata in \(archive.path), and strom.require.data is true",
+                "the object store has no metadata in \(archive.path), which strom.require.data or strom.data.marker expects",
                 advice:
-                    "Check strom.tier and CLUSTER_ID. For the first start, set strom.require.data=false."
+                    "Check strom.tier and CLUSTER_ID. For a new cluster, set strom.require.data=false, and delete the marker's file."
             )
         }
         guard !directory.log.isNew else { return }

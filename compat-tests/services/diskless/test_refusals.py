@@ -66,7 +66,7 @@ def test_second_voter():
 
 
 def test_empty_store():
-    """A voter with metadata or with strom.require.data refuses an empty store. Its directory may be empty."""
+    """A voter with metadata, strom.require.data or a marker refuses an empty store. Its directory may be empty."""
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         voter, empty = cluster.add().start(), f"strom.tier=file://{cluster.bucket}/empty"
         cluster.create()
@@ -74,7 +74,10 @@ def test_empty_store():
         refuses(voter, "has metadata that the object store lacks", empty)
         voter.start()
         cluster.wipe()
-        voter.settings.append("strom.require.data=true")
+        refuses(voter, "the object store has no metadata", empty, "strom.require.data=true")
+        voter.settings.append(f"strom.data.marker={voter.home}/marker")
+        voter.start()
+        cluster.wipe()
         refuses(voter, "the object store has no metadata", empty)
         voter.start()
         cluster.check()
