@@ -9,6 +9,7 @@ extension TopicSettings {
     package static let mergeName: String = "strom.merge"
     package static let mergeValidationName: String = "strom.merge.validation"
     package static let mergeErrorsName: String = "strom.merge.errors"
+    package static let staleReadsName: String = "strom.merge.stale.reads"
     package static let rememberDeletesName: String = "strom.merge.remember.deletes"
 
     static let engines: [Setting] = [
@@ -38,6 +39,10 @@ extension TopicSettings {
         Setting(
             rememberDeletesName, .boolean, "false", update: .clusterWide, from: 4,
             "If true, a table with strom.merge=versioned keeps the last version of a deleted row for delete.retention.ms, and ignores changes with a lower one. A new merged table gets true."
+        ),
+        Setting(
+            staleReadsName, .boolean, "false", update: .clusterWide, from: 5,
+            "If true, reads and lookups of a merged table give the rows that it has, and do not wait until it has merged all acknowledged changes."
         ),
         Setting(
             partitionerName, .string, "auto",

@@ -1,10 +1,16 @@
 extension TopicSettings {
+    static let rowValidationName: String = "strom.rows.validation"
+
     static let validation: [Setting] =
         ["key", "value"].flatMap(validation(of:)) + [
             Setting(
                 "strom.payload.validation", .boolean, "false", update: .clusterWide,
                 "If true, the broker also decodes the keys and values that it validates, and refuses those that do not fit their schema."
-            )
+            ),
+            Setting(
+                rowValidationName, .boolean, "true", update: .clusterWide, from: 5,
+                "If true, a table that a load, Python, the console, HTTP or an engine has created refuses records that its readers could not decode. It has no effect on other topics."
+            ),
         ]
 
     private static func validation(of part: String) -> [Setting] {

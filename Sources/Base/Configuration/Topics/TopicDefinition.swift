@@ -37,6 +37,7 @@ package struct TopicDefinition: Sendable, Equatable {
         fileprivate var validates: Bool?
         fileprivate var stopsAtErrors: Bool?
         package var remembersDeletes: Bool = false
+        package var allowsStaleReads: Bool = false
     }
 
     package var role: Role = .plain
@@ -53,6 +54,7 @@ package struct TopicDefinition: Sendable, Equatable {
     package private(set) var isProtected: Bool = false
     /// Whether a load, Python, the console, HTTP or an engine has made the topic as a table.
     package var isCreatedTable: Bool = false
+    private var validatesRows: Bool = true
     package var partitioning: Partitioning = .auto
     package var deletes: Deletes = .allow
     /// Nil unless the brokers keep an index of the topic's keys.
@@ -77,12 +79,15 @@ package struct TopicDefinition: Sendable, Equatable {
             validates: text(TopicSettings.mergeValidationName).flatMap { boolean(trimmed($0)) },
             stopsAtErrors: text(TopicSettings.mergeErrorsName).map { $0 == "stop" },
             remembersDeletes: flag(TopicSettings.rememberDeletesName))
+        mergeOptions.allowsStaleReads = flag(TopicSettings.staleReadsName)
         isDiskless = flag(TopicSettings.disklessName)
         disklessRack = text(TopicSettings.disklessRackName)
         isMirror = flag(TopicSettings.mirrorName)
         isPinned = flag(BalanceConfiguration.pinSetting)
         isProtected = flag(TopicSettings.protectionName)
         isCreatedTable = text(TopicSettings.createdName) != nil
+        validatesRows =
+            text(TopicSettings.rowValidationName).flatMap { boolean(trimmed($0)) } ?? true
         partitioning = text(TopicSettings.partitionerName).flatMap(Partitioning.init) ?? .auto
         deletes = text(TopicSettings.deletesName).flatMap(Deletes.init) ?? .allow
         let keepsChanges: Bool = flag(TopicSettings.changesName)
@@ -131,6 +136,11 @@ package struct TopicDefinition: Sendable, Equatable {
 
     /// The settings by which records become rows, which also hold for a topic without a lake table.
     package var rows: LakeTableConfiguration { lakeSettings ?? .defaults }
+
+    /// The same if the topic refuses records that do not become rows.
+    package var checkedRows: LakeTableConfiguration? {
+        isCreatedTable && validatesRows ? rows : nil
+    }
 
     /// Returns the default that the topic's features give to another setting; it wins over the broker's.
     func impliedDefault(of name: String) -> String? {

@@ -17,8 +17,8 @@ package struct SchemaValidation: Sendable, Equatable {
     package var checksValues: Bool = false
     /// Whether what is checked must also fit its schema.
     package var checksPayloads: Bool = false
-    /// Whether the topic is the input of a merged table that checks its changes; only the table's settings say so.
-    package var checksChanges: Bool = false
+    /// Whether a merged or a created table checks each record; the settings of an input do not say so.
+    package var checksRows: Bool = false
     package var keyStrategy: Strategy = .topicName
     package var valueStrategy: Strategy = .topicName
 

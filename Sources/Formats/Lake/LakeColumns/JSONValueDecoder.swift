@@ -43,8 +43,7 @@ package final class JSONValueDecoder: StoredRowDecoder {
     /// Throws unless each member of a value fits its column.
     package func check(_ text: [UInt8]) throws(DataError) {
         guard let leaf = try decode(text) else { return }
-        throw DataError("it does not fit the column's type").inside(
-            field: cells.rows.leaves[leaf].path.joined(separator: "."))
+        throw cells.rows.leaves[leaf].misfit
     }
 
     package func decodeAgain(
@@ -153,6 +152,11 @@ extension RowValue {
 }
 
 extension Leaf {
+    /// Why a writer's value for this leaf is refused.
+    var misfit: DataError {
+        DataError("it does not fit the column's type").inside(field: path.joined(separator: "."))
+    }
+
     /// What `__error` says of a row whose value for this leaf was replaced by null.
     var unfitReason: String {
         "column \(path.joined(separator: ".")): its value is malformed or does not fit, and is null"

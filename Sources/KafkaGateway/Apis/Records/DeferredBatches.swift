@@ -69,6 +69,7 @@ final class DeferredBatches {
             frame.extracting(range), for: topic,
             named: context.image.mergedTable(of: topic.name) ?? topic.name,
             configuration.validation, mergedInto: configuration.checkingTable(in: context.image),
+            decodedBy: configuration.checkedRows(in: context.image),
             maxExpandedBytes: BatchRules(configuration, in: context).maxExpandedBytes
         ) { verdict.give($0) }
         var partition = asked
@@ -151,10 +152,16 @@ extension TopicConfiguration {
         return table.checksChanges(atLevel: image.clusterVersion) ? table : nil
     }
 
+    /// The settings by which a created table must be able to decode this topic's records, if there is one.
+    fileprivate func checkedRows(in image: MetadataImage) -> LakeTableConfiguration? {
+        guard let input = definition.mergeInput else { return definition.checkedRows }
+        return image.topics[input.table]?.definition.checkedRows
+    }
+
     /// What the validator must check in this topic's records; nil for nothing.
     func neededValidation(in image: MetadataImage) -> SchemaValidation? {
         var needed: SchemaValidation = validation
-        needed.checksChanges = checkingTable(in: image) != nil
-        return needed.isOn || needed.checksChanges ? needed : nil
+        needed.checksRows = checkingTable(in: image) != nil || checkedRows(in: image) != nil
+        return needed.isOn || needed.checksRows ? needed : nil
     }
 }

@@ -24,6 +24,8 @@ package final class BatchCheck: Sendable {
     let validation: SchemaValidation
     /// The merged table that checks the records as its changes.
     let table: TopicDefinition?
+    /// The settings by which a created table decodes the records, if it checks that it can.
+    let rows: LakeTableConfiguration?
     let maxExpandedBytes: Int
     /// The validator calls this at most once, on any thread.
     let done: @Sendable (Verdict) -> Void
@@ -31,7 +33,8 @@ package final class BatchCheck: Sendable {
     /// Copies a batch for a topic whose subjects are named after `name`; its records may expand to `maxExpandedBytes` bytes.
     package init(
         _ batch: RawSpan, for topic: TopicImage, named name: String, _ validation: SchemaValidation,
-        mergedInto table: TopicDefinition? = nil, maxExpandedBytes: Int,
+        mergedInto table: TopicDefinition? = nil, decodedBy rows: LakeTableConfiguration? = nil,
+        maxExpandedBytes: Int,
         done: @escaping @Sendable (Verdict) -> Void
     ) {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
@@ -39,6 +42,7 @@ package final class BatchCheck: Sendable {
         topicName = name
         self.validation = validation
         self.table = table
+        self.rows = rows
         self.maxExpandedBytes = maxExpandedBytes
         self.done = done
     }

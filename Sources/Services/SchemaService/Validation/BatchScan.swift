@@ -1,4 +1,5 @@
 import KafkaProtocol
+import LakeColumns
 import MergeEngines
 import SchemaCore
 import SchemaFormats
@@ -68,9 +69,12 @@ struct BatchScan: ~Copyable {
         writer.room = min(maxBytes, SchemaLimits.decodedSize)
     }
 
-    /// Judges a batch, and adds to the schemas that have passed; with a `rule`, each record must also be a change that it can merge.
+    /// Judges a batch, and adds to the schemas that have passed.
+    ///
+    /// With a `rule`, each record must also be a change that it can merge, and with `rows` it must become a row.
     mutating func verdict(
-        on check: BatchCheck, _ schemas: inout PassedSchemas, merging rule: MergeRule?
+        on check: BatchCheck, _ schemas: inout PassedSchemas, merging rule: MergeRule?,
+        decoding rows: RecordCheck?
     )
         throws(Interruption) -> BatchCheck.Verdict
     {
@@ -96,6 +100,8 @@ struct BatchScan: ~Copyable {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
                     } else if let sentence = try flaw(of: record, by: rule) {
                         flaws.append(RecordProblem(index: index, reason: .schema(sentence)))
+                    } else if let sentence = try problem(of: record, by: rows) {
+                        problems.append(RecordProblem(index: index, reason: .schema(sentence)))
                     }
                 } catch {
                     interruption = error
@@ -127,6 +133,22 @@ struct BatchScan: ~Copyable {
         } catch {
             throw .behind
         }
+    }
+
+    private mutating func problem(of record: borrowing Record, by rows: RecordCheck?)
+        throws(Interruption) -> String?
+    {
+        guard let rows else { return nil }
+        hold(4 * (record.value?.byteCount ?? 0))
+        let found: (RecordPart, DataError)?
+        do { found = try rows.problem(of: record) } catch { throw .behind }
+        guard let (part, error) = found else { return nil }
+        guard hasCaughtUp else { throw .behind }
+        let sentence: String = Self.sentence(part, "could not be read as a row of the table", error)
+        guard error == .noSchemaID else { return sentence }
+        return sentence
+            + " Write rows with `strom table load`, or use a serializer for the schema registry."
+            + " Plain JSON needs a JSON Schema and strom.lake.\(part.rawValue)=latest."
     }
 
     private mutating func problem(of record: borrowing Record, _ schemas: inout PassedSchemas)

@@ -4,6 +4,7 @@ import ClusterMetadata
 package import Configuration
 import Encoding
 package import KafkaProtocol
+import LakeColumns
 import MergeEngines
 import Scheduling
 import SchemaClient
@@ -15,7 +16,7 @@ import Telemetry
 /// Decides whether the records that producers send have the schemas that their topics ask for.
 ///
 /// An event loop only compares records with the schemas that have passed before (``known(in:_:)``). Every other batch,
-/// and each whose payloads are checked or go into a merged table, is a ``BatchCheck`` on another thread.
+/// and each whose payloads are checked or go into a merged or a created table, is a ``BatchCheck`` on another thread.
 package final class SchemaValidator: Sendable {
     private struct Cache {
         /// The revision of the registry's copy for which it holds.
@@ -51,6 +52,7 @@ package final class SchemaValidator: Sendable {
     private let lanes: (ids: TopicQueues, payloads: TopicQueues, large: TopicQueues)
     private let cache: Lock<Cache>
     private let mergeChecks: MergeChecks
+    private let rowChecks: RowChecks
     /// The limit for the cache, and for one payload as JSON.
     private let maxBytes: Int
     private let stops = Tally()
@@ -66,6 +68,7 @@ package final class SchemaValidator: Sendable {
         self.alerts = alerts
         self.memory = memory
         mergeChecks = MergeChecks(copy)
+        rowChecks = RowChecks(copy)
         maxBytes = context.memory.ceiling / 16
         lanes = (
             TopicQueues(.serial, context.execution),
@@ -77,7 +80,7 @@ package final class SchemaValidator: Sendable {
 
     /// The schemas whose records a topic takes without a ``BatchCheck``; nil if there are none.
     package func known(in topic: Uuid, _ validation: SchemaValidation) -> KnownSchemas? {
-        guard !validation.checksPayloads, !validation.checksChanges else { return nil }
+        guard !validation.checksPayloads, !validation.checksRows else { return nil }
         return passed(in: topic, validation, at: copy.figures.revision)?.known
     }
 
@@ -86,7 +89,8 @@ package final class SchemaValidator: Sendable {
         add(
             Attempt(
                 check: check, topic: check.topicID,
-                checksPayloads: check.validation.checksPayloads || check.table != nil,
+                checksPayloads: check.validation.checksPayloads || check.table != nil
+                    || check.rows != nil,
                 start: runner.now))
     }
 
@@ -127,10 +131,10 @@ package final class SchemaValidator: Sendable {
             after: attempt.progress, hasCaughtUp: hasCaughtUp, maxBytes: maxBytes, memory
         ) {
             [copy] identifier, rule in
-            let topicID = broker.image.topics[SchemasTopic.name]?.id
+            let image: MetadataImage = broker.image
             return copy.use { contents in
-                let mayAnswer = hasCaughtUp ? contents.isWhole : contents.isServable(of: topicID)
-                return mayAnswer ? contents.registry.schemas(identifier, for: rule) : nil
+                contents.mayAnswer(hasCaughtUp: hasCaughtUp, in: image)
+                    ? contents.registry.schemas(identifier, for: rule) : nil
             }
         } interruption: { [stops, clock = broker.clock] in
             let now = clock()
@@ -153,7 +157,10 @@ package final class SchemaValidator: Sendable {
         }
         return try mergeChecks.with(ruleFor: check, hasCaughtUp: hasCaughtUp) {
             rule throws(BatchScan.Interruption) in
-            try scan.verdict(on: check, &schemas, merging: rule)
+            try rowChecks.with(checkFor: check, hasCaughtUp: hasCaughtUp, on: broker) {
+                rows throws(BatchScan.Interruption) in
+                try scan.verdict(on: check, &schemas, merging: rule, decoding: rows)
+            }
         }
     }
 
@@ -200,5 +207,12 @@ package final class SchemaValidator: Sendable {
             return cache.topics.sum - before
         }
         memory.enter(growth)
+    }
+}
+
+extension RegistryCopy.Contents {
+    /// Whether a batch may be judged by them.
+    func mayAnswer(hasCaughtUp: Bool, in image: MetadataImage) -> Bool {
+        hasCaughtUp ? isWhole : isServable(of: image.topics[SchemasTopic.name]?.id)
     }
 }
