@@ -93,14 +93,16 @@ extension Replica {
     /// Appends a batch that may stay in memory, and requests no sync.
     ///
     /// The caller must call ``writeAppends()`` before it acknowledges the batch. `placedAmong` is the number of partitions
-    /// for which it has checked the keys, or 0 if it has not.
+    /// for which it has checked the keys, or 0 if it has not. With `end`, it throws
+    /// ``ReplicaError/offsetNotAvailable`` unless the log ends there.
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
         transaction: TransactionalAppend? = nil, unknown: UnknownProducers = .admit,
-        placedAmong: Int? = nil
+        placedAmong: Int? = nil, at end: Offset? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try appending { state throws(ReplicaError) in
+            if let end, end != state.endOffset { throw .offsetNotAvailable }
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
                 origin: origin, transaction: transaction,

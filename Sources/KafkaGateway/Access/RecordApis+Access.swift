@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 package import KafkaMessages
 import KafkaProtocol
 import Security
@@ -13,7 +14,14 @@ extension Produce {
         let refusal: Refusal<ProduceResponse>? = access.sort(
             &request.topicData, into: \.responses
         ) { topic in
-            ofProducer ?? access.refusal(namesIDs ? .id(topic.topicId) : .name(topic.name))
+            let named: RequestedTopic = namesIDs ? .id(topic.topicId) : .name(topic.name)
+            if let code = ofProducer ?? access.refusal(named) { return code }
+            // The answer to a condition tells which keys have records.
+            guard topic.partitionData.contains(where: { $0.readAt >= 0 }),
+                let name = try? access.loop.find(named).get().name
+            else { return nil }
+            let table: String = access.loop.image.mergedTable(of: name) ?? name
+            return access.has(.read(.topic), table) ? nil : .topicAuthorizationFailed
         } answer: { topic, code in
             var answer = ProduceResponse.Responses()
             answer.name = topic.name

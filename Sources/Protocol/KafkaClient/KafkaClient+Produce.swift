@@ -40,12 +40,19 @@ extension KafkaClient {
     /// Sends one batch for each of some partitions that have the same leader, with acks=all.
     ///
     /// `batches` holds the batches back to back, in the order of `parts`. Each partition gets its base offset or error.
+    ///
+    /// A partition in `readAt` refuses its batch if one of the keys has a record from that offset on. If its leader has not
+    /// finished that check, `checked` gets the offset with which to send the batch again.
     package func produce(
         _ batches: borrowing ByteBuffer, topic name: String,
-        _ parts: [(partition: Int32, byteCount: Int)], transactionalID: String? = nil
+        _ parts: [(partition: Int32, byteCount: Int)], transactionalID: String? = nil,
+        readAt: [Int32: Offset] = [:], checked: (Int32, Offset) -> Void = { _, _ in }
     ) throws(ClientError) -> [Int32: Result<Offset?, ClientError>] {
         var request = request(name, parts, .all)
         request.transactionalId = transactionalID
+        for (index, part) in parts.enumerated() {
+            request.topicData[0].partitionData[index].readAt = readAt[part.partition]?.rawValue ?? -1
+        }
         // Later versions belong to the protocol in which the leader adds the partition to the transaction (KIP-890).
         let newest: Int16 = transactionalID == nil ? .max : 11
         let response = try withLeader(of: parts[0].partition, topic: name) {
@@ -55,6 +62,9 @@ extension KafkaClient {
         }
         var results: [Int32: Result<Offset?, ClientError>] = [:]
         for told in response.responses.flatMap(\.partitionResponses) {
+            if told.errorCode == ErrorCode.offsetNotAvailable.rawValue, told.baseOffset >= 0 {
+                checked(told.index, Offset(rawValue: told.baseOffset))
+            }
             results[told.index] = Result { () throws(ClientError) in
                 try offset(told, in: PartitionName(name, told.index))
             }

@@ -16,6 +16,8 @@ package struct FileLoad {
     package private(set) var columns: [FileColumn] = []
     package let names: [String]
     package private(set) var key: [String] = []
+    /// The `columns` of POST /rows: those of the file, if the table has others that keep their values.
+    package private(set) var partialColumns: [String]?
     package private(set) var rowCount: Int = 0
     /// What the user should know of how the file was understood.
     package private(set) var notes: [String] = []
@@ -168,13 +170,17 @@ package struct FileLoad {
         let missing: [FileColumn] = table.columns.filter { own in
             !columns.contains { $0.name == own.name } && own.kind != .extra
         }
-        if let needed = missing.first(where: { $0.isRequired || key.contains($0.name) }) {
+        if table.keepsColumns, columns.count < table.columns.count {
+            partialColumns = columns.map(\.name)
+        }
+        if let needed = missing.first(where: { $0.isRequired && !table.keepsColumns || key.contains($0.name) }) {
             throw Failure("the file lacks the column \(needed.name), which cannot be null")
         }
         if !missing.isEmpty, table.hasSchema {
-            notes.append(
-                "the file lacks \(Self.listed(missing.map(\.name))), so its rows have no value there"
-            )
+            let effect: String =
+                table.keepsColumns
+                ? "stored rows keep their values there" : "its rows have no value there"
+            notes.append("the file lacks \(Self.listed(missing.map(\.name))), so \(effect)")
         }
     }
 

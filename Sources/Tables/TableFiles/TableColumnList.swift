@@ -10,11 +10,14 @@ package struct TableColumnList {
     /// Whether the value has columns, and not only bytes.
     package let hasSchema: Bool
     let isEmpty: Bool
+    /// Whether the columns that a file lacks keep their values.
+    let keepsColumns: Bool
 
     package init(_ description: JSON) {
         let all: [JSON] = description["columns"]?.items ?? []
         let values: [JSON] = all.filter { $0["part"]?.string == "value" }
         hasSchema = !values.isEmpty
+        keepsColumns = description["keepsColumns"]?.boolean == true
         isEmpty = (description["partitions"]?.items ?? []).allSatisfy {
             $0["startOffset"]?.integer == $0["endOffset"]?.integer
         }

@@ -61,6 +61,24 @@ extension PartitionRows {
         }
     }
 
+    /// Returns those of some sorted offsets whose rows were no longer current at the request's end.
+    ///
+    /// An open transaction keeps the stable end where it is, so the calls of one statement share one search.
+    func replaced(among offsets: [Int64]) throws -> [Int64] {
+        let log: Range<Offset> = try logRange()
+        var current: ArraySlice<Int64> = []
+        return try offsets.filter { offset in
+            current = current.drop { $0 < offset }
+            while current.isEmpty {
+                guard let found = try currentOffsets(in: Offset(rawValue: offset)..<end, log)
+                else { continue }
+                guard !found.isEmpty else { return true }
+                current = found
+            }
+            return current.first != offset
+        }
+    }
+
     /// Continues the search for the offsets of the current rows, and returns the next ones; nil while it is unfinished.
     private func currentOffsets(in range: Range<Offset>, _ log: Range<Offset>) throws -> ArraySlice<
         Int64

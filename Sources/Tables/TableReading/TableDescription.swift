@@ -105,6 +105,7 @@ struct TableDescription {
             ),
             ("changes", .bool(table.configuration.definition.keepsChanges)),
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
+            ("keepsColumns", .bool(table.configuration.keepsMissingColumns)),
             ("protected", .bool(table.configuration.definition.isProtected)),
             ("keyMode", .string(table.modes.key.rawValue)),
             ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),

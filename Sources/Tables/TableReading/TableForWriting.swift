@@ -3,6 +3,7 @@ import Configuration
 import Encoding
 import Fields
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import KeyedTables
 import LakeColumns
@@ -11,6 +12,7 @@ import RecordText
 import RowPages
 import SchemaClient
 import SchemaFormats
+import ServiceMessages
 import TableWriting
 
 /// Shows a `TableWriter` the columns, keys and stored rows that a reader of the table has.
@@ -46,6 +48,7 @@ struct TableForWriting: WritableTable {
         all: [[KeyPlacer.Destination]], warning: String?
     ) {
         let router: KeyRouter = try KeyRouter(table)
+        if let doubt = router.warning { throw TableReadError(.conflict, doubt) }
         let all: [[KeyPlacer.Destination]] = try router.destinations(of: keys, by: table.keyNames)
         return (all, router.warning(about: all))
     }
@@ -53,7 +56,7 @@ struct TableForWriting: WritableTable {
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]] {
         guard table.hasIndex else {
             throw TableReadError(
-                .conflict, "an update by key needs an index, and topic \(name) has none",
+                .conflict, "changing some columns by the key needs an index, and topic \(name) has none",
                 advice:
                     "Run `strom config set --topic \(name) strom.index=key`, or give the row's partition and offset."
             )
@@ -97,6 +100,39 @@ struct TableForWriting: WritableTable {
                 before: log.lowerBound, keep)
         }
         return found
+    }
+
+    func stableEnds() throws -> [Offset] { try table.logRanges().map(\.upperBound) }
+
+    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<RowPosition> {
+        let keyed: [(position: RowPosition, key: [UInt8])] = rows.compactMap { position, row in
+            row.record.key.map { (position, $0) }
+        }
+        var replaced: Set<RowPosition> = []
+        guard table.hasIndex else {
+            for (partition, own) in Dictionary(grouping: keyed.map(\.position), by: \.partition) {
+                let end: Offset = ends.dropFirst(Int(partition)).first ?? .zero
+                let offsets: [Int64] = own.map(\.offset).filter { $0 < end.rawValue }.sorted()
+                var request: PageRequest = PageRequest(partition: partition)
+                request.end = end
+                for offset in try PartitionRows(table, request).replaced(among: offsets) {
+                    replaced.insert(RowPosition(partition: partition, offset: offset))
+                }
+            }
+            return replaced
+        }
+        for start in stride(from: 0, to: keyed.count, by: LookUpKeysRequest.maxKeys) {
+            let wanted = keyed.enumerated().dropFirst(start).prefix(LookUpKeysRequest.maxKeys).map {
+                (offset: $0.offset, element: [JSON.string(Base64.text($0.element.key))])
+            }
+            try KeyFinder(in: table).findAtLeaders(wanted, by: ["__key"]) { index, found in
+                let own: RowPosition = keyed[index].position
+                if found.hits.contains(where: { $0.partition == own.partition && $0.offset > own.offset }) {
+                    replaced.insert(own)
+                }
+            }
+        }
+        return replaced
     }
 
     private typealias Headers = [(name: String, value: [UInt8]?)]

@@ -7,6 +7,8 @@ package struct RowChange {
         case insert, update, delete
     }
 
+    /// Its position among the changes of its call.
+    package let number: Int
     let kind: Kind
     /// Values by the names of their columns.
     ///
@@ -19,7 +21,8 @@ package struct RowChange {
     package var isUpdateByKey: Bool { kind == .update && position == nil }
 
     /// Reads `{"insert": ROW}`, or `{"update": ROW}` or `{"delete": ROW}` with an optional `partition` and `offset`.
-    package init(_ json: JSON) throws(TableWriteError) {
+    package init(_ json: JSON, number: Int) throws(TableWriteError) {
+        self.number = number
         let names: [String] = json.members?.map(\.0) ?? []
         guard let kind = names.lazy.compactMap(Kind.init).first,
             let row = json[kind.rawValue]?.members

@@ -1,6 +1,7 @@
 import Configuration
 import Encoding
 import Fields
+package import KafkaProtocol
 package import RecordText
 import SchemaCore
 import SchemaFormats
@@ -20,6 +21,10 @@ package final class TableWriter {
     private let keyNames: [[String]]
     private let twinNames: Set<String>
     private var encoder: ValueEncoder?
+    /// The only columns that a change may name; nil for any.
+    private let columns: [String]?
+    /// Whether an insert takes the other columns from the row that its key has.
+    private var keepsColumns: Bool = false
 
     private struct PlacedKey: Hashable {
         let partition: Int32?
@@ -29,8 +34,10 @@ package final class TableWriter {
     /// The header with which a change of a merged table names the fields that it sets.
     private static let columnsHeader: String = "strom.columns"
 
-    package init(of table: any WritableTable) {
+    /// With `columns`, all changes are inserts that set only those; the others keep their values if the table allows that.
+    package init(of table: any WritableTable, setting columns: [String]? = nil) throws {
         self.table = table
+        self.columns = columns
         definition = table.configuration.definition
         isKeyed = table.configuration.isKeyed
         keyNames =
@@ -38,21 +45,31 @@ package final class TableWriter {
             ? [["__key"]]
             : table.keyColumns.map { [$0, "__key_" + $1.name, $1.name] + $1.sourceNames }
         twinNames = Set(table.twinColumns.flatMap { [$0.name] + $0.sourceNames })
+        guard let columns, table.configuration.keepsMissingColumns else { return }
+        keepsColumns = try values().shape.hasField(besides: columns + twinNames)
+    }
+
+    /// Whether the records of a change depend on what the table has, so that another writer can outdate them.
+    package func readsRow(for change: RowChange) -> Bool {
+        keepsColumns || change.kind == .update || change.position != nil
     }
 
     /// Returns the records of each change; a delete has one for each partition that has its key.
     ///
+    /// With the table's stable `ends`, it refuses a position whose row was replaced below them.
+    ///
     /// - Throws: a ``TableWriteError`` that names the first change that is refused, or an error of the table.
-    package func records(for changes: [RowChange]) throws -> [[ProducedRecord]] {
+    package func records(for changes: [RowChange], currentBelow ends: [Offset] = []) throws -> [[ProducedRecord]] {
         var keys: [Int: [JSON]] = [:]
         for (index, change) in changes.enumerated() {
-            try Self.naming(index) {
+            try Self.naming(change.number) {
                 try check(change.kind)
+                try checkColumns(of: change)
                 if isKeyed, change.position == nil { keys[index] = try key(in: change.row) }
             }
         }
         let placed: [Int] = keys.keys.sorted().filter { changes[$0].kind != .update }
-        let sought: [Int] = keys.keys.sorted().filter { changes[$0].kind == .update }
+        let sought: [Int] = keys.keys.sorted().filter { readsRow(for: changes[$0]) }
         var destinations: [Int: [KeyPlacer.Destination]] = [:]
         var positions: [[RowPosition]] = changes.map { $0.position.map { [$0] } ?? [] }
         if !placed.isEmpty {
@@ -68,11 +85,19 @@ package final class TableWriter {
             }
         }
         let stored: [RowPosition: StoredRecord] = try table.rows(at: Set(positions.joined()))
+        let given: Set<RowPosition> = ends.isEmpty ? [] : Set(changes.compactMap(\.position))
+        let replaced: Set<RowPosition> = try table.replaced(
+            among: stored.filter { given.contains($0.key) }, below: ends)
         var changedKeys: Set<PlacedKey> = []
         return try changes.enumerated().map { index, change in
-            try Self.naming(index) {
+            try Self.naming(change.number) {
+                if change.position.map(replaced.contains) == true {
+                    throw TableWriteError(
+                        .conflict, "another writer has changed this row since it was read",
+                        advice: "Run the statement again.")
+                }
                 let records: [ProducedRecord] =
-                    change.kind == .insert || destinations[index] != nil
+                    change.kind != .update && positions[index].isEmpty
                     ? try newRecords(for: change, to: destinations[index])
                     : try changedRecords(for: change, at: positions[index], among: stored)
                 try records.forEach(checkSize)
@@ -119,6 +144,18 @@ package final class TableWriter {
         guard let reason else { return }
         throw TableWriteError(
             .conflict, "cannot \(kind.rawValue) rows of topic \(table.name): \(reason)")
+    }
+
+    private func checkColumns(of change: RowChange) throws(TableWriteError) {
+        guard let columns else { return }
+        guard change.kind == .insert else {
+            throw TableWriteError(.invalidRequest, "a call with columns can only insert rows")
+        }
+        // Most rows name the columns in order.
+        for (index, (name, _)) in change.row.enumerated()
+        where columns.dropFirst(index).first != name && !columns.contains(name) {
+            throw TableWriteError(.invalidRequest, "columns lacks \(name.prefix(200))")
+        }
     }
 
     private func checkSize(of record: ProducedRecord) throws {
@@ -173,7 +210,7 @@ package final class TableWriter {
         return record.copies(for: destinations)
     }
 
-    /// The records of an update, or of a delete by position.
+    /// The records of an update, of a delete by position, or of an insert that keeps some columns.
     private func changedRecords(
         for change: RowChange, at positions: [RowPosition],
         among stored: [RowPosition: StoredRecord]
@@ -189,7 +226,7 @@ package final class TableWriter {
                 .conflict,
                 "a record without a key is a row of its own, which cannot be updated or deleted")
         }
-        guard change.kind == .update else {
+        guard change.kind != .delete else {
             var tombstone: ProducedRecord = originals[0].record
             tombstone.value = nil
             tombstone.timestamp = nil
@@ -204,8 +241,8 @@ package final class TableWriter {
                 "an update cannot change \(name), which is in the primary key of \(table.name)",
                 advice: "Insert the new row, and delete the old one.")
         }
-        let row: [(String, JSON)] = try change.row.filter { try !isOfKey($0.0) }
-        guard !row.isEmpty else {
+        let row: [(String, JSON)] = try assignments(of: change).filter { try !isOfKey($0.0) }
+        guard !row.isEmpty || change.kind == .insert else {
             throw TableWriteError(.invalidRequest, "an update must set a column")
         }
         return try originals.map { original in
@@ -218,5 +255,14 @@ package final class TableWriter {
             }
             return record
         }
+    }
+
+    /// An insert replaces each of the ``columns`` whole, and with null if its row has no value there.
+    private func assignments(of change: RowChange) throws -> [(String, JSON)] {
+        guard let columns else { return change.row }
+        let shape: WrittenColumn = try values().shape
+        let named: Set<String> = Set(change.row.map(\.0))
+        return change.row.map { ($0, shape[$0]?.completing($1) ?? $1) }
+            + columns.filter { !named.contains($0) }.map { ($0, .null) }
     }
 }

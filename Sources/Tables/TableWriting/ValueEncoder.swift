@@ -14,7 +14,7 @@ import SchemaFormats
 /// A new value has the newest schema of the topic's subject. A changed one keeps its version if that can hold the change.
 final class ValueEncoder {
     private let table: any WritableTable
-    private let shape: WrittenColumn
+    let shape: WrittenColumn
     /// Nil if the whole value is one column of bytes, text or JSON.
     private let newest: CompiledSchema?
     /// Whether values name their schema.

@@ -1,6 +1,7 @@
 package import Configuration
 package import Encoding
 package import Fields
+package import KafkaProtocol
 package import KeyedTables
 package import LakeColumns
 package import RecordText
@@ -32,6 +33,22 @@ package protocol WritableTable {
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]]
     /// Returns the rows at these positions, as far as the log or the lake table still has them.
     func rows(at positions: Set<RowPosition>) throws -> [RowPosition: StoredRecord]
+    /// Returns for each partition an offset below which all later reads see every committed record.
+    func stableEnds() throws -> [Offset]
+    /// Returns the positions of those rows whose keys have a later record; it may overlook one from `ends` on.
+    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<RowPosition>
+}
+
+extension TopicConfiguration {
+    /// Whether a writer that lacks some columns must take them from the stored row.
+    ///
+    /// The merge engines `partial` and `aggregate` keep such columns themselves, and `first` changes no row.
+    package var keepsMissingColumns: Bool {
+        switch definition.role {
+        case .merged(.fields), .merged(.first): false
+        default: isKeyed && definition.isCreatedTable
+        }
+    }
 }
 
 /// Where the record of a row is.

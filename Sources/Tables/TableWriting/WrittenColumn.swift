@@ -44,6 +44,20 @@ struct WrittenColumn {
         self[name].map { $0.kind != .extra && $0.fieldName.utf8.elementsEqual(name.utf8) } ?? false
     }
 
+    /// Adds null for each field that a struct lacks at any depth, so that a patch with it replaces the whole struct.
+    func completing(_ value: JSON) -> JSON {
+        guard kind == .record, let members = value.members else { return value }
+        let given: Set<Int> = Set(members.compactMap { position(of: $0.0) })
+        return .object(
+            members.map { ($0, self[$0]?.completing($1) ?? $1) }
+                + names.indices.filter { !given.contains($0) }.map { (names[$0], .null) })
+    }
+
+    /// Whether these names leave out one of its fields.
+    func hasField(besides names: [String]) -> Bool {
+        Set(names.compactMap { position(of: $0).map { fieldNumbers[$0] } }) != Set(fieldNumbers)
+    }
+
     /// Turns a value of the column into the JSON of its field.
     func fieldValue(of value: JSON) throws(DataError) -> JSON {
         switch (kind, value) {

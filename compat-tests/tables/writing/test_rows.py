@@ -91,9 +91,8 @@ def test_an_update_of_a_partial_table_sets_only_its_columns(api):
 
     settle()
     adopt_schema(api, "parts")
-    place = positions(api, "parts", "__key_decoded")["a"]
     write(api, "parts__in", [{"key": "a", "value": '{"y": 2}'}], partitioner="murmur2_random")
-    change(api, "parts", {"update": {"x": None}} | place)
+    change(api, "parts", {"update": {"__key_decoded": "a", "x": None}})
     settle()
     assert rows(api, "parts", "x", "y")[0] == [(None, 2)]
 

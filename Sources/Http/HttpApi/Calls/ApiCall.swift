@@ -28,7 +28,7 @@ final class ApiCall {
     /// The columns of topics, which all calls share.
     let columns: ColumnsCache
     let hashes: HashCache
-    private var heldBytes: Int = 0
+    private(set) var heldBytes: Int = 0
     private var wasAbandoned: Bool = false
     private var nextCheck: Instant = .now()
     /// Whether the call goes on after its endpoint has returned.

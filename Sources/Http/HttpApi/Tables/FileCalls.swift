@@ -55,6 +55,7 @@ enum FileCalls {
         return .object([
             ("exists", .bool(!load.isNew)), ("columns", .array(load.columns.map(\.declaration))),
             ("key", .array(load.key.map(JSON.string))),
+            ("partialColumns", load.partialColumns.map { .array($0.map(JSON.string)) } ?? .null),
             ("notes", .array(load.notes.map(JSON.string))),
             ("rowCount", JSON(load.rowCount)), ("rows", .array(rows.map(JSON.decimal))),
             ("lines", .array(lines)),

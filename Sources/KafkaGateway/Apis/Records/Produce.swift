@@ -154,6 +154,8 @@ extension Produce {
         private var count = 0
         /// The records that the answer names as being to blame.
         private var namedCount = 0
+        /// What the checks of its conditions may still read.
+        private var conditionBytes: Int = WriteCondition.maxRequestBytes
         private var response = ProduceResponse()
         /// The batches whose outcome is not known yet.
         private var goals: [Goal] = []
@@ -339,7 +341,7 @@ extension Produce.Pending {
             do throws(ProduceRefusal) {
                 let batch = try ProducedBatch.append(
                     asked.records, in: &frame, to: replica, by: admission, acks: acks, on: terms,
-                    schemas: schemas, context
+                    schemas: schemas, readAt: asked.readAt, budget: &conditionBytes, context
                 ) { header in
                     SequencedBatch(header, of: named, found, partition: asked.index)
                         .judge(in: context.loop)
@@ -395,7 +397,7 @@ extension Produce.Pending {
         hasRefused = true
         entry.errorCode = refusal.code.rawValue
         entry.errorMessage = refusal.message
-        entry.baseOffset = -1
+        entry.baseOffset = refusal.checkedEnd.rawValue
         entry.recordErrors = name(refusal.problems)
         nameLeader(of: topic, after: refusal.code, in: &entry)
     }

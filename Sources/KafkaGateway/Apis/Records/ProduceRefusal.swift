@@ -13,6 +13,8 @@ struct ProduceRefusal: Error {
     var isOfUnknownProducer = false
     /// Whether it is only put off, until the validator has judged its schemas.
     var awaitsVerdict = false
+    /// How far the unfinished check of a ``WriteCondition`` has come; the answer has it as its base offset.
+    var checkedEnd: Offset = .none
 
     init(_ code: ErrorCode) {
         self.code = code

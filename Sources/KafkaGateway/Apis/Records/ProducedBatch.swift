@@ -33,11 +33,12 @@ enum ProducedBatch {
     ///
     /// The batch is appended directly from the request's frame, unless the topic requires another codec. If the log has
     /// no state for the producer, `judge` decides whether the append is repeated with that producer admitted, or
-    /// refused.
+    /// refused. Unless `readAt` is negative, the batch has a ``WriteCondition``.
     static func append(
         _ records: Records, in frame: inout MutableRawSpan, to replica: Replica,
         by admission: Admission, acks: Int16,
-        on terms: Produce.BatchTerms, schemas: SchemaCheck, _ context: RequestContext,
+        on terms: Produce.BatchTerms, schemas: SchemaCheck, readAt: Int64, budget: inout Int,
+        _ context: RequestContext,
         judge: (RecordBatchHeader) -> RefusedBatches.Verdict
     ) throws(ProduceRefusal) -> AppendedBatch {
         guard case .inFrame(let range) = records else {
@@ -107,19 +108,31 @@ enum ProducedBatch {
         var transaction: TransactionalAppend?
         if case .inTransaction(let append) = terms { transaction = append }
         var unknown: UnknownProducers = .refuse
+        var condition: WriteCondition?
+        if readAt >= 0 {
+            condition = try WriteCondition(
+                of: frame.bytes.extracting(range), readAt: Offset(rawValue: readAt)
+            ) { memory.expand(to: $0) }
+        }
         while true {
+            let end: Offset? = try condition?.check(in: replica, budget: &budget) {
+                memory.expand(to: $0)
+            }
             do throws(ReplicaError) {
                 guard rewritten.isEmpty else {
                     var bytes = rewritten.mutableBytes
                     return try replica.appendUnsynced(
                         &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
                         now: context.loop.wallTime, transaction: transaction,
-                        unknown: unknown, placedAmong: placedAmong)
+                        unknown: unknown, placedAmong: placedAmong, at: end)
                 }
                 return try replica.appendUnsynced(
                     &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
                     header: header, requiredAcks: acks, now: context.loop.wallTime,
-                    transaction: transaction, unknown: unknown, placedAmong: placedAmong)
+                    transaction: transaction, unknown: unknown, placedAmong: placedAmong, at: end)
+            } catch .offsetNotAvailable where end != nil {
+                // Another event loop has appended since the check.
+                continue
             } catch {
                 let refusal = ProduceRefusal(error)
                 guard refusal.isOfUnknownProducer else { throw refusal }

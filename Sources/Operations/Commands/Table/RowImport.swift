@@ -6,6 +6,7 @@ struct RowImport {
     private(set) var writtenCount: Int = 0
     private let api: TableApi
     private let rowCount: Int
+    private let columns: [String]?
     private let start: Instant = .now()
     private var transaction: (text: String, timeoutMs: Int64)?
     private var page: [UInt8] = []
@@ -18,10 +19,11 @@ struct RowImport {
     private static let declining: String =
         "With --no-transaction, readers see the rows as they arrive."
 
-    /// Begins the import of so many rows.
-    init(of rowCount: Int, to api: TableApi, inTransaction: Bool) throws {
+    /// Begins the import of so many rows; with `columns`, they set only those.
+    init(of rowCount: Int, setting columns: [String]?, to api: TableApi, inTransaction: Bool) throws {
         self.api = api
         self.rowCount = rowCount
+        self.columns = columns
         guard inTransaction else { return }
         do {
             let begun: JSON = try api.json(
@@ -73,9 +75,10 @@ struct RowImport {
     }
 
     private mutating func send() throws {
-        page +=
-            ("]" + (transaction.map { #","transaction":\#(JSON.string($0.text).text)"# } ?? "")
-            + "}").utf8
+        page.append(UInt8(ascii: "]"))
+        if let columns { page += #","columns":\#(JSON.array(columns.map(JSON.string)).text)"#.utf8 }
+        if let transaction { page += #","transaction":\#(JSON.string(transaction.text).text)"#.utf8 }
+        page.append(UInt8(ascii: "}"))
         let bytes: [UInt8]
         do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal
             as TableApi.Refusal

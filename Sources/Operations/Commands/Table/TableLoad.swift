@@ -18,7 +18,8 @@ struct TableLoad: ParsableCommand {
             The file can be CSV, TSV, a JSON array or JSON Lines, also compressed by gzip.
             The command checks all rows first, and chooses types that lose no digit.
             Readers of committed records see all rows of the file, or none. With a primary
-            key, a row replaces an earlier one that has its key.
+            key, a row replaces an earlier one that has its key. In a table that Strom has
+            created, the columns that the file lacks keep their values.
 
             EXAMPLES
               strom table load orders orders.csv --primary-key id
@@ -174,7 +175,7 @@ struct TableLoad: ParsableCommand {
         // An open transaction would hold up the topic's readers until its timeout.
         let signals: Signals = try Signals()
         var rows: RowImport = try RowImport(
-            of: load.rowCount, to: api, inTransaction: !noTransaction)
+            of: load.rowCount, setting: load.partialColumns, to: api, inTransaction: !noTransaction)
         if load.isNew { try create(load, by: api) }
         do {
             try load.forEachRow { row, line in

@@ -72,6 +72,8 @@ package struct ProduceRequest: RequestMessage {
         package struct PartitionData: Fields {
             package var index: Int32 = 0
             package var records: Records = .empty
+            /// In versions 9+.
+            package var readAt: Int64 = -1
 
             package init() {}
 
@@ -79,14 +81,29 @@ package struct ProduceRequest: RequestMessage {
                 let flexible = version >= 9
                 index = reader.int32()
                 records = reader.records(flexible, nullable: true)
-                reader.skipTags(flexible)
+                if flexible {
+                    var tags = reader.tags()
+                    while let tag = reader.next(&tags) {
+                        switch tag {
+                        case 10000: readAt = reader.int64()
+                        default: break
+                        }
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
                 let flexible = version >= 9
                 writer.int32(index)
                 writer.records(records, flexible, nullable: true)
-                writer.noTags(flexible)
+                if flexible {
+                    var tags = writer.tags()
+                    if readAt != -1 {
+                        writer.begin(10000, &tags)
+                        writer.int64(readAt)
+                        writer.end(&tags)
+                    }
+                }
             }
         }
     }

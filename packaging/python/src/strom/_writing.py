@@ -38,6 +38,8 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     In a table with a primary key, a row replaces the row of its key. `delete` has the keys of rows to delete first, in any form
     that `rows` can have. A merged table that has sums and rows takes further rows only with `add_to_sums`.
 
+    In a table that Strom has created, the columns that `rows` lacks keep their values.
+
     A value that does not fit its column raises `ApiError`, which names the column and the row, counted from 0. `url` and the
     login are those of `strom.read`, and `timeout` limits each call.
     """
@@ -56,7 +58,7 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
         writer.open_table(frames.get("insert"), key, {"partitions": partitions, "configs": configs and dict(configs)})
         if rows is not None and not add_to_sums:
             writer.check_sums()
-        count = sum(writer.send(frame, verb) for verb, frame in frames.items())
+        count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
         writer.commit()
     except BaseException:
         writer.undo()
@@ -134,7 +136,7 @@ class _Import:
                 raise
         self._table = self._ask("GET", f"{self._path}/table")
 
-    def send(self, frame: Frame, verb: str) -> int:
+    def send(self, frame: Frame, verb: str, has_deletes: bool) -> int:
         """Makes the JSON of a page while the broker writes the page before it."""
         from strom._json import listed, pages
 
@@ -144,6 +146,7 @@ class _Import:
         names = [name for name in frame.schema.names if name in kept or name not in _OF_RECORDS]
         if not names and any(len(batch) for batch in frame.batches):
             raise ValueError(f"the rows have no column of the table {self._topic}")
+        partial = self._partial(names, has_deletes) if verb == "insert" else None
         count = 0
         in_flight: Optional[Future[None]] = None
         with ThreadPoolExecutor(1) as sender:
@@ -151,16 +154,33 @@ class _Import:
                 text = listed(page)
                 if in_flight:
                     in_flight.result()
-                in_flight = sender.submit(self._send_page, page, text, count, " of delete" * (verb == "delete"))
+                in_flight = sender.submit(self._send_page, page, text, partial, count, " of delete" * (verb == "delete"))
                 count += len(page)
             if in_flight:
                 in_flight.result()
         return count
 
-    def _send_page(self, page: Any, text: bytes, first: int, origin: str) -> None:
+    def _partial(self, names: List[str], has_deletes: bool) -> Optional[List[str]]:
+        """The `columns` of POST /rows, if the table keeps the values of its others."""
+        from strom._json import column_of
+
+        if not self._table.get("keepsColumns") or not names:
+            return None
+        found = [column_of(name, self._table["columns"]) for name in names]
+        if not has_deletes:
+            return [spelling for spelling, _ in found]
+        # The calls of a transaction do not see each other, so a deleted row would give its values to the new one.
+        given = {column.get("name") for _, column in found} | {"__extra"}
+        if lacking := [column["name"] for column in self._table["columns"] if column["part"] == "value" and column["name"] not in given]:
+            raise ValueError(f"the rows lack the columns {', '.join(lacking)}, so they cannot be written together with delete; "
+                             "add those columns, or delete in a call of its own")
+        return None
+
+    def _send_page(self, page: Any, text: bytes, partial: Optional[List[str]], first: int, origin: str) -> None:
         if len(text) > _MAX_ROW_BYTES:
             raise ApiError(413, f"row {first}{origin}: it has {len(text)} bytes in JSON, and at most {_MAX_ROW_BYTES} can be sent")
-        body = b'{"transaction":%b,"rows":[%b]}' % (json.dumps(self._transaction).encode(), text)
+        members = {"transaction": self._transaction, **({"columns": partial} if partial else {})}
+        body = b'{"rows":[%b],%b' % (text, json.dumps(members)[1:].encode())
         try:
             answer = self._noted(_WRITTEN.sub(b"", self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"])))
         except ApiError as error:

@@ -20,6 +20,7 @@ import { rowsGrid, typeName } from "./grid.js";
  * @property {boolean} exists
  * @property {Api.DeclaredColumn[]} columns
  * @property {string[]} key
+ * @property {string[] | null} partialColumns those of the file, if the table's others keep their values
  * @property {string[]} notes
  * @property {string[]} rows the JSON of each
  * @property {number[]} lines
@@ -53,7 +54,7 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
 }
 
 /** @param {Preview} preview */
-async function shown({ topic, exists, columns, key, notes, rows }) {
+async function shown({ topic, exists, columns, key, partialColumns, notes, rows }) {
     const described = columns.map((each) => ({
         name: each.name,
         type: typeName(each),
@@ -62,7 +63,8 @@ async function shown({ topic, exists, columns, key, notes, rows }) {
     const first = rows.slice(0, SHOWN_ROWS).map((text) => new Map(Object.entries(members(text))));
     const title = `${plural(rows.length, "row")} for the ${exists ? "existing" : "new"} table ${topic}`;
     const consent = exists && await consentToSums(topic);
-    const replaces = exists && key.length > 0 && !consent ? ["Each replaces the row of its key."] : [];
+    const verb = partialColumns ? "changes" : "replaces";
+    const replaces = exists && key.length > 0 && !consent ? [`Each ${verb} the row of its key.`] : [];
     return [
         notice("info", title, [...replaces, ...notes].map((note) => h("p", {}, note))),
         h("section.card", {}, rowsGrid("preview", described, first)),
@@ -80,7 +82,7 @@ async function drop({ topic, key }) {
 
 /** @param {Preview} preview @param {Progress} progress */
 async function write(preview, { signal, say }) {
-    const { topic, exists, columns, key, rows, lines } = preview;
+    const { topic, exists, columns, key, partialColumns, rows, lines } = preview;
     let { transaction } = await call("POST", "imports", { query: { timeoutMs: "max" } });
     /** @param {boolean} commit */
     const end = (commit) => call("POST", "imports/end", { body: { transaction, commit } });
@@ -98,7 +100,8 @@ async function write(preview, { signal, say }) {
                 (size += text.length) < REQUEST_LETTERS || !at
             );
             const changes = page.map((text) => `{"insert":${text}}`);
-            const body = `{"rows":[${changes}],"transaction":${JSON.stringify(transaction)}}`;
+            const rest = JSON.stringify({ transaction, columns: partialColumns ?? undefined });
+            const body = `{"rows":[${changes}],${rest.slice(1)}`;
             /** @type {Api.ProducedRecords} */
             const result = await call("POST", path`topics/${topic}/rows`, { body });
             transaction = result.transaction ?? transaction;

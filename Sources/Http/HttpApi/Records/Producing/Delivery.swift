@@ -41,6 +41,8 @@ final class Delivery {
         var partition: Int32
         let timestamp: Int64
         let byteCount: Int
+        /// If the record was made from a stored row: its key must have no record from this offset on.
+        var readAt: Offset?
         var outcome: Outcome = .refused(
             .refused(
                 .requestTimedOut, subject: "the call",
@@ -83,7 +85,7 @@ final class Delivery {
     }
 
     /// Adds a record, or throws 404 if it names a partition that does not exist.
-    func add(_ record: ProducedRecord) throws {
+    func add(_ record: ProducedRecord, readAt: Offset? = nil) throws {
         let partition =
             record.partition ?? record.key.map(leaders.partition(ofKey:)) ?? partitionWithoutKey
         try leaders.check(partition)
@@ -92,7 +94,7 @@ final class Delivery {
         entries.append(
             Entry(
                 record: record, partition: partition,
-                timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size))
+                timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size, readAt: readAt))
     }
 
     /// The entries whose keys decide about their partitions.
@@ -210,6 +212,8 @@ final class Delivery {
 
     /// Records the outcome of a batch, and returns the batches that its partition still has to send.
     private func remainder(_ queue: [Batch], after batch: Batch, _ outcome: Outcome) -> [Batch] {
+        // The leader has checked a part of its log for later records, and continues when the batch comes again.
+        if outcome.error?.answeredCode == .offsetNotAvailable { return [batch] + queue }
         let isFaulty = outcome.error?.answeredCode.map(Self.faults.contains) ?? false
         if isFaulty, batch.count > 1 { return halves(of: batch) + queue }
         settle(batch, outcome)
@@ -233,6 +237,7 @@ final class Delivery {
     private func attempt(_ batches: [Batch]) -> [Outcome] {
         var bytes = ByteBuffer()
         var parts: [(partition: Int32, byteCount: Int)] = []
+        var readAt: [Int32: Offset] = [:]
         for batch in batches {
             var builder = RecordBatchBuilder()
             for entry in batch.map({ entries[$0] }) {
@@ -241,6 +246,7 @@ final class Delivery {
                     headers: entry.record.headers)
             }
             let partition = entries[batch[batch.startIndex]].partition
+            readAt[partition] = batch.compactMap { entries[$0].readAt }.min()
             transaction?.stamp(&builder.header, for: partition)
             let built = builder.finish()
             bytes.append(built.bytes)
@@ -253,7 +259,12 @@ final class Delivery {
             try leaders.ask(parts[0].partition) {
                 isSent = true
                 results = try leaders.client.produce(
-                    bytes, topic: leaders.name, parts, transactionalID: transaction?.id)
+                    bytes, topic: leaders.name, parts, transactionalID: transaction?.id, readAt: readAt
+                ) { partition, checkedEnd in
+                    for (batch, part) in zip(batches, parts) where part.partition == partition {
+                        for index in batch { entries[index].readAt = checkedEnd }
+                    }
+                }
             }
         } catch {
             failure = error as? ClientError ?? failure
@@ -278,7 +289,7 @@ final class Delivery {
             faults.contains(code)
                 || [
                     .topicAuthorizationFailed, .notEnoughReplicas, .invalidTopicException,
-                    .policyViolation, .throttlingQuotaExceeded,
+                    .policyViolation, .throttlingQuotaExceeded, .invalidUpdateVersion,
                 ]
                 .contains(code)
         default: false

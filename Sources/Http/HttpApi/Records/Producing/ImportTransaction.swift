@@ -20,10 +20,10 @@ extension ImportTransaction {
         try self.init(prefix: Self.prefix, timeoutMs: timeoutMs, by: client)
     }
 
-    /// Reads ``text``, which can be as long as a body.
+    /// Reads ``text``, which can be as long as a body; what follows a tilde belongs to ``RowCalls``.
     init(_ text: String, for call: ApiCall) throws {
         try call.hold(Self.wordBytes * text.utf8.count { $0 == UInt8(ascii: ".") })
-        let words = text.split(separator: ".")
+        let words = text.prefix { $0 != "~" }.split(separator: ".")
         let numbers = words.dropFirst(3).compactMap { Int32($0) }
         guard text.hasPrefix(Self.prefix), words.count == 3 + numbers.count,
             numbers.count.isMultiple(of: 2),

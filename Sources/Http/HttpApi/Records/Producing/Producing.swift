@@ -53,28 +53,27 @@ enum Producing {
         delivery.placeKeys()
         let transaction: String? =
             body["records"] == nil ? nil : try body.field("transaction", "text", \.string)
-        return try send(delivery, to: leaders, in: transaction, warning: delivery.warning, call)
-    }
-
-    /// Sends records, within an import if there is the text of one, and answers with the outcome of each.
-    static func send(
-        _ delivery: Delivery, to leaders: TopicLeaders, in transaction: String?, warning: String?,
-        _ call: ApiCall
-    ) throws -> HttpAnswer {
         if let transaction {
             try ImportTransaction(transaction, for: call).send(delivery, to: leaders)
         } else {
             delivery.send()
         }
-        let results = delivery.entries.map(json)
-        if let error = delivery.entries.first?.outcome.error,
+        return try answer(for: delivery.entries, in: delivery.transaction?.text, warning: delivery.warning)
+    }
+
+    /// Answers with the outcome of each record, and with the text of their import if they have one.
+    static func answer(for entries: [Delivery.Entry], in transaction: String?, warning: String?)
+        throws -> HttpAnswer
+    {
+        let results = entries.map(json)
+        if let error = entries.first?.outcome.error,
             results.allSatisfy({ $0["written"]?.boolean == false })
         {
             throw refusal(error, of: 0)
         }
-        let written = delivery.entries.count { $0.outcome.offset != nil }
+        let written = entries.count { $0.outcome.offset != nil }
         var members: [(String, JSON)] = [("written", JSON(written)), ("records", .array(results))]
-        if let text = delivery.transaction?.text { members.append(("transaction", .string(text))) }
+        if let transaction { members.append(("transaction", .string(transaction))) }
         if let warning { members.append(("warning", .string(warning))) }
         return .json(.object(members), status: written == results.count ? 200 : 207)
     }
