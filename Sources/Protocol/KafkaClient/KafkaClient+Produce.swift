@@ -51,7 +51,8 @@ extension KafkaClient {
         var request = request(name, parts, .all)
         request.transactionalId = transactionalID
         for (index, part) in parts.enumerated() {
-            request.topicData[0].partitionData[index].readAt = readAt[part.partition]?.rawValue ?? -1
+            request.topicData[0].partitionData[index].readAt =
+                readAt[part.partition]?.rawValue ?? -1
         }
         // Later versions belong to the protocol in which the leader adds the partition to the transaction (KIP-890).
         let newest: Int16 = transactionalID == nil ? .max : 11

@@ -173,7 +173,9 @@ package struct FileLoad {
         if table.keepsColumns, columns.count < table.columns.count {
             partialColumns = columns.map(\.name)
         }
-        if let needed = missing.first(where: { $0.isRequired && !table.keepsColumns || key.contains($0.name) }) {
+        if let needed = missing.first(where: {
+            $0.isRequired && !table.keepsColumns || key.contains($0.name)
+        }) {
             throw Failure("the file lacks the column \(needed.name), which cannot be null")
         }
         if !missing.isEmpty, table.hasSchema {

@@ -56,7 +56,8 @@ struct TableForWriting: WritableTable {
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]] {
         guard table.hasIndex else {
             throw TableReadError(
-                .conflict, "changing some columns by the key needs an index, and topic \(name) has none",
+                .conflict,
+                "changing some columns by the key needs an index, and topic \(name) has none",
                 advice:
                     "Run `strom config set --topic \(name) strom.index=key`, or give the row's partition and offset."
             )
@@ -104,7 +105,9 @@ struct TableForWriting: WritableTable {
 
     func stableEnds() throws -> [Offset] { try table.logRanges().map(\.upperBound) }
 
-    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<RowPosition> {
+    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<
+        RowPosition
+    > {
         let keyed: [(position: RowPosition, key: [UInt8])] = rows.compactMap { position, row in
             row.record.key.map { (position, $0) }
         }
@@ -127,7 +130,9 @@ struct TableForWriting: WritableTable {
             }
             try KeyFinder(in: table).findAtLeaders(wanted, by: ["__key"]) { index, found in
                 let own: RowPosition = keyed[index].position
-                if found.hits.contains(where: { $0.partition == own.partition && $0.offset > own.offset }) {
+                if found.hits.contains(where: {
+                    $0.partition == own.partition && $0.offset > own.offset
+                }) {
                     replaced.insert(own)
                 }
             }

@@ -59,7 +59,9 @@ package final class TableWriter {
     /// With the table's stable `ends`, it refuses a position whose row was replaced below them.
     ///
     /// - Throws: a ``TableWriteError`` that names the first change that is refused, or an error of the table.
-    package func records(for changes: [RowChange], currentBelow ends: [Offset] = []) throws -> [[ProducedRecord]] {
+    package func records(for changes: [RowChange], currentBelow ends: [Offset] = []) throws
+        -> [[ProducedRecord]]
+    {
         var keys: [Int: [JSON]] = [:]
         for (index, change) in changes.enumerated() {
             try Self.naming(change.number) {

@@ -36,7 +36,9 @@ package protocol WritableTable {
     /// Returns for each partition an offset below which all later reads see every committed record.
     func stableEnds() throws -> [Offset]
     /// Returns the positions of those rows whose keys have a later record; it may overlook one from `ends` on.
-    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<RowPosition>
+    func replaced(among rows: [RowPosition: StoredRecord], below ends: [Offset]) throws -> Set<
+        RowPosition
+    >
 }
 
 extension TopicConfiguration {

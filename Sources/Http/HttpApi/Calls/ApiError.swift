@@ -115,7 +115,8 @@ struct ApiError: Error {
         case .nonEmptyGroup, .groupSubscribedToTopic, .unknownMemberId:
             (409, "Stop the group's consumers first.")
         case .topicAlreadyExists: (409, "Choose another name.")
-        case .reassignmentInProgress, .invalidTxnState, .topicDeletionDisabled, .invalidUpdateVersion:
+        case .reassignmentInProgress, .invalidTxnState, .topicDeletionDisabled,
+            .invalidUpdateVersion:
             (409, nil)
         case .securityDisabled: (409, "Set authorizer.class.name on all nodes.")
         case .messageTooLarge, .recordListTooLarge:

@@ -66,10 +66,12 @@ enum RowCalls {
                     advice: "Give all calls of the import the same columns.")
             }
         }
-        var delivery: RowDelivery = RowDelivery(of: changes, setting: columns, in: transaction, call)
+        var delivery: RowDelivery = RowDelivery(
+            of: changes, setting: columns, in: transaction, call)
         let entries: [Delivery.Entry] = try delivery.send()
         return try Producing.answer(
-            for: entries, in: delivery.transaction.map { $0.text + mark }, warning: delivery.warning)
+            for: entries, in: delivery.transaction.map { $0.text + mark }, warning: delivery.warning
+        )
     }
 
     /// What follows the text of an import whose calls have all set these columns.
@@ -93,7 +95,8 @@ enum RowCalls {
         let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty
         try call.hold(records.reduce(0) { $0 + 4 * $1.byteCount })
         return .object([
-            ("records", isShown ? .array(records.map(json)) : .null), ("warning", JSON(writer.warning)),
+            ("records", isShown ? .array(records.map(json)) : .null),
+            ("warning", JSON(writer.warning)),
         ])
     }
 

@@ -75,9 +75,10 @@ struct RowDelivery {
             }
             open = outdated + open.dropFirst(chosen.count)
             if !open.isEmpty,
-                let failure = chosen.lazy.flatMap({ [results] in results[$0.number] }).first(where: {
-                    $0.outcome.error != nil && !$0.outcome.isOutdated
-                })?.outcome.error
+                let failure = chosen.lazy.flatMap({ [results] in results[$0.number] }).first(
+                    where: {
+                        $0.outcome.error != nil && !$0.outcome.isOutdated
+                    })?.outcome.error
             {
                 // Further records would overtake the failed ones, which the caller may send again.
                 throw failure

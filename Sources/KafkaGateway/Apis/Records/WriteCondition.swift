@@ -72,7 +72,9 @@ struct WriteCondition {
         throw unfinished
     }
 
-    private mutating func check(_ slice: FileSlice, budget: inout Int, _ memory: Decompression.Memory)
+    private mutating func check(
+        _ slice: FileSlice, budget: inout Int, _ memory: Decompression.Memory
+    )
         throws(ProduceRefusal)
     {
         var batches: [(header: RecordBatchHeader, position: Int)] = []

@@ -20,7 +20,8 @@ struct RowImport {
         "With --no-transaction, readers see the rows as they arrive."
 
     /// Begins the import of so many rows; with `columns`, they set only those.
-    init(of rowCount: Int, setting columns: [String]?, to api: TableApi, inTransaction: Bool) throws {
+    init(of rowCount: Int, setting columns: [String]?, to api: TableApi, inTransaction: Bool) throws
+    {
         self.api = api
         self.rowCount = rowCount
         self.columns = columns
@@ -77,7 +78,9 @@ struct RowImport {
     private mutating func send() throws {
         page.append(UInt8(ascii: "]"))
         if let columns { page += #","columns":\#(JSON.array(columns.map(JSON.string)).text)"#.utf8 }
-        if let transaction { page += #","transaction":\#(JSON.string(transaction.text).text)"#.utf8 }
+        if let transaction {
+            page += #","transaction":\#(JSON.string(transaction.text).text)"#.utf8
+        }
         page.append(UInt8(ascii: "}"))
         let bytes: [UInt8]
         do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal

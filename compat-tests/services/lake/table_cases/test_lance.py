@@ -185,7 +185,8 @@ def test_an_erasure_deletes_expired_rows_only_on_request(shop, tmp_path):
     until(lambda: strom(shop.broker, "lake", "flush", "t") and status(shop.broker, "t")["rows"] == 2, "retention", 60, pause=0.2)
     assert not copied(shop, tmp_path, "--delete-expired") and len(values(tmp_path)) == 3
     erase(shop)
-    assert "--delete-expired" in copied(shop, tmp_path) and len(values(tmp_path)) == 3
+    refused = copy(shop.broker, "t", tmp_path)
+    assert refused.returncode == 1 and "--delete-expired" in refused.stderr and len(values(tmp_path)) == 3
     assert not copied(shop, tmp_path, "--delete-expired") and values(tmp_path) == ["new"]
 
 

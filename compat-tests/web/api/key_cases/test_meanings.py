@@ -11,6 +11,7 @@ from lib.api import Api, quoted
 from lib.commands import run
 from lib.lookups import command, index_of, indexed, metric, put, table, wrapped
 from lib.records import column, create, register, served
+from strom import Index, LookupFailed
 
 
 def record(name: str, *fields: dict[str, Any]) -> dict[str, Any]:
@@ -236,8 +237,10 @@ def test_a_search_counts_the_current_records_that_it_cannot_decode(api: Api) -> 
     assert count() == 0
     put(api, "unread", {"cut": frame + b"\x82", "unknown": b"\0\0\x70\0\0\2", '{"id":1}': '{"n":'})
     assert count() == 3
+    with pytest.raises(LookupFailed, match="cannot be decoded: 3"):
+        list(index.find("value.n", 1))
     with pytest.warns(UserWarning, match="cannot be decoded: 3"):
-        assert list(table(index.find("value.n", 1))) == ["avro", "json"]
+        assert list(table(Index(api.url, "unread", partial=True).find("value.n", 1))) == ["avro", "json"]
     assert "cannot be decoded: 3" in command(api, "get", "unread", "--by", "value.n=2")
     put(api, "unread", {"cut": None, "unknown": {"n": 2}, '{"id": 1}': {"n": 2}})
     assert count() == 0

@@ -32,7 +32,8 @@ class Index:
     without it, text, an `int` and a `UUID` go by the topic's `strom.key.format`.
 
     A call waits up to `timeout` seconds for an index that is being built, a leader or a quota, and for the records in
-    `wait_for`, which maps partitions to offsets. With `partial` it leaves out partitions without a leader, and warns of them.
+    `wait_for`, which maps partitions to offsets. With `partial` it leaves out partitions without a leader and records that
+    cannot be decoded, and warns of them.
     """
 
     def __init__(self, url: str, topic: str, *, headers: Optional[Mapping[str, str]] = None, key_schema: bool = False,
@@ -98,7 +99,10 @@ class Index:
         while cursor is not None:
             page = self._ask({**query, **_waiting(wait_for), "limit": "500", "cursor": cursor})
             if page.get("undecodable") and not cursor:
-                warnings.warn(f"the search has left out records that cannot be decoded: {page['undecodable']} or more", stacklevel=2)
+                problem = f"records that cannot be decoded: {page['undecodable']} or more"
+                if not self._options:
+                    raise LookupFailed(422, f"the search could miss {problem}. Replace or delete them, or open the index with partial=True")
+                warnings.warn(f"the search has left out {problem}", stacklevel=2)
             yield from page["records"]
             cursor = page["cursor"]
 

@@ -94,7 +94,8 @@ final class Delivery {
         entries.append(
             Entry(
                 record: record, partition: partition,
-                timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size, readAt: readAt))
+                timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size,
+                readAt: readAt))
     }
 
     /// The entries whose keys decide about their partitions.
@@ -259,7 +260,8 @@ final class Delivery {
             try leaders.ask(parts[0].partition) {
                 isSent = true
                 results = try leaders.client.produce(
-                    bytes, topic: leaders.name, parts, transactionalID: transaction?.id, readAt: readAt
+                    bytes, topic: leaders.name, parts, transactionalID: transaction?.id,
+                    readAt: readAt
                 ) { partition, checkedEnd in
                     for (batch, part) in zip(batches, parts) where part.partition == partition {
                         for index in batch { entries[index].readAt = checkedEnd }

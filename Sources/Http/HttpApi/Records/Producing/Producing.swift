@@ -58,7 +58,8 @@ enum Producing {
         } else {
             delivery.send()
         }
-        return try answer(for: delivery.entries, in: delivery.transaction?.text, warning: delivery.warning)
+        return try answer(
+            for: delivery.entries, in: delivery.transaction?.text, warning: delivery.warning)
     }
 
     /// Answers with the outcome of each record, and with the text of their import if they have one.

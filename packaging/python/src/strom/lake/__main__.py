@@ -93,10 +93,8 @@ class Copier:
 
     def _erase(self, table: Any, erasures: Erasures) -> Iterator[str]:
         if int(table.properties.get("strom.expired.rows", 0)) and not self._given.delete_expired:
-            warnings.warn(
-                "The data set keeps rows that were erased, because it cannot tell them from those that have expired. "
-                "--delete-expired deletes both.", stacklevel=1)
-            return
+            raise LakeError("The data set has rows that were erased, and cannot tell them from those that have expired. "
+                            "--delete-expired deletes both.")
         pieces, removed = erased(self._source, table, self._copy.columns(compared_columns(table)))
         if len(removed):
             self._commit(table, pieces, self._copy.position(), removed)
