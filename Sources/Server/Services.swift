@@ -40,6 +40,7 @@ package enum Services {
             CatalogService.factory,
             IndexService.factory(keys),
             DerivingService.factory,
+            MisplacedRows.factory,
             OtlpService.factory,
         ]
     }

@@ -119,14 +119,3 @@ package final class RefusedProducers: Sendable {
         return ("whose keys fit \(fit), while the topic has \(setting)=\(hash)", advice)
     }
 }
-
-extension KeyPartitioner {
-    /// How the users of common clients get it.
-    fileprivate var choiceInClients: String {
-        switch self {
-        case .murmur2: "Java's default, and partitioner=murmur2_random in librdkafka"
-        case .crc32: "librdkafka's default, and needs a partitioner.class of your own in Java"
-        case .fnv1a: "Sarama's default, and partitioner=fnv1a_random in librdkafka"
-        }
-    }
-}

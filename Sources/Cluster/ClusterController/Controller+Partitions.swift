@@ -10,6 +10,9 @@ extension Controller {
         /// The brokers of each added one, where the asker chose them.
         package let assignments: [[Int32]]?
 
+        /// Whether the topic's leaders have just said that they have no record.
+        package var isEmpty: Bool = false
+
         package init(name: String, count: Int32, assignments: [[Int32]]? = nil) {
             self.name = name
             self.count = count
@@ -55,7 +58,7 @@ extension Draft {
             throw .unknownTopic(name: growth.name)
         }
         _ = try addedPartitions(growth, to: topic)
-        try rules.checkGrowth(of: topic)
+        try rules.checkGrowth(of: topic, isEmpty: growth.isEmpty)
         let replicas: [[Int32]] = try replicas(for: growth, of: topic)
         addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
     }

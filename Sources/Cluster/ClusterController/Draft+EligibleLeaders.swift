@@ -23,7 +23,11 @@ extension Draft {
         }
         let birth = feature == SupportedFeature.clusterVersion && level > 0 ? drawBirth() : nil
         let isFirst = !image.usesOwnRecords
+        let hadImpliedValues: Bool = image.clusterVersion >= ImpliedValues.clusterLevel
         add(.featureLevel(FeatureLevelRecord(name: feature, level: level, birth: birth)))
+        if !hadImpliedValues, image.clusterVersion >= ImpliedValues.clusterLevel {
+            implyStoredValues()
+        }
         if feature == SupportedFeature.clusterVersion, level > 0, isFirst { adoptMinInSync() }
     }
 

@@ -30,6 +30,8 @@ extension Draft {
 
     /// Makes each partition begin a new leader epoch, which is the first with records of this cluster.
     mutating func open(_ topic: TopicImage, now: Timestamp) {
+        // The other cluster may have been too old to mark its tables.
+        if topic.name == SchemasTopic.name { setHasUnmarkedTables(true) }
         guard image.overrides(of: .topic(topic.name))[TopicSettings.mirrorName] == nil else {
             return failOver(to: topic, now: now)
         }

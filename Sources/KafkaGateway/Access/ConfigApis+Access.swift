@@ -58,7 +58,7 @@ extension IncrementalAlterConfigs {
     package static func authorize(
         _ request: inout IncrementalAlterConfigsRequest, _ access: Access
     ) -> Refusal<IncrementalAlterConfigsResponse>? {
-        let isReport: Bool = request.logout != nil || request.keyAudit != nil
+        let isReport: Bool = request.logout != nil || request.topicReport != nil
         return access.sort(&request.resources, into: \.responses) { resource -> ErrorCode? in
             if isReport {
                 let isBroker = access.has(.clusterAction, ResourceType.clusterName)

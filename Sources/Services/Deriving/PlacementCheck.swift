@@ -12,46 +12,37 @@ struct PlacementCheck {
     /// The offset below which the parent's records are checked.
     private(set) var next: Offset = .zero
     private let keyFilter: PartitionKeyFilter
-    private let maxKeys: Int
-    /// The hashes of the misplaced keys; nil once there were too many to remember.
-    private var misplaced: Set<Int>? = []
+    private var misplaced: MisplacedKeys
     /// Whether it has reached the parent's end once; before that, a tombstone may still follow for any key.
     private var hasSeenAll: Bool = false
 
-    /// The checks of a topic remember so many keys together, which takes about 64 MiB.
-    static let usualKeys: Int = 4 << 20
-
-    init(_ keyFilter: PartitionKeyFilter, maxKeys: Int = usualKeys) {
+    init(_ keyFilter: PartitionKeyFilter, maxKeys: Int = MisplacedKeys.usualCount) {
         self.keyFilter = keyFilter
-        self.maxKeys = maxKeys / keyFilter.partitionCount
+        misplaced = MisplacedKeys(maxCount: maxKeys / keyFilter.partitionCount)
     }
 
     /// Checks a page that begins at ``next`` or before it, and returns whether no key up to its end is misplaced.
     mutating func read(_ page: ReadSourceResponse.Partitions) -> Bool {
-        var keys: Set<Int>? = misplaced.take()
         let start: Offset = max(next, Offset(rawValue: page.startOffset))
         // Copying the page reports its damage.
         let read = try? CommittedPage(batches: page.batches, isValidated: true).forEachRecord(
             from: start
         ) {
-            [keyFilter, maxKeys] record, _, _ in
+            record, _, _ in
             guard let key = record.key, !keyFilter.has(key) else { return true }
-            let hash: Int = key.array.hashValue
-            if record.value == nil { keys?.remove(hash) } else { keys?.insert(hash) }
-            if keys?.count ?? 0 > maxKeys { keys = nil }
+            misplaced.note(key.array.hashValue, isTombstone: record.value == nil)
             return true
         }
-        misplaced = keys
         next = max(
             start, read.map { $0.isWhole ? Offset(rawValue: page.nextOffset) : $0.next } ?? start)
         hasSeenAll = hasSeenAll || next.rawValue >= page.stableEnd
-        return misplaced?.isEmpty == true && next.rawValue >= page.nextOffset
+        return misplaced.hashes?.isEmpty == true && next.rawValue >= page.nextOffset
     }
 
     /// Says why a topic cannot switch; nil while nothing is known to be misplaced.
     func problem(of topic: String) -> String? {
         let repair: String = "`strom topic repair-keys \(topic)`"
-        guard let misplaced else {
+        guard let misplaced = misplaced.hashes else {
             return
                 "its parent has had too many keys of other partitions; cancel, run \(repair), and rescale after a compaction"
         }

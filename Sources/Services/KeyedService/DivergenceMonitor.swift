@@ -4,6 +4,7 @@ package import ClusterMetadata
 import Configuration
 package import Fields
 package import KafkaClient
+import KafkaProtocol
 import Scheduling
 package import Security
 package import Syscalls
@@ -14,6 +15,8 @@ import Telemetry
 /// The indexer, the lake writer and the readers of rows report the encodings and partitioners of the keys that they read. While
 /// these agree, nothing more is done. Otherwise a key audit reads the whole topic, and the controller records its result. The
 /// leader of partition 0 then raises the alert, and repeats the audit until the keys are repaired.
+///
+/// A created table also needs one hash that fits all its keys, because the next write of a misplaced key would double its row.
 package final class DivergenceMonitor: Sendable {
     /// Somebody who may read a topic.
     package typealias Reader = (principal: Principal, address: IPAddress)
@@ -153,6 +156,10 @@ package final class DivergenceMonitor: Sendable {
                 let alert = proceed(topic, known, on: broker)
             {
                 alerts.append(alert)
+            } else if topic.definition.isCreatedTable,
+                let alert = checkHash(of: topic, known, on: broker)
+            {
+                alerts.append(alert)
             }
         }
         broker.alerts.set(alerts, owner: self, log: log)
@@ -169,7 +176,7 @@ package final class DivergenceMonitor: Sendable {
             || configuration.definition.state.divergedKeys.isEmpty
         guard configuration.isKeyed else {
             if !configuration.definition.state.divergedKeys.isEmpty, isOwn {
-                broker.report(DivergedKeys(), of: topic.name)
+                broker.report(.divergedKeys(DivergedKeys()), of: topic.name)
             }
             return nil
         }
@@ -183,6 +190,38 @@ package final class DivergenceMonitor: Sendable {
             advice:
                 "Give its producers one partitioner and one serializer, and name that partitioner in \(TopicSettings.partitionerName). "
                 + "Then stop them, and run `strom topic repair-keys \(topic.name)`.")
+    }
+
+    /// Gives a created table without a hash the one that fits its keys, and returns an alert if some keys are misplaced.
+    private func checkHash(of topic: TopicImage, _ known: WatchedTopic, on broker: BrokerCore)
+        -> NodeAlert?
+    {
+        let declared: KeyPartitioner? = KeyPartitioner(
+            rawValue: topic.definition.partitioning.rawValue)
+        let mayBeMisplaced: Bool =
+            declared.map { !known.forms.fittingPartitioners.contains($0) && !topic.isRescaled }
+            ?? (broker.image.lacksHash(topic) && topic.partition(0)?.leader == broker.nodeID)
+        guard mayBeMisplaced, broker.configuration(of: topic).isKeyed else { return nil }
+        if declared == nil, known.keyAudit != nil, let hash = known.forms.fittingPartitioners.first
+        {
+            broker.report(.hash(hash), of: topic.name)
+            return nil
+        }
+        begin(topic, on: broker, forReader: false)
+        guard let fitting = known.keyAudit?.forms.fittingPartitioners,
+            !fitting.contains(where: { declared ?? $0 == $0 })
+        else { return nil }
+        let repair: String = "stop them, and run `strom topic repair-keys \(topic.name)`."
+        return NodeAlert(
+            .divergedTable, subject: "keys of \(topic.name)",
+            problem: declared.map {
+                "topic \(topic.name) has keys in other partitions than \($0) gives"
+            }
+                ?? "no hash fits all keys of topic \(topic.name)",
+            advice: declared != nil
+                ? "Its producers would double these rows, so \(repair)"
+                : "Give its producers one partitioner, and name it, as `strom config set --topic=\(topic.name) \(TopicSettings.partitionerName)=murmur2` does. Then \(repair)"
+        )
     }
 
     private func begin(_ topic: TopicImage, on broker: BrokerCore, forReader: Bool) {

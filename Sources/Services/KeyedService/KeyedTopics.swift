@@ -36,7 +36,11 @@ package final class KeyedTopics: Service {
     ) {
         if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
         let topic: String = replica.partition.topic
-        guard replica.partition.partition.rawValue == 0, partition.leader == nodeID,
+        guard replica.partition.partition.rawValue == 0, partition.leader == nodeID else { return }
+        if configuration.isKeyed, image.topics[topic].map(image.lacksHash) == true {
+            watch.add(replica.topicID)
+        }
+        guard
             let warning = configuration.warning(
                 about: topic, isRescaled: image.topics[topic]?.isRescaled == true)
         else { return }
@@ -46,6 +50,7 @@ package final class KeyedTopics: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask(everyMs: 1000) { [self] round in
+                UnmarkedTables.report(on: broker)
                 watch.proceed(on: broker)
                 workspace.scans.tidy(now: round.now)
                 plans.tidy(now: round.now)

@@ -25,6 +25,8 @@ package struct RepairWriter {
     private static let batchBytes: Int = 16 << 10
     /// The longest wait for a leader whose clock is behind; it is well within the transaction timeout.
     private static let maxSkewMs: Int64 = 60_000
+    /// The longest wait for a leader's search, which is also within that timeout, and goes on afterwards.
+    private static let maxSearchMs: Int64 = 120_000
 
     init(_ leaders: TopicLeaders, ends: [Offset], hasAppendTimes: Bool) {
         self.hasAppendTimes = hasAppendTimes
@@ -136,10 +138,7 @@ package struct RepairWriter {
                 }
                 transaction.stamp(&builder.header, for: partition)
                 let batch: ByteBuffer = builder.finish()
-                let results = try leaders.client.produce(
-                    batch, topic: leaders.name, [(partition, batch.count)],
-                    transactionalID: transaction.id)
-                for case .failure(let error) in results.values {
+                if case .failure(let error)? = try send(batch, to: partition, in: transaction.id) {
                     throw Failure(
                         "partition \(partition) of \(leaders.name) refuses the repair: \(error.message)",
                         advice:
@@ -149,6 +148,22 @@ package struct RepairWriter {
                 ends[Int(partition)] = ends[Int(partition)].advanced(by: count)
                 transaction.count(count, in: partition)
             }
+        }
+    }
+
+    /// Sends a batch again while its leader looks for the rows of misplaced tombstones, for which it reads its log.
+    private func send(_ batch: borrowing ByteBuffer, to partition: Int32, in transaction: String)
+        throws -> Result<Offset?, ClientError>?
+    {
+        let begun: Instant = .now()
+        while true {
+            let result: Result<Offset?, ClientError>? = try leaders.client.produce(
+                batch, topic: leaders.name, [(partition, batch.count)], transactionalID: transaction
+            )[partition]
+            guard case .failure(.refused(.notLeaderOrFollower, _, _))? = result,
+                Instant.now().milliseconds(since: begun) < Self.maxSearchMs
+            else { return result }
+            Thread.sleep(milliseconds: 30)
         }
     }
 

@@ -48,7 +48,7 @@ extension TopicSettings {
             partitionerName, .string, "auto",
             in: .oneOf(TopicDefinition.Partitioning.allCases.map(\.rawValue)),
             update: .clusterWide, from: 4,
-            "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone. With custom, a key may be in several partitions without an alert."
+            "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone for a row that is there. A created table with a primary key implies murmur2. With custom, a key may be in several partitions without an alert."
         ),
         Setting(
             definitionName, .string, "", update: .clusterWide, from: 4,

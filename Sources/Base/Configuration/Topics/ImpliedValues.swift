@@ -39,7 +39,7 @@ package enum ImpliedValues {
     /// The settings that a declaration does not take back by leaving them out: their values become implied.
     ///
     /// Such a setting has only one value, so a SET or a DELETE also removes the implied one.
-    static let lasting: [String] = [
+    package static let lasting: [String] = [
         TopicSettings.protectionName, TopicSettings.disklessName, TopicSettings.mergeName,
         TopicSettings.partitionerName,
     ]

@@ -1,5 +1,5 @@
 import Bytes
-import ClusterMetadata
+package import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
 import ClusterShares
@@ -126,6 +126,29 @@ struct PartitionEnds: Sendable {
                 }
             }
             then(ends)
+        }
+    }
+}
+
+extension BrokerCore {
+    /// Finds out which of these topics have never had a record; `then` is called once, on any thread.
+    ///
+    /// A topic does not count if one of its leaders does not answer.
+    package func findEmpty(
+        _ topics: [TopicImage], timeoutMs: Int64, then: @escaping @Sendable (Set<String>) -> Void
+    ) {
+        let keys: [(name: String, keys: [SharePartitionKey])] = topics.map { topic in
+            (
+                topic.name,
+                topic.partitions.indices.map {
+                    SharePartitionKey(groupID: "", topicID: topic.id, partition: Int32($0))
+                }
+            )
+        }
+        PartitionEnds(self, countsUnsynced: true, timeoutMs: timeoutMs).ask(
+            for: keys.flatMap(\.keys)
+        ) { ends in
+            then(Set(keys.filter { $0.keys.allSatisfy { ends[$0] == 0 } }.map(\.name)))
         }
     }
 }

@@ -58,7 +58,7 @@ struct TopicRules {
     }
 
     /// Returns the values that a new topic implies, unless its request names others.
-    private func impliedValues(ofNew topic: TopicDefinition) -> [String: String] {
+    func impliedValues(ofNew topic: TopicDefinition) -> [String: String] {
         var values: [String: String] = [:]
         if topic.isMerged {
             values = TopicSettings.defaultsOfMerged
@@ -91,12 +91,18 @@ struct TopicRules {
     }
 
     /// Throws unless a topic may get empty partitions, to which producers then send some of its keys.
-    func checkGrowth(of topic: TopicImage) throws(ClusterError) {
+    ///
+    /// `isEmpty` says that its leaders have no record, which only a created table needs to know.
+    func checkGrowth(of topic: TopicImage, isEmpty: Bool = false) throws(ClusterError) {
         guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
             throw .policyViolation("The schema registry needs _schemas to have one partition.")
         }
         try checkNeitherMergedNorInput(topic)
-        let hasFixedKeys: Bool = isOnlyCompacted(topic) && topic.definition.partitioning.isHash
+        let settings: TopicConfiguration = resolve(image.overrides(of: .topic(topic.name)))
+        let hasFixedKeys: Bool =
+            topic.definition.isCreatedTable
+            ? settings.isKeyed && topic.definition.partitioning != .custom && !isEmpty
+            : settings.cleanupPolicy == .compact && topic.definition.partitioning.isHash
         guard !topic.definition.keepsChanges, !hasFixedKeys, topic.scaling?.visibleCount == nil
         else {
             throw .policyViolation(

@@ -113,6 +113,9 @@ package struct KeyForms: Sendable {
         return KeyPartitioner.allCases[fits.firstIndex { $0 == fits.max() } ?? 0]
     }
 
+    /// The hashes that explain all keys, Java's first.
+    package var fittingPartitioners: [KeyPartitioner] { total.partitioners }
+
     /// A hash that explains all keys of a form; of several, that of most other keys.
     package func certainPartitioner(of use: Use) -> KeyPartitioner? {
         use.partitioners.contains(partitioner) ? partitioner : use.partitioners.first

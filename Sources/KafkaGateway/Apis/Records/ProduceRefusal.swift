@@ -35,6 +35,8 @@ struct ProduceRefusal: Error {
         message = error.message
         problems = error.problems
         awaitsVerdict = error == .unknownSchema
+        // Many clients show only this message, and it names the setting that helps.
+        if let first = problems.first, case .misplaced = first.reason { message = first.message }
     }
 
     init(_ error: ReplicaError) {

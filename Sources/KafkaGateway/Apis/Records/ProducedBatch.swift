@@ -57,8 +57,6 @@ enum ProducedBatch {
         {
             rules.keyFilter = PartitionKeyFilter(
                 partitioner, partition: replica.partition.partition.rawValue, of: count)
-            rules.keyFilter?.coversTombstones =
-                admission.isInput || admission.scaling?.steps.isEmpty == false
         }
         let placedAmong: Int = rules.keyFilter?.partitionCount ?? 0
         var transactional: ProducerIdentity?
@@ -80,13 +78,14 @@ enum ProducedBatch {
         }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader
-        do throws(RecordBatchError) {
-            header = try RecordBatch.admit(
+        do throws(ProduceRefusal) {
+            // An input has no rows, and a rescaled topic has no misplaced ones.
+            header = try admit(
                 &frame, at: range, by: rules, of: known,
-                now: context.loop.wallTime.rawValue,
-                taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
-        } catch {
-            let refusal: ProduceRefusal = ProduceRefusal(error)
+                deletingIn: admission.isInput || admission.scaling?.steps.isEmpty == false
+                    ? nil : replica,
+                taking: { memory.expand(to: $0) }, rewriteInto: &rewritten, context)
+        } catch let refusal {
             guard let step = admission.scaling?.steps.last, refusal.isOfMisplacedKey else {
                 throw refusal
             }
@@ -142,6 +141,33 @@ enum ProducedBatch {
                 case .sendAgain: throw refusal
                 }
             }
+        }
+    }
+
+    /// Checks a batch by the rules; with a `replica`, misplaced tombstones pass if they delete rows of that one.
+    private static func admit(
+        _ frame: inout MutableRawSpan, at range: Range<Int>, by rules: BatchRules,
+        of known: KnownSchemas?,
+        deletingIn replica: Replica?, taking memory: Decompression.Memory,
+        rewriteInto rewritten: inout ByteBuffer, _ context: RequestContext
+    ) throws(ProduceRefusal) -> RecordBatchHeader {
+        do throws(RecordBatchError) {
+            return try RecordBatch.admit(
+                &frame, at: range, by: rules, of: known,
+                now: context.loop.wallTime.rawValue,
+                taking: memory, rewriteInto: &rewritten)
+        } catch {
+            let refusal: ProduceRefusal = ProduceRefusal(error)
+            guard refusal.isOfMisplacedKey, let replica, let keyFilter = rules.keyFilter else {
+                throw refusal
+            }
+            try MisplacedTombstones.check(
+                frame.bytes.extracting(range), for: replica, keyFilter, after: refusal, context)
+            var rest: BatchRules = rules
+            rest.keyFilter = nil
+            return try admit(
+                &frame, at: range, by: rest, of: known, deletingIn: nil, taking: memory,
+                rewriteInto: &rewritten, context)
         }
     }
 

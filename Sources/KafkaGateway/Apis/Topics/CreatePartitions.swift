@@ -1,8 +1,10 @@
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import Syscalls
 
 /// CreatePartitions (key 37): adds partitions to topics (KIP-195).
 ///
@@ -19,11 +21,44 @@ package enum CreatePartitions: Api {
         _ request: CreatePartitionsRequest, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
+        let tables: [TopicImage] = Set(request.topics.map(\.name)).sorted().compactMap {
+            context.image.topics[$0]
+        }
+        .filter(\.definition.isCreatedTable)
+        guard !tables.isEmpty else { return grow(request, empty: [], context) }
+        // A table with a primary key may grow only while it has no rows, which the controller cannot see.
+        let answer: Answer<Set<String>> = Answer(to: context.loop)
+        context.broker.core.findEmpty(tables, timeoutMs: EmptyTopics.timeoutMs, then: answer.give)
+        let awaited: EmptyTopics = EmptyTopics(
+            answer: answer,
+            deadline: context.loop.now.advanced(byMilliseconds: EmptyTopics.timeoutMs))
+        return .wait(
+            DelayedWrite(after: awaited) { empty, _ in grow(request, empty: empty, context) })
+    }
+
+    private struct EmptyTopics: Prerequisite {
+        let answer: Answer<Set<String>>
+        let deadline: Instant
+
+        /// The leaders answer at once, and clients wait much longer.
+        static let timeoutMs: Int64 = 5000
+
+        var watched: [ObjectIdentifier] { [ObjectIdentifier(answer)] }
+
+        func proceed(in loop: LoopContext) -> Set<String>? {
+            answer.current ?? (loop.isDue(deadline) ? [] : nil)
+        }
+    }
+
+    private static func grow(
+        _ request: CreatePartitionsRequest, empty: Set<String>, _ context: RequestContext
+    ) -> Outcome {
         var response = CreatePartitionsResponse()
         var context = context
         do throws(ClusterError) {
             let decision = try context.broker.controller.createPartitions(
-                request.topics.map(Controller.Growth.init), validateOnly: request.validateOnly,
+                request.topics.map { Controller.Growth($0, isEmpty: empty.contains($0.name)) },
+                validateOnly: request.validateOnly,
                 within: context.allowance(strictFrom: 3), now: context.loop.wallTime)
             context.charge(decision.allowance)
             response.results = decision.value.map { entry($0.name, $0.error) }
@@ -49,9 +84,10 @@ package enum CreatePartitions: Api {
 }
 
 extension Controller.Growth {
-    fileprivate init(_ topic: CreatePartitionsRequest.Topics) {
+    fileprivate init(_ topic: CreatePartitionsRequest.Topics, isEmpty: Bool) {
         self.init(
             name: topic.name, count: topic.count,
             assignments: topic.assignments?.map(\.brokerIds))
+        self.isEmpty = isEmpty
     }
 }

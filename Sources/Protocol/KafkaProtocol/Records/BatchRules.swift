@@ -12,7 +12,7 @@ package struct BatchRules: Hashable, Sendable {
     /// Whether every record must have a value: `strom.deletes=refuse`.
     package var requiresValues: Bool = false
 
-    /// Nil unless a record with a value must be in the partition of its key: `strom.keys.partitioner`.
+    /// Nil unless a record must be in the partition of its key: `strom.keys.partitioner`.
     package var keyFilter: PartitionKeyFilter?
 
     /// Whose timestamps the partition keeps: `message.timestamp.type`.

@@ -23,6 +23,15 @@ package enum KeyPartitioner: String, CaseIterable, Sendable {
         unsafe partition(of: key.span.bytes, count: count)
     }
 
+    /// How the users of common clients get it.
+    package var choiceInClients: String {
+        switch self {
+        case .murmur2: "Java's default, and partitioner=murmur2_random in librdkafka"
+        case .crc32: "librdkafka's default, and needs a partitioner.class of your own in Java"
+        case .fnv1a: "Sarama's default, and partitioner=fnv1a_random in librdkafka"
+        }
+    }
+
     /// MurmurHash2 of 32 bits with the seed 0x9747b28c.
     static func murmur2(of bytes: RawSpan) -> UInt32 {
         let multiplier: UInt32 = 0x5bd1_e995
@@ -68,8 +77,6 @@ package struct PartitionKeyFilter: Hashable, Sendable {
     package let partitioner: KeyPartitioner
     let partition: Int32
     package let partitionCount: Int
-    /// Whether a produced tombstone must be in its key's partition too.
-    package var coversTombstones: Bool = false
 
     package init(_ partitioner: KeyPartitioner, partition: Int32, of partitionCount: Int) {
         self.partitioner = partitioner
@@ -86,7 +93,7 @@ package struct PartitionKeyFilter: Hashable, Sendable {
     package func has(_ key: [UInt8]) -> Bool { unsafe has(key.span.bytes) }
 
     /// Says where a key belongs instead, and which partitioners would have sent it here.
-    @inline(never) func problem(ofMisplaced key: RawSpan) -> RecordProblem.Reason {
+    @inline(never) package func problem(ofMisplaced key: RawSpan) -> RecordProblem.Reason {
         var fitting: [KeyPartitioner] = []
         for other in KeyPartitioner.allCases
         where other.partition(of: key, count: partitionCount) == partition {

@@ -63,7 +63,7 @@ extension RecordProblem {
         case .valueMissing:
             "A topic with strom.deletes=refuse cannot accept a message without a value."
         case .misplaced(let partitioner, let home, _):
-            "The topic has strom.keys.partitioner=\(partitioner), by which this key belongs in partition \(home). Give the producer that partitioner, or let it learn the present number of partitions."
+            "The topic has strom.keys.partitioner=\(partitioner), by which this key belongs in partition \(home). Give the producer that partitioner, which is \(partitioner.choiceInClients), or let it learn the present number of partitions."
         case .timestampOutOfRange(let timestamp):
             "Timestamp \(timestamp) of message is out of range."
         case .alreadyStamped:

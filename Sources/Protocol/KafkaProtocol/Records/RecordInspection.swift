@@ -107,9 +107,7 @@ struct RecordInspection {
     ) -> RecordProblem.Reason? {
         if requiresKeys, record.keyCount < 0 { return .keyMissing }
         if requiresValues, record.valueCount < 0 { return .valueMissing }
-        // A tombstone may mostly be anywhere, so that a key can be removed from a wrong partition.
-        if let keyFilter, record.keyCount >= 0, record.valueCount >= 0 || keyFilter.coversTombstones
-        {
+        if let keyFilter, record.keyCount >= 0 {
             let key: RawSpan = bytes.extracting(record.keyStart..<record.keyStart + record.keyCount)
             if !keyFilter.has(key) { return keyFilter.problem(ofMisplaced: key) }
         }

@@ -1,0 +1,98 @@
+package import ClusterController
+package import ClusterMetadata
+package import Configuration
+package import KafkaMessages
+package import KafkaProtocol
+package import Syscalls
+
+/// What a broker has found out about a topic, and the controller cannot see.
+///
+/// It travels as an IncrementalAlterConfigs for a name that is no setting, and needs CLUSTER_ACTION.
+package enum TopicReport: Sendable {
+    /// The result of a key audit, so that every broker warns readers and every replica holds tombstones.
+    case divergedKeys(DivergedKeys)
+    /// A hash that fits all keys of a created table.
+    case hash(KeyPartitioner)
+    /// The topic's subject shows that it is a created table, although it lacks the mark.
+    case unmarkedTable
+    /// No created table lacks its mark.
+    case allTablesMarked
+
+    private static let hashName: String = "strom.report.hash"
+    private static let tableName: String = "strom.report.table"
+
+    fileprivate init?(name: String, value: String?) {
+        switch name {
+        case TopicState.divergedKeysName: self = .divergedKeys(DivergedKeys(value))
+        case Self.hashName:
+            guard let hash = value.flatMap(KeyPartitioner.init) else { return nil }
+            self = .hash(hash)
+        case Self.tableName: self = value == "true" ? .unmarkedTable : .allTablesMarked
+        default: return nil
+        }
+    }
+
+    fileprivate var config: (name: String, value: String) {
+        switch self {
+        case .divergedKeys(let keys): (TopicState.divergedKeysName, keys.text ?? "0,0")
+        case .hash(let hash): (Self.hashName, hash.rawValue)
+        case .unmarkedTable: (Self.tableName, "true")
+        case .allTablesMarked: (Self.tableName, "false")
+        }
+    }
+}
+
+extension BrokerCore {
+    /// Asks the controller, once, to record a report; only the images tell whether it has.
+    package func report(_ report: TopicReport, of topic: String) {
+        guard !controller.isActive else {
+            _ = try? controller.record(report, of: topic, now: wallTime)
+            return
+        }
+        var change = IncrementalAlterConfigsRequest.Resources.Configs()
+        change.name = report.config.name
+        change.value = report.config.value
+        var resource = IncrementalAlterConfigsRequest.Resources()
+        resource.resourceType = ConfigResource.topic(topic).kind.rawValue
+        resource.resourceName = topic
+        resource.configs = [change]
+        var request: IncrementalAlterConfigsRequest = IncrementalAlterConfigsRequest()
+        request.resources = [resource]
+        askController(request) { _ in }
+    }
+}
+
+extension IncrementalAlterConfigsRequest {
+    /// Nil unless it is a broker's report about a topic.
+    package var topicReport: (topic: String, report: TopicReport)? {
+        guard !validateOnly, resources.count == 1, resources[0].configs.count == 1,
+            resources[0].resourceType == ConfigResource.topic("").kind.rawValue,
+            let report = TopicReport(
+                name: resources[0].configs[0].name, value: resources[0].configs[0].value)
+        else { return nil }
+        return (resources[0].resourceName, report)
+    }
+}
+
+extension Controller {
+    /// Keeps what a broker has reported, unless the metadata has changed so that it does not apply.
+    package func record(_ report: TopicReport, of topic: String, now: Timestamp)
+        throws(ClusterError)
+        -> Decision<ConfigResults>
+    {
+        try decide(now: now) { draft in
+            if draft.image.usesOwnRecords, let known = draft.image.topics[topic] {
+                switch report {
+                case .divergedKeys(let keys)
+                where known.definition.state.divergedKeys.text != keys.text:
+                    draft.set(.divergedKeys(keys), of: known)
+                case .divergedKeys: break
+                case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
+                case .unmarkedTable: draft.markTable(known)
+                case .allTablesMarked: draft.setHasUnmarkedTables(false)
+                }
+            }
+            return [(resource: .topic(topic), error: nil)]
+        }
+    }
+}

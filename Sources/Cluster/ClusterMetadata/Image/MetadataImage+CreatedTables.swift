@@ -1,0 +1,24 @@
+import Configuration
+
+/// What created tables from before their mark still lack.
+extension MetadataImage {
+    /// The name of ``hasUnmarkedTables`` among the facts of the cluster.
+    package static let unmarkedTablesKey: String = "strom.tables.unmarked"
+
+    /// Whether there may be created tables without a mark, after an upgrade or a migration.
+    package var hasUnmarkedTables: Bool { overrides(of: .cluster)[Self.unmarkedTablesKey] != nil }
+
+    /// Whether a topic is a created table that names no hash, and may get one; a mirror gets that of its original.
+    package func lacksHash(_ topic: TopicImage) -> Bool {
+        topic.definition.isCreatedTable && topic.definition.partitioning == .auto
+            && !topic.definition.isMirror
+            && overrides(of: .topic(topic.name))[TopicSettings.partitionerName] == nil
+    }
+}
+
+extension TopicImage {
+    /// Whether only its subject tells if the topic is a created table.
+    package var mayBeUnmarkedTable: Bool {
+        !definition.isCreatedTable && definition.mergeInput == nil && !isInternal
+    }
+}
