@@ -1,6 +1,6 @@
 """Uses each feature that loads a library, with the program that STROM names. It needs no Python package.
 
-Arguments name the libraries that the system lacks, of openssl, curl and kerberos. Their features must say what to install.
+Arguments name the libraries that the system lacks, of openssl, curl, kerberos and gconv. Their features must say what is missing.
 """
 
 import json
@@ -106,6 +106,15 @@ def kerberos() -> None:
         assert "libgssapi_krb5" in Path(f"/proc/{broker.pid}/maps").read_text()
 
 
+def japanese_file() -> None:
+    """glibc loads a module of iconv, and the locale that knows the widths of characters."""
+    with Broker(HTTP) as broker, tempfile.TemporaryDirectory() as home:
+        Path(home, "towns.csv").write_text("town,n\n東京都,1\n", "utf-16")
+        strom("table", "load", "towns", f"{home}/towns.csv", "-b", broker.bootstrap)
+        table = strom("table", "read", "towns", "--aligned", "-b", broker.bootstrap)
+        assert table.lower().splitlines() == ["town    n", "東京都  1"], table
+
+
 def says(message: str, *words: str) -> None:
     assert all(word in " ".join(message.split()) for word in words), message
 
@@ -129,6 +138,12 @@ def kerberos_is_missed() -> None:
         says(str(refusal), "Kerberos", "libgssapi_krb5.so.2", "libgssapi-krb5-2", "krb5-libs")
 
 
+def gconv_is_missed() -> None:
+    with tempfile.TemporaryDirectory() as home:
+        Path(home, "client").write_text("# Grüße\n", "latin-1")
+        says(strom("topic", "list", "--command-config", f"{home}/client", code=1), "cannot decode ISO-8859-1", "iconv")
+
+
 if __name__ == "__main__":
     registry_and_console()
     look_up()
@@ -136,3 +151,4 @@ if __name__ == "__main__":
     (openssl_is_missed if "openssl" in sys.argv else tls)()
     (curl_is_missed if "curl" in sys.argv else https)()
     (kerberos_is_missed if "kerberos" in sys.argv else kerberos)()
+    (gconv_is_missed if "gconv" in sys.argv else japanese_file)()

@@ -77,7 +77,7 @@ class Systems:
 
     def use(self, root: Path, package: str, *lacking: str) -> None:
         place = {"ROOT": str(root), "PROGRAM": PROGRAMS[package], "TMPDIR": tempfile.mkdtemp(dir=self.home)}
-        run(sys.executable, "-m", "packages.features", *lacking, STROM=str(HERE / "in-root"), **place)
+        run(sys.executable, "-m", "packages.features", "gconv", *lacking, STROM=str(HERE / "in-root"), **place)
 
 
 @pytest.fixture(scope="module")

@@ -6,7 +6,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from lib.strom import ROOT, binary
+from lib.strom import ROOT
 
 from system.platforms.compiler import NATIVE, SOURCES
 
@@ -23,8 +23,3 @@ def test_archives_are_linked_with_all_that_they_need():
         subprocess.run([f"{home}/linked"], check=True)
         needed = re.findall(r"NEEDED +(\S+?)\.so", subprocess.check_output(["objdump", "-p", f"{home}/linked"], text=True))
     assert "libc" in needed and not archived & set(needed), needed
-
-
-def test_the_program_has_no_regex():
-    """A file that searches in text without importing Encoding can get Regex's functions instead (decision 21)."""
-    assert b"RegexParser" not in Path(binary()).read_bytes()

@@ -23,6 +23,7 @@ VARIANTS = {
     "marked": (CLEAN.encode("utf-8-sig"), []),
     "utf16": (GERMAN.replace(";", "\t").encode("utf-16"), []),
     "german": (GERMAN.encode("cp1252"), ["--encoding", "windows-1252"]),
+    "dos": (GERMAN.encode("cp850"), ["--encoding", "cp850"]),
     "packed": (gzip.compress(CLEAN.encode()), []),
     "american": (CLEAN.replace("2026-04-03", "4/3/2026").replace("2026-12-31", "12/31/2026").replace("1234.50", '"1,234.50"').encode(), ["--dates", "mdy"]),
     "array": (("[\n" + ",\n".join(OBJECTS).replace(', "', ',\n "') + "\n]").encode(), []),

@@ -20,6 +20,13 @@ def test_records_make_a_round_trip_as_json(broker):
     assert strom("consume", "documents", broker=broker) == '{"key":"a","value":"b"}\n', "other JSON is a value"
 
 
+def test_a_command_reads_the_properties_files_that_a_broker_reads(broker, tmp_path):
+    for encoding in "latin-1", "utf-16", "utf-16-be":
+        (tmp_path / "client").write_text(f"# Grüße\nbootstrap.servers={broker.bootstrap}\n", encoding)
+        strom("topic", "create", f"from-{encoding}", "--command-config", str(tmp_path / "client"))
+        assert f"from-{encoding}" in strom("topic", "list", broker=broker).split()
+
+
 def test_lines_of_windows_and_of_spreadsheets_are_read(broker):
     text = "grün\tkäse\r\n😀\tsmile\r\nlast\tline"
     for encoding in ("utf-8", "utf-8-sig", "utf-16", "utf-16-be"):
