@@ -79,7 +79,7 @@ def test_before_the_upgrade():
 
 
 def test_with_hidden_topics():
-    """Both commands say that the old cluster may hide topics from the user, and fail with --strict."""
+    """Both commands say that the old cluster may hide topics from the user, and fail."""
     with protected_source() as source, Broker(PROTECTED) as target:
         for side, resource, operation in rights_of_the_manual():
             admin(source if side == "old" else target, "acl", "add", "--allow", "mover", "--operation", operation, *RESOURCES[resource])
@@ -87,8 +87,8 @@ def test_with_hidden_topics():
         admin(source, "produce", "salaries", text="1\n")
         admin(source, "acl", "add", "--deny", "mover", "--operation", "all", "--topic", "salaries")
         done = mirror(source, target, "--until-caught-up", user="mover")
-        assert done.returncode == 0 and "topics that are not copied" in done.stderr, done
-        done = mirror(source, target, "finish", "--strict", user="mover")
+        assert done.returncode == 1 and "topics that are not copied" in done.stderr, done
+        done = mirror(source, target, "finish", user="mover")
         assert done.returncode == 1 and "topics that are not copied" in done.stderr, done
         done = mirror(source, target, "finish", "--strict", "--exclude", "salaries", "--json", user="mover")
         assert json.loads(done.stdout)["topics"] == ["orders"], done

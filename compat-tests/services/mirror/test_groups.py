@@ -63,17 +63,19 @@ def test_with_a_queue_that_has_stored_no_start(source, target):
 
 
 def test_with_a_partition_without_a_start(source, target):
-    """A partition in which a share group has stored no start, as in Kafka, is named but does not fail --strict."""
+    """A partition in which a share group has stored no start, as in Kafka, keeps `finish` from opening, and loses no record."""
     admin(source, "produce", "jobs", text="job\n")
     with share_member(source, "workers", "jobs"):
         pass
     topics = [{"TopicName": "jobs", "Partitions": [{"PartitionIndex": 0, "StartOffset": -1}]}]
     with Connection(source.bootstrap) as link:
         assert link.call("AlterShareGroupOffsets", 0, {"GroupId": "workers", "Topics": topics})["ErrorCode"] == 0
-    options = "jobs", "--from", source.bootstrap, "--strict"
+    options = "jobs", "--from", source.bootstrap
     assert "no start offset in jobs:0" in run(target, "mirror", "--until-caught-up", *options).stderr
-    (doubt,) = json.loads(admin(target, "mirror", "finish", "--json", *options))["missingInShareGroups"]
-    assert "no start offset in jobs:0" in doubt, doubt
+    refused = run(target, "mirror", "finish", *options)
+    assert refused.returncode == 1 and "no start offset in jobs:0" in refused.stderr, refused
+    admin(target, "mirror", "finish", "--accept-gaps", *options)
+    assert deliveries(target) == [(0, 1)]
 
 
 def test_with_deleted_start_offsets(source, target):

@@ -10,9 +10,9 @@ from lib.strom import Broker
 def test_into_an_open_cluster():
     """Both commands say that the new cluster has no authorizer and no login."""
     with protected_source() as source, Broker() as target:
-        said = mirror(source, target, "--until-caught-up", user="admin")
+        said = mirror(source, target, "--until-caught-up", "--accept-gaps", user="admin")
         assert "ACLs are not copied" in said.stderr and "with authentication" in said.stderr, said
-        gaps = json.loads(mirror(source, target, "finish", "--json", user="admin").stdout)["missingProtections"]
+        gaps = json.loads(mirror(source, target, "finish", "--json", "--accept-gaps", user="admin").stdout)["missingProtections"]
         assert len(gaps) == 2 and "no authorizer" in gaps[0], gaps
 
 

@@ -154,7 +154,7 @@ def test_an_older_savepoint_restores_if_its_transactions_were_committed(flink):
         job.until(lambda: len(rows(flink, "again_once", "n")) == 9, "the later rows once more")
         newer = job.stop()
     abandoned = saved_with(5, newer)
-    assert "transaction aborted" in strom(flink.api.broker, "txn", "abort", "--prefix", "again")
+    assert "transaction aborted" in strom(flink.api.broker, "txn", "abort", "--prefix", "again", "--yes")
     with flink.start(copying, restored=abandoned) as job:
         assert "may be lost" in failure(job.until, lambda: False, "the failure")
 

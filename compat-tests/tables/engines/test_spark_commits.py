@@ -105,7 +105,7 @@ def test_rows_that_an_operator_aborts_after_the_decision_are_not_taken_for_writt
     spark.kill()
     with killing(spark, "commit?", count) as url, pytest.raises(ValueError):
         copy(url)
-    strom(spark.api.broker, "txn", "abort", "--prefix", name)
+    strom(spark.api.broker, "txn", "abort", "--prefix", name, "--yes")
     if count == 2:
         assert "their rows are lost" in failure(copy, spark.access["url"])
     copy(spark.access["url"])

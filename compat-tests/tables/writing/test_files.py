@@ -170,7 +170,7 @@ def test_a_merged_table_takes_a_file_through_its_input(api):
 def test_produce_and_consume_point_to_the_table_commands(api):
     create(api, "pointed")
     assert "strom table load pointed" in run(api.broker, "produce", "pointed", text='[\n{"a": 1}\n]\n', code=0).stderr
-    assert "strom table read pointed" in run(api.broker, "consume", "pointed", "--format", "csv", code=0).stderr
+    assert "strom table read pointed" in run(api.broker, "consume", "pointed", "--format", "csv", code=64).stderr
 
 
 def test_a_missing_import_of_a_proto_file_is_named_with_its_commands(api, tmp_path):

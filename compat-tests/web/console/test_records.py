@@ -151,6 +151,9 @@ def test_cells_of_csv_are_no_formulas(site, tab):
         assert not (found := [cell for cell in cells if cell[1:4] == "SUM"]), (separator, found)
     values = [row["value"] for row in csv.DictReader(lines)]
     assert [value.replace("'", "") for value in values[:-2]] == formulas and values[-2:] == harmless, values
+    tab.sees(f"against formulas in {2 * len(formulas)} cells")
+    with open(tab.export("exact"), encoding="utf-8-sig", newline="") as file:
+        assert [row["value"] for row in csv.DictReader(file)] == formulas + harmless
 
 
 def test_a_record_of_50_mb_does_not_freeze_the_page(site, tab):

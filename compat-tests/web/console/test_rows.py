@@ -75,6 +75,8 @@ def test_a_download_keeps_texts_and_digits_and_can_be_loaded(site, tab):
     files = {form: download(tab, form) for form in ("csv", "jsonl")}
     cells = ['\'=1+1,"[""a"",""b""]"', "''-x,", '"",', ",", '" a",', '"b,""c""\nd",']
     assert files["csv"].decode() == "\ufeffid,text,tags\r\n" + "".join(f"{-(2**63) + n},{rest}\r\n" for n, rest in enumerate(cells))
+    tab.sees("against formulas in 2 cells")
+    assert download(tab, "exact") == files["csv"].replace(b",'", b",")
     assert [json.loads(line) for line in files["jsonl"].splitlines()] == table.to_pylist()
     for form, data in files.items():
         strom.write(site.url, f"texts-{form}", table[:0])

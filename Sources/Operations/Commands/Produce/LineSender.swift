@@ -59,7 +59,7 @@ struct LineSender {
             described?.isMergeInput == true
             ? String(command.topic.dropLast(MergeInput.suffix.count))
             : described?.isMerged == true ? command.topic : nil
-        declaresHash = described?.partitioner.isEmpty == false
+        declaresHash = KeyPartitioner(rawValue: described?.partitioner ?? "") != nil
         if hasKeys, command.partition == nil, placer == nil, producer.partitionCount > 1,
             !KafkaTool.isCalled,
             let hash = try TopicLeaders(of: command.topic, by: client).hashOfKeys()

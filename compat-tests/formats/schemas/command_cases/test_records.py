@@ -131,7 +131,8 @@ def test_long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
 
 def test_a_condition_on_a_field_asks_for_decoding(user: User) -> None:
     user.writes("undecoded", (None, framed(user.registry.add("undecoded-value", ORDER), b"\2"), []))
-    output, errors = user.run("consume", "undecoded", "--where", "id = 1", code=0)
-    assert not output and "add --decode" in errors
-    assert "add --decode" in user.run("consume", "undecoded", "--fields", "id")[1]
+    output, errors = user.run("consume", "undecoded", "--where", "id = 1", code=1)
+    assert not output and "needs --decode" in errors
+    for option in ("--fields", "id"), ("--where", "id is null"):
+        assert user.run("consume", "undecoded", *option, code=1) == ("", errors)
     assert user.sees("consume", "undecoded", "--where", "id = 1", "--fields", "id", "--decode") == '{"id":1}\n'

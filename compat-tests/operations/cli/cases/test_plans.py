@@ -89,5 +89,5 @@ def test_maintenance_and_status_say_that_topics_are_hidden(broker_with):
         done = rights.run(broker, "cluster", "maintenance", "1", "--json", user="mover")
         assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done
         assert json.loads(done.stdout)[0].get("hiddenTopics", False) == is_hidden
-        done = rights.run(broker, "cluster", "status", user="mover")
-        assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done
+        done = rights.run(broker, "cluster", "status", "--check", user="mover")
+        assert done.returncode == is_hidden and ("topics that you may not describe" in done.stderr) == is_hidden, done

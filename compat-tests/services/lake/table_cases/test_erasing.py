@@ -248,8 +248,8 @@ def test_an_erasure_fails_if_records_are_not_rows_and_a_new_table_tells_of_it(br
         producer.commit_transaction()
     until(lambda: not index.exists(), "the hashes of the keys are gone", 120, pause=0.2)
     assert "records that it lacks" in complaint()
-    warnings = " ".join(run(broker, "lake", "delete", "t", code=0).stderr.split())
-    assert "drops the whole table" in warnings and "a new table gets those again" in warnings
+    assert "strom lake drop t" in run(broker, "lake", "delete", "t", code=64).stderr
+    assert "a new table gets those again" in " ".join(run(broker, "lake", "drop", "t", code=0).stderr.split())
     strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg")
     strom(broker, "lake", "flush", "t")
     assert "erased from the topic's earlier table" in status(broker, "t")["error"]

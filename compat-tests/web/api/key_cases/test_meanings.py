@@ -241,7 +241,8 @@ def test_a_search_counts_the_current_records_that_it_cannot_decode(api: Api) -> 
         list(index.find("value.n", 1))
     with pytest.warns(UserWarning, match="cannot be decoded: 3"):
         assert list(table(Index(api.url, "unread", partial=True).find("value.n", 1))) == ["avro", "json"]
-    assert "cannot be decoded: 3" in command(api, "get", "unread", "--by", "value.n=2")
+    for options, code in ([], 1), (["--partial"], 0):
+        assert "cannot be decoded: 3" in command(api, "get", "unread", "--by", "value.n=2", *options, code=code)
     put(api, "unread", {"cut": None, "unknown": {"n": 2}, '{"id": 1}': {"n": 2}})
     assert count() == 0
 

@@ -54,8 +54,8 @@ def test_records_that_are_not_whole_or_not_committed_do_not_pass_in_silence(api)
     assert "masked" in run(api.broker, "produce", "marked", "--records", text=json.dumps(record | {"masked": ["value"]}), code=1).stderr
     both = [record, record | {"transaction": "aborted"}]
     assert "left out 1 record" in run(api.broker, "produce", "marked", "--records", text=json.dumps(both), code=0).stderr
+    assert "records[1] is marked as aborted" in api.post("/topics/marked/records", {"records": both}, status=400)["message"]
     assert len(stored(api, "marked")) == 1
-    assert "1 record marked as aborted" in api.post("/topics/marked/records", {"records": both})["warning"]
 
 
 def test_a_schema_of_the_options_encodes_json_and_leaves_binary_keys(api):

@@ -66,7 +66,7 @@ def test_no_limit_makes_a_cursor_skip_or_repeat(api, seed):
     assert api.get(path, search="absent", maxBytes=1000)["stopped"] == "bytes"
 
 
-def test_transactions_are_left_out_on_request(api):
+def test_transactions_are_left_out_unless_they_are_asked_for(api):
     path = create(api, "paid")
     producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": "t", "log_level": 0})
     producer.init_transactions(60)
@@ -77,15 +77,16 @@ def test_transactions_are_left_out_on_request(api):
         producer.flush(30)
         if end:
             getattr(producer, f"{end}_transaction")(30)
-    check_both_ways(api, path, list("abh"), isolation="read_committed")
-    check_both_ways(api, path, list("abcdefghij"))
+    check_both_ways(api, path, list("abh"))
+    check_both_ways(api, path, list("abcdefghij"), isolation="read_uncommitted")
     api.get("/topics/paid/partitions/0/records/2", status=404)
     marks = [None] * 2 + ["aborted"] * 5 + [None, "aborted", "pending"]
     for direction, step in ("forward", 1), ("backward", -1):
         for limit in 1, 100:
-            assert [each.get("transaction") for each in read_all(api, path, limit=limit, direction=direction)] == marks[::step]
+            records = read_all(api, path, limit=limit, direction=direction, isolation="read_uncommitted")
+            assert [each.get("transaction") for each in records] == marks[::step]
     aborted = api.get("/topics/paid/partitions/0/records/5")
-    assert api.post(create(api, "paid-again"), aborted)["written"] == 1
+    api.post(create(api, "paid-again"), aborted, status=400)
 
 
 def test_an_import_is_committed_whole_or_not_at_all(api: Api) -> None:

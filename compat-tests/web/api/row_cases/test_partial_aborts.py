@@ -39,14 +39,14 @@ def test_a_transaction_that_its_user_may_not_see_is_neither_hanging_nor_absent(a
     assert committed(api, "job-0-7") == [b"job-0-7"]
 
 
-def test_a_user_who_cannot_rule_out_hidden_transactions_is_warned(api):
+def test_a_user_who_cannot_rule_out_hidden_transactions_is_told_so(api):
     for resource, lack in (["--topic", "__transaction_state"], "the topic __transaction_state"), (["--cluster"], "the cluster"):
         denial = ["--deny-principal", "User:*", "--operation", "describe", *resource]
         strom(api.broker, "acl", "add", "--allow-principal", "User:*", "--operation", "all", *resource)
         strom(api.broker, "acl", "add", *denial)
-        done = run(api.broker, "txn", "abort", "--prefix", "unsure", code=0)
+        done = run(api.broker, "txn", "abort", "--prefix", "unsure", code=1)
         strom(api.broker, "acl", "remove", *denial)
-        assert done.stdout == "" and f"may stay open. To rule that out, your user needs DESCRIBE on {lack}." in done.stderr
+        assert done.stdout == "" and "may stay open" in done.stderr and f"needs DESCRIBE on {lack}." in done.stderr
 
 
 def test_nothing_is_concluded_while_a_coordinator_is_offline(cluster_of):

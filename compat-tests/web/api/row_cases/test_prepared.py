@@ -93,7 +93,8 @@ def test_a_prepared_transaction_is_shown_as_such_and_its_abort_warns(api):
     assert "prepared" not in strom(api.broker, "txn", "describe", "shown-not")
     until(lambda: gauges(api)[0] == 1 and 0 < gauges(api)[1] < 600, "the metrics")
     assert run(api.broker, "txn", "abort", "shown-not", code=0).stderr.count("\n") == 1
-    assert "is prepared" in run(api.broker, "txn", "abort", "shown", code=0).stderr
+    assert "--yes" in strom(api.broker, "txn", "abort", "shown", code=1) and api.get("/transactions/shown")["prepared"]
+    assert "is prepared" in run(api.broker, "txn", "abort", "shown", "--yes", code=0).stderr
     assert not api.get("/transactions/shown")["prepared"] and gauges(api) == (0, 0)
 
 
@@ -102,12 +103,12 @@ def test_the_transactions_of_one_sink_are_aborted_by_its_prefix(api):
     for name in own + others:
         prepare(api, name)
     assert abort_on_terminal(api, "--prefix", "totals", answer=b"no\n") != 0
-    done = run(api.broker, "txn", "abort", "--prefix", "totals", "--json", code=0)
+    done = run(api.broker, "txn", "abort", "--prefix", "totals", "--json", "--yes", code=0)
     assert json.loads(done.stdout) == {"aborted": own} and done.stderr.count("is prepared") == 2
     assert [name for name in own + others if api.get(f"/transactions/{name}")["prepared"]] == others
     assert "nothing to do" in strom(api.broker, "txn", "abort", "--prefix", "totals")
     for name in others:
-        strom(api.broker, "txn", "abort", name)
+        strom(api.broker, "txn", "abort", name, "--yes")
 
 
 def abort_on_terminal(api, *words, answer, meanwhile=lambda: None):
