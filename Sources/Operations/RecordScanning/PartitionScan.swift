@@ -32,6 +32,8 @@ final class PartitionScan {
     var epoch: LeaderEpoch = .none
     /// The bytes of the matches that wait.
     private(set) var byteCount: Int = 0
+    /// The first record that the filter has left out although it could not read its fields.
+    private(set) var undecodable: ScanGap?
     private let tools: Tools
     /// The buffered matches; the next one to be taken is last.
     private var matches: [Match] = []
@@ -117,8 +119,13 @@ final class PartitionScan {
         tools.budget.countRecord(
             of: (record.key?.byteCount ?? 0) + (record.value?.byteCount ?? 0),
             open: tools.decoder.openByteCount(of: record))
-        return try times.contains(place.timestamp)
-            && tools.decoder.passes(record, at: place, in: partition)
+        guard times.contains(place.timestamp) else { return false }
+        if try tools.decoder.passes(record, at: place, in: partition) { return true }
+        if undecodable == nil, tools.decoder.hasMissedFields {
+            undecodable = ScanGap(
+                reason: .undecodable, partition: partition, from: place.offset, to: place.offset)
+        }
+        return false
     }
 
     private func readForward(_ maxMatches: Int, _ room: Int) throws {

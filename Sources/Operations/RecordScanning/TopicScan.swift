@@ -72,6 +72,7 @@ package final class TopicScan {
     package func run(_ scope: ScanScope, isFirstPage: Bool) throws -> Stop {
         open(scope, isLate: !isFirstPage && !tools.isBackward)
         if tools.isBackward, isFirstPage { checkHeldBack(at: start) }
+        defer { gaps += scans.compactMap(\.undecodable) }
         let budget = tools.budget
         var stop = Stop.end
         while let scan = queue.popLast() {

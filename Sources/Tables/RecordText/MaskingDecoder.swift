@@ -119,6 +119,16 @@ package final class MaskingDecoder {
         (part == .key ? key : value).decodingError?.description
     }
 
+    /// Whether the filter has looked for fields in a part of the present record that cannot be decoded.
+    package var hasMissedFields: Bool {
+        guard key.decodingError != nil || value.decodingError != nil else { return false }
+        return options.filter?.paths.contains { path in
+            !path.steps.isEmpty
+                && (path.root == .key && key.decodingError != nil
+                    || path.root == .value && value.decodingError != nil)
+        } ?? false
+    }
+
     /// The listed fields of a record whose parts and headers have been read.
     func fields(
         _ list: FieldList, _ facts: RecordView.Facts, key: RawSpan?, value: RawSpan?, limit: Int

@@ -82,7 +82,10 @@ struct Get: ParsableCommand {
             valueName: "partition:offset"))
     var waitFor: String?
 
-    @Flag(help: "Answer although some partitions have no leader, and name them.")
+    @Flag(
+        help:
+            "Answer although some partitions have no leader or some records cannot be decoded, and say so."
+    )
     var partial: Bool = false
 
     @Option(help: ArgumentHelp("Print each record in this format.", valueName: "text"))
@@ -191,10 +194,17 @@ struct Get: ParsableCommand {
             )
         }
         try decoder.finish()
-        guard !keys.isEmpty || reader.undecodableCount == 0 else {
-            throw Failure(
-                "the search has left out records that cannot be decoded: \(reader.undecodableCount) or more",
-                advice: "`\(commandLine("consume", topic)) --decode` names them.")
+        if keys.isEmpty, reader.undecodableCount > 0 {
+            let lack: String =
+                "the search has left out records that cannot be decoded: \(reader.undecodableCount) or more"
+            guard partial else {
+                throw Failure(
+                    lack,
+                    advice:
+                        "`\(commandLine("consume", topic)) --decode` names them, and --partial accepts that."
+                )
+            }
+            Notice.print(lack)
         }
         guard missing.isEmpty else {
             throw Failure(

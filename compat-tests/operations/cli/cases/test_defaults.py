@@ -147,3 +147,11 @@ def test_apostrophes_in_csv_are_counted_or_left_out(api):
     assert done.stdout == "number\n'+49 30 1\n030 2\n'=3\n" and "2 cells" in done.stderr, done
     done = run(api.broker, "table", "read", "phones", "--exact", code=0)
     assert (done.stdout, done.stderr) == ("number\n+49 30 1\n030 2\n=3\n", "")
+
+
+def test_a_page_names_a_record_that_its_filter_could_not_read(api):
+    path = create(api, "unread")
+    strom(api.broker, "produce", "unread", text='{"n": 1}\n\0\0\0\0\x07\x02\n')
+    page = api.get(path, filter="n = 1")
+    assert len(page["records"]) == 1 and [(gap["reason"], gap["offset"]) for gap in page["gaps"]] == [("undecodable", 1)]
+    assert "gaps" not in api.get(path, filter="offset = 0")

@@ -14,7 +14,7 @@ export async function* pages(topic, query, signal) {
         if (gap) throw new Failure(503, `Partition ${gap.partition} cannot be read: ${gap.message}`);
         // Going backward, deleted records leave no hole: the log only begins later.
         const loss = page.gaps?.find(({ reason }) => reason !== "deleted" || query.direction !== "backward");
-        if (loss) throw new Failure(409, `Partition ${loss.partition} has changed meanwhile: ${loss.message}`);
+        if (loss) throw new Failure(409, `Partition ${loss.partition} cannot be read whole: ${loss.message}`);
         yield page;
         if (page.stopped === "end") return;
         cursor = page.cursor;
