@@ -15,11 +15,11 @@ PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
-# The commits whose clusters this build must upgrade: versions 0.1.0, 0.2.0, 0.3.0 and 0.4.0.
-RELEASED = 20ceb15 af1d1d95 a78bd698 850bf901
+# The last release, whose clusters this build must upgrade node by node: version 0.5.0.
+RELEASED = d503ab91
 
 .DEFAULT_GOAL := help
-.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -167,12 +167,9 @@ diskless: $(PROGRAM) clients ## Tests diskless topics, and then kills, pauses an
 operator: $(PROGRAM) clients ## Follows the manual's procedures on three to five nodes under load, once or for MINUTES.
 	$(PYTEST) compat-tests/operations/procedures/test_procedures.py $(ARGS)
 
-BEFORE = $(or $(STROM_BEFORE),$(RELEASED:%=.build-%/strom))
-upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of each release under load; builds them unless STROM_BEFORE=PATH names one.
-	for before in $(BEFORE); do $(MAKE) upgrade-from STROM_BEFORE=$$before || exit; done
-
-upgrade-from:
-	STROM_BEFORE=$(abspath $(STROM_BEFORE)) $(PYTEST) compat-tests -m upgrade $(ARGS)
+BEFORE = $(or $(STROM_BEFORE),.build-$(RELEASED)/strom)
+upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of the last release under load; builds it unless STROM_BEFORE=PATH names it.
+	STROM_BEFORE=$(abspath $(BEFORE)) $(PYTEST) compat-tests -m upgrade $(ARGS)
 
 .build-%/strom:
 	mkdir -p $(@D)/source
@@ -185,9 +182,8 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/gateway/fuzz/run
 	compat-tests/gateway/fuzz/values
 
-LAST_RELEASE = $(lastword $(BEFORE))
-bench: release clients $(LAST_RELEASE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).
-	benchmarks/run --strom strom=$(or $(STROM),.build/release/strom) --strom release=$(LAST_RELEASE) $(if $(PAGE),--page $(PAGE)) $(ARGS)
+bench: release clients $(BEFORE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).
+	benchmarks/run --strom strom=$(or $(STROM),.build/release/strom) --strom release=$(BEFORE) $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release clients ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
 	STROM=$(or $(STROM),.build/release/strom) benchmarks/run --pace full --hours $(or $(HOURS),3) $(ARGS)
@@ -222,4 +218,4 @@ dependencies: ## Installs what the build needs with apt or dnf, or lists it.
 	scripts/install-dependencies
 
 clean: ## Deletes all build products.
-	rm -rf .build .build-quick .build-arm .build-address .build-thread .build-site $(RELEASED:%=.build-%) dist compat-tests/out
+	rm -rf .build .build-quick .build-arm .build-address .build-thread .build-site .build-$(RELEASED) dist compat-tests/out

@@ -37,17 +37,6 @@ def newest_build():
     return newest
 
 
-def level_before():
-    """The level of strom.cluster.version at which $STROM_BEFORE founds a cluster."""
-    version = subprocess.check_output([os.environ["STROM_BEFORE"], "--version"], text=True).split()[-1]
-    return {"0.1.0": 0, "0.2.0": 1, "0.3.0": 2, "0.4.0": 3}[version]
-
-
-def upgrades_first_release():
-    """Whether $STROM_BEFORE is version 0.1.0, which has no journal, no pages of manifests and no levels of Strom's own."""
-    return bool(os.environ.get("STROM_BEFORE")) and level_before() == 0
-
-
 def hold_port(port=0):
     """A socket whose port refuses connections and is given to nobody else by the kernel. A server can still listen on it."""
     holder = socket.socket()

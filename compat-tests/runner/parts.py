@@ -91,7 +91,7 @@ LONG = [
     pytest("long", "long", needs=("packages",), minutes=1440),
     BENCHMARKS,
     Part("workloads", f"{PYTHON} benchmarks/run --only features --pace check", minutes=120),
-    Part("upgrade", "make upgrade", minutes=240),
+    Part("upgrade", "make upgrade", minutes=90),
     Part("address-sanitizer", "make sanitize SANITIZER=address", minutes=120),
     Part("thread-sanitizer", "make sanitize SANITIZER=thread", minutes=120),
 ]

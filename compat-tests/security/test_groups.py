@@ -3,6 +3,7 @@
 import pytest
 from confluent_kafka import KafkaError, KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
+from lib.mirror.directories import node_at_level_0
 from lib import provider as providers
 from lib.api import SERVED, Api
 from lib.cluster import until
@@ -109,8 +110,8 @@ def test_a_deny_matches_a_part_of_one_string_of_groups_and_an_allow_only_with_a_
     assert may_create(separating, "bob", "others shop") and not may_create(separating, "bob", "shop the guests")
 
 
-def test_an_earlier_allow_for_a_group_grants_only_when_it_is_added_again(provider, settings, broker_with):
-    broker = broker_with([*settings, CLAIM, "strom.feature.upgrade.enable=false"])
+def test_an_earlier_allow_for_a_group_grants_only_when_it_is_added_again(provider, settings, enter):
+    broker = enter(node_at_level_0([*settings, CLAIM]))
     add = ["acl", "add", "--allow", "Group:shop", "--topic", "orders", *ROOT]
     strom(broker, "topic", "create", "orders", *ROOT)
     assert "not all brokers knew groups" in run(broker, *add, code=0).stderr

@@ -6,6 +6,7 @@ import json
 import socket
 
 import pytest
+from lib.mirror.directories import node_at_level_0
 from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import run, said, strom
@@ -58,7 +59,7 @@ def test_a_client_of_version_6_is_in_no_network_of_version_4():
 
 
 def test_an_earlier_allow_grants_only_when_it_is_added_again():
-    with Broker([*OPEN, "strom.feature.upgrade.enable=false"]) as old, Broker(OPEN) as copy:
+    with node_at_level_0(OPEN) as old, Broker(OPEN) as copy:
         for topic in "t", "denied":
             strom(old, "topic", "create", topic)
         assert "grants nothing" in add(old, "allow", "127.0.0.0/8")

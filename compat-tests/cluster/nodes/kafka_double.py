@@ -9,6 +9,7 @@ import uuid
 from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
+from lib.mirror.directories import node_at_level_0
 
 FEATURES = {
     "metadata.version": (7, 29),
@@ -18,7 +19,7 @@ FEATURES = {
     "eligible.leader.replicas.version": (0, 1),
 }
 OFFSET_OUT_OF_RANGE = 1
-SETTINGS = ["strom.feature.upgrade.enable=false", "broker.session.timeout.ms=300000"]
+SETTINGS = ["broker.session.timeout.ms=300000"]
 
 
 class KafkaDouble(socketserver.ThreadingTCPServer):
@@ -112,7 +113,7 @@ class Answers(socketserver.StreamRequestHandler):
 @contextlib.contextmanager
 def beside_kafka(*settings: str):
     """Strom is node 1 and the controller, and Kafka node 2."""
-    with Cluster.joined(1, [*SETTINGS, *settings]) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
+    with Cluster([node_at_level_0([*SETTINGS, *settings]).start()]) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
         kafka.start()
         yield cluster, cluster.nodes[0], kafka
 

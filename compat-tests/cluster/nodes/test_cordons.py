@@ -6,6 +6,7 @@ import signal
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
 from lib.commands import said as strom
+from lib.mirror.directories import node_at_level_0
 
 from .kafka_double import FEATURES, beside_kafka, call
 from .partitions import metrics
@@ -112,19 +113,18 @@ def test_cordons_leave_no_new_topic_with_one_replica(three_voters) -> None:
     assert create(first, 1, tries=True)["ErrorCode"] == 0
 
 
-def test_cordoned_early(cluster_of) -> None:
+def test_cordoned_early(enter) -> None:
     """Below the level of Kafka 4.3 no cordon can be set, and that of the start's settings waits for the upgrade."""
-    cluster = cluster_of(1, ["strom.feature.upgrade.enable=false", f"{SETTING}=*"])
-    node = cluster.nodes[0]
+    node = enter(node_at_level_0([f"{SETTING}=*"]))
     assert "4.3-IV0" in cordon(node, node.data, succeeds=False) and node.says("has no effect below")
     assert cordoned(node) == [False] and holders(node, create(node)) == {1}
     strom(node, "cluster", "upgrade", "--release-version", "4.3")
     until(lambda: create(node, tries=True)["ErrorCode"] == 38, "the refusal of topics")
     assert cordoned(node) == [True]
-    node.settings[-1] = f"{SETTING}=/nowhere"
+    node.settings[0] = f"{SETTING}=/nowhere"
     node.restart()
     assert node.says("/nowhere") and holders(node, create(node)) == {1}
-    node.settings[-1] = f"{SETTING}={node.data}"
+    node.settings[0] = f"{SETTING}={node.data}"
     node.restart()
     assert create(node)["ErrorCode"] == 38, "the cordon holds from the first request on"
 

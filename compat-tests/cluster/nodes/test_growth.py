@@ -44,22 +44,16 @@ def test_removed_voter_has_a_successor(cluster_of) -> None:
 
 
 def test_level_held_back() -> None:
-    """A cluster begins without Strom's feature level if a setting says so. A command raises it, and none lowers it."""
+    """A cluster begins at the level of the last release if a setting says so. A command raises it, and none lowers it."""
 
     def level(node: Node) -> int:
         return next(each["level"] for each in strom(node, "cluster", "features") if each["feature"] == FEATURE)
 
     with Cluster.joined(2, ["strom.feature.upgrade.enable=false"]) as cluster:
         second = cluster.nodes[1]
-        assert level(second) == 0
-        held = [("metadata.version", 29, 30), ("share.version", 0, 1), ("streams.version", 0, 1), (FEATURE, 0, 4)]
-        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": name, "from": low, "to": high} for name, low, high in held]
-        until(lambda: level(second) == 4, "the second broker knows the new level")
-        lower = [binary(), "cluster", "downgrade", "--feature", f"{FEATURE}=0", "--unsafe", "-b", second.bootstrap]
+        assert level(second) == 4
+        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": FEATURE, "from": 4, "to": 5}]
+        until(lambda: level(second) == 5, "the second broker knows the new level")
+        lower = [binary(), "cluster", "downgrade", "--feature", f"{FEATURE}=4", "--unsafe", "-b", second.bootstrap]
         told = subprocess.run(lower, capture_output=True, text=True, check=False)
         assert told.returncode == 1 and "could not read" in told.stderr, told
-    for options, expected in (([], 4), (["--feature", f"{FEATURE}=0"], 0)):
-        node = Node([])
-        subprocess.run([binary(), "storage", "format", "--data-dir", node.data, *options], check=True, capture_output=True)
-        with node:
-            assert level(node) == expected

@@ -4,6 +4,7 @@ import shutil
 import signal
 import subprocess
 
+from lib.mirror.directories import node_at_level_0
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import NotReady, binary
 
@@ -168,16 +169,19 @@ def test_replaced_controller():
         healthy(broker, [1, 2, 6])
 
 
+def test_nothing_of_stroms_own_before_the_upgrade():
+    with node_at_level_0() as first:
+        for line in ("cluster decommission 1", "cluster maintenance 1", "config set --broker all strom.nodes.leaving=1",
+                     "topic create a --config strom.lake=iceberg", "topic create b --config confluent.value.schema.validation=true",
+                     "topic create c --config strom.index=key", "topic create d --config strom.deletion.protection=true"):
+            assert "strom cluster upgrade" in refusal(first, line)
+
+
 def test_named_voter_is_kept():
-    """Nothing changes for a voter that the settings name, or before the cluster is upgraded."""
-    with Cluster.configured(3, ["strom.feature.upgrade.enable=false"]) as cluster:
+    """Nothing changes for a voter that the settings name."""
+    with Cluster.configured(3) as cluster:
         first = cluster.nodes[0]
         healthy(first, [1, 2, 3])
-        for line in ("cluster decommission 3", "cluster maintenance 3", "config set --broker all strom.nodes.leaving=3",
-                     "topic create a --config strom.lake=iceberg", "topic create b --config confluent.value.schema.validation=true",
-                     "topic create c --config strom.index=key"):
-            assert "strom cluster upgrade" in refusal(first, line)
-        strom(first, "cluster", "upgrade")
         until(lambda: "controller.quorum.voters names node 3" in refusal(first, "cluster decommission 3"), "the refusal")
         assert "without a broker" in refusal(first, "config set --broker all strom.nodes.leaving=1,2,3")
         assert "IDs of" in refusal(first, "config set --broker all strom.nodes.maintenance=three")

@@ -8,6 +8,7 @@ from collections import Counter
 
 import pyarrow
 from deltalake import DeltaTable
+from lib.mirror.directories import append_metadata, metadata_record, sized
 from lib.cluster import free_ports, until
 from lib.commands import run
 from lib.lake import attached, catalog
@@ -30,6 +31,14 @@ CLUSTER = [
 def http():
     """The settings of a listener for the catalog and the registry, whose port stays through restarts."""
     return [f"strom.admin.listener=HTTP://127.0.0.1:{next(free_ports(1))}", "strom.admin.services=all"]
+
+
+def give_first_mapping(broker, *topics):
+    """Restarts the broker as if a release had set strom.lake.mapping=1 for these topics, which have no table yet."""
+    broker.end()
+    fields = sized(b"strom.lake.mapping") + sized(b"1")
+    append_metadata(broker.data, [metadata_record(4, b"\2" + sized(topic.encode()) + fields) for topic in topics])
+    broker.start()
 
 
 def strom(broker, *words, code=0):

@@ -5,6 +5,7 @@ import struct
 from pathlib import Path
 
 from conformance.lib import wire
+from lib.cluster import Node
 
 DIRECTORY_ID = bytes(range(1, 17))
 HEADER, FOOTER = (3, bytes(11)), (4, bytes(3))
@@ -27,22 +28,39 @@ def control(offset, *records):
     return wire.batch([value for _, value in records], keys=keys, control=True, base_offset=offset, leader_epoch=0)
 
 
-def format_as_kafka(directory, standalone=False, metadata_version=29):
+def format_as_kafka(directory, standalone=False, metadata_version=29, levels=(("share.version", 1),)):
     """Does what `kafka-storage format --add-scram` does."""
     root = Path(directory)
     root.mkdir()
     identity = base64.urlsafe_b64encode(DIRECTORY_ID).decode().rstrip("=")
     (root / "meta.properties").write_text(f"cluster.id={identity}\ndirectory.id={identity}\nnode.id=1\nversion=1\n")
     user = metadata_record(11, sized(b"alice") + b"\1" + sized(bytes(32)) * 3 + struct.pack(">i", 4096))
-    records = [feature("metadata.version", metadata_version), feature("share.version", 1), user]
+    records = [feature("metadata.version", metadata_version), *(feature(*each) for each in levels), user]
     body = wire.batch(records, base_offset=1, leader_epoch=0)
-    (root / "bootstrap.checkpoint").write_bytes(control(0, HEADER) + body + control(4, FOOTER))
+    (root / "bootstrap.checkpoint").write_bytes(control(0, HEADER) + body + control(1 + len(records), FOOTER))
     if standalone:
         endpoint = sized(b"CONTROLLER") + sized(b"127.0.0.1") + struct.pack(">Hx", 0)
         voters = struct.pack(">hBi16sB", 0, 2, 1, DIRECTORY_ID, 2) + endpoint + struct.pack(">hh3x", 0, 1)
         snapshot = root / "__cluster_metadata-0" / f"{0:020}-{0:010}.checkpoint"
         snapshot.parent.mkdir()
         snapshot.write_bytes(control(0, HEADER, (5, struct.pack(">hhx", 0, 1)), (6, voters)) + control(3, FOOTER))
+
+
+def node_at_level_0(settings=()):
+    """A first node that has not started yet. Its cluster will have only the feature levels of Kafka 4.2."""
+    node = Node([*settings, "strom.feature.upgrade.enable=false"])
+    names = {"group.version": 1, "transaction.version": 2, "eligible.leader.replicas.version": 1}
+    format_as_kafka(node.data, levels=names.items())
+    return node
+
+
+def append_metadata(directory, records):
+    """Adds records to the metadata log of a stopped broker."""
+    log = max(Path(directory, "__cluster_metadata-0").glob("*.log"))
+    last = wire.batches(log.read_bytes())[-1]
+    end = last.base_offset + last.last_offset_delta + 1
+    log.write_bytes(log.read_bytes() + wire.batch(records, base_offset=end, leader_epoch=last.leader_epoch))
+    Path(directory, ".kafka_cleanshutdown").unlink()
 
 
 def as_kafka(directory, features=()):
@@ -54,8 +72,4 @@ def as_kafka(directory, features=()):
     lines = [line for line in properties.read_text().splitlines() if not line.startswith("strom.")]
     properties.write_text("\n".join(["#", *lines, ""]))
     if features:
-        log = max(Path(directory, "__cluster_metadata-0").glob("*.log"))
-        last = wire.batches(log.read_bytes())[-1]
-        end = last.base_offset + last.last_offset_delta + 1
-        log.write_bytes(log.read_bytes() + wire.batch(features, base_offset=end, leader_epoch=last.leader_epoch))
-        Path(directory, ".kafka_cleanshutdown").unlink()
+        append_metadata(directory, features)

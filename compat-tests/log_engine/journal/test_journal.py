@@ -26,7 +26,7 @@ from lib.power import (
     lose_power,
     write_rounds,
 )
-from lib.strom import Broker, NotReady, binary, upgrades_first_release
+from lib.strom import Broker, binary
 
 
 @pytest.fixture
@@ -203,7 +203,7 @@ def test_idle_journal_is_erased(broker) -> None:
 
 @pytest.mark.upgrade
 def test_way_back() -> None:
-    """Version 0.1.0 opens the directory only after an orderly stop; later ones replay the journal."""
+    """The last release replays the journal of this build."""
     earlier = Broker(SETTINGS, seconds=60)
     earlier.program = os.environ["STROM_BEFORE"]
     with earlier:
@@ -211,11 +211,4 @@ def test_way_back() -> None:
         later = Broker([*SETTINGS, "strom.feature.upgrade.enable=false"], seconds=60, keep=earlier.home)
         with later:
             values = lose_power(later)
-            if upgrades_first_release():
-                try:
-                    earlier.start()
-                    raise AssertionError("the earlier build has opened a directory with a journal")
-                except NotReady as refusal:
-                    assert "format" in str(refusal), refusal
-                later.start()
         check_records(earlier.start(), values)

@@ -19,6 +19,7 @@ from contextlib import contextmanager
 import pytest
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from lib import clients
+from lib.cluster import until
 from lib.operating.console import PATIENCE, Console, NotYet
 from lib.operating.machines import Fleet
 from lib.operating.replicas import replicas_of
@@ -34,8 +35,8 @@ LASTING = ["log.retention.ms=-1", "offsets.retention.minutes=2000000000"]
 PARTITIONS, GROUP, COMMITTED_OFFSET = 3, "billing", 7
 # What readers of committed records get of each partition of "orders".
 ORDERS = [b"plain-%d" % number for number in range(10)] + [b"committed", b"last"]
-# The level of strom.cluster.version that each release has written.
-LEVELS = {"20ceb15": 0, "af1d1d95": 1, "a78bd698": 2}
+# The level of strom.cluster.version once all nodes have started. The three in the middle have written 1, 2 and 3.
+LEVELS = {"20ceb15": 0, "af1d1d95": 4, "a78bd698": 4, "850bf901": 4, "d503ab91": 4}
 ROWS = {b"kept": b"new"}
 
 
@@ -130,7 +131,8 @@ def check(console: Console, archive: str) -> None:
         shutil.copytree(f"{fleet.scratch.name}/{machine.number}", machine.data)
     fleet.start_together(fleet.nodes)
     console.await_health()
-    assert console.cluster_version() == LEVELS[os.path.basename(archive).split("-")[0]], "the level has risen by itself"
+    level = LEVELS[os.path.basename(archive).split("-")[0]]
+    until(lambda: console.cluster_version() == level, f"level {level}", PATIENCE, 0.1)
     # A producer that takes the id aborts the open transaction.
     producer(fleet, "open")
     check_contents(console, ORDERS)

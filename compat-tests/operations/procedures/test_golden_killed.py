@@ -4,7 +4,7 @@
 
 NAME-directory has a data directory whose segments lack their tails, which only the journal has, and a table with mapping 2.
 NAME-bucket has the object store of a cluster without volumes: its metadata, its tier and its write-ahead logs.
-Both have a prepared transaction and a table's definition. They are opened at their own feature level, and then upgraded.
+Both have a prepared transaction and a table's definition. They are opened with the feature level held back, and then upgraded.
 """
 
 import functools
@@ -28,8 +28,7 @@ from lib.strom import ROOT, Broker
 pytestmark = pytest.mark.smoke
 ARCHIVES = Path(ROOT, "Tests/Golden/killed")
 DEFINITION = Path(ROOT, "Tests/Golden/definitions/a78bd698.json").read_text().strip()
-# The level of strom.cluster.version that each release has written.
-LEVELS = {"a78bd698": 2}
+RELEASES = ["a78bd698"]
 # Nothing may expire, however old the archives become.
 SETTINGS = [*SERVED, "log.retention.ms=-1", "offsets.retention.minutes=2000000000", "offsets.topic.num.partitions=1",
             "transaction.state.log.num.partitions=1", "transaction.abort.timed.out.transaction.cleanup.interval.ms=200"]
@@ -73,16 +72,16 @@ def leave_sink(broker: Broker) -> dict:
     return body
 
 
-def upgrade(broker: Broker, archive: Path, commit: dict) -> None:
+def upgrade(broker: Broker, commit: dict) -> None:
     """The prepared transaction outlasts the upgrade, and then commits."""
-    api, level = Api(broker), LEVELS[archive.name.split("-")[0]]
-    assert level_of(broker) == level, "the level has risen by itself"
+    api = Api(broker)
+    until(lambda: level_of(broker) == 4, "the level that replaces those of older releases", pause=0.1)
     assert api.get("/topics/sink/table")["definition"] == DEFINITION
     assert api.get("/transactions/job")["prepared"]
     committed = "consume sink --isolation-level read_committed"
     assert strom(broker, committed) == ""
     strom(broker, "cluster upgrade")
-    until(lambda: level_of(broker) > level, "the upgrade", pause=0.1)
+    until(lambda: level_of(broker) > 4, "the upgrade", pause=0.1)
     api.post("/transactions/job/commit", commit)
     until(lambda: strom(broker, committed) == "prepared\n", "the commit", pause=0.1)
     until(lambda: strom(broker, "cluster status --check"), "a healthy cluster", 60, 0.2)
@@ -108,7 +107,7 @@ def write_directory(archive: Path) -> None:
         pack(archive, Path(broker.data), "data", {"commit": commit, "rounds": len(values)})
 
 
-@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-directory.tar.xz" for release in LEVELS], ids=list(LEVELS))
+@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-directory.tar.xz" for release in RELEASES], ids=RELEASES)
 def test_a_released_directory_opens(archive: Path) -> None:
     broker = Broker([*SETTINGS, HELD_BACK], seconds=60)
     notes = unpack(archive, Path(broker.home))
@@ -116,7 +115,7 @@ def test_a_released_directory_opens(archive: Path) -> None:
     assert lacks_tails(broker, values[-1]), "the segments of the archive are whole"
     with broker:
         power.check_records(broker, values)
-        upgrade(broker, archive, notes["commit"])
+        upgrade(broker, notes["commit"])
         strom(broker, "produce people --schema", '{"born": 0}\n')
         strom(broker, "lake flush people")
         strom(broker, "lake verify people")
@@ -143,7 +142,7 @@ def write_bucket(archive: Path) -> None:
         pack(archive, cluster.bucket, ".", notes)
 
 
-@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-bucket.tar.xz" for release in LEVELS], ids=list(LEVELS))
+@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-bucket.tar.xz" for release in RELEASES], ids=RELEASES)
 def test_a_released_bucket_opens(archive: Path) -> None:
     with Nodes(*WITHOUT_VOLUMES, *SETTINGS, *GUARDED, HELD_BACK, "strom.require.data=true") as cluster:
         notes = unpack(archive, cluster.bucket)
@@ -153,7 +152,7 @@ def test_a_released_bucket_opens(archive: Path) -> None:
         for line, word in ("schema export", "io.debezium.time.Date"), ("user list", "alice"), ("acl list", "User:alice"):
             assert word in strom(node, line), line
         assert cluster.strom("consume letters --group readers --count 1") == "b\n"
-        upgrade(node, archive, notes["commit"])
+        upgrade(node, notes["commit"])
         cluster.check_after_wipe()
         assert cluster.strom("consume sink --isolation-level read_committed") == "prepared\n"
 

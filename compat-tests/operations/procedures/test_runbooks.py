@@ -2,8 +2,8 @@
 
 `python -m operations.procedures.test_runbooks` puts the actual output into the pages, for review.
 
-The nodes get another loopback address than 127.0.0.1. `old/strom` is the program in STROM_BEFORE if that is version 0.1.0; otherwise
-it is the program under test, with its levels held back.
+The nodes get another loopback address than 127.0.0.1. `old/strom` is the program in STROM_BEFORE, or else
+the program under test, with its levels held back.
 """
 
 import os
@@ -14,14 +14,14 @@ from pathlib import Path
 import pytest
 from lib.cluster import private_network
 from lib.pages import Page, Shell
-from lib.strom import ROOT, binary, upgrades_first_release
+from lib.strom import ROOT, binary
 
 PAGES = ["runbooks", "backups", "lost-disks", "upgrades", "add-and-remove-brokers"]
 HOST = "127.0.0.1"
 # As long as HOST, so that the columns of tables stay in line.
 SHORT_HOST = "127.9.8.7"
 # What differs from run to run: ids, times, the working directory, who leads, how far the others are behind,
-# whether the quorum has grown by itself before add-voter, and the level of `old/strom`.
+# and whether the quorum has grown by itself before add-voter.
 VARYING = [
     (r"(?<![\w-])[\w-]{22}(?![\w-])", "ID"),
     (r"\d{4}-\d\d-\d\dT[\d:.]+Z", "TIME"),
@@ -30,7 +30,6 @@ VARYING = [
     (r"(broker +(?:up|down|fenced|behind)) +\d+", r"\1 LAG"),
     (r"[23] partitions moved", "SHARE moved"),
     (r"votes already", "votes now"),
-    (r"^(strom\.cluster\.version) +[0-3] ", r"\1 OLD "),
     (r"\s+", " "),
 ]
 
@@ -39,7 +38,7 @@ def install_old(folder: Path) -> None:
     """Makes the program `old/strom`."""
     (folder / "old").mkdir()
     program, old = os.path.abspath(binary()), folder / "old/strom"
-    if upgrades_first_release():
+    if os.environ.get("STROM_BEFORE"):
         old.symlink_to(os.path.abspath(os.environ["STROM_BEFORE"]))
     else:
         old.write_text(f'#!/bin/sh\nexec {shlex.quote(program)} "$@" --override strom.feature.upgrade.enable=false\n')

@@ -11,16 +11,14 @@ import subprocess
 import pytest
 from lib.operating.console import NotYet, run
 from lib.operating.machines import Fleet, Machine
-from lib.strom import binary, level_before
+from lib.strom import binary
 
 from . import procedures
 from .procedures import Operator
 from .trial import trial
 
 AFTERWARDS = (procedures.dead_machine, procedures.backup_after_power_cut, procedures.new_disks, procedures.growth)
-# The level of strom.cluster.version that each of these settings of a topic needs.
-NEEDED_LEVELS = {"strom.lake=iceberg": 1, "confluent.value.schema.validation=true": 1, "strom.pinned=true": 2,
-                 "strom.deletion.protection=true": 4}
+LEVEL_BEFORE = 4
 
 
 @pytest.mark.upgrade
@@ -58,9 +56,8 @@ def run_new(operator: Operator, line: str) -> subprocess.CompletedProcess[str]:
 
 def new_features(operator: Operator) -> None:
     """What would close the way back is refused, and what is allowed leaves it open."""
-    for setting in [setting for setting, level in NEEDED_LEVELS.items() if level > level_before()]:
-        done = run_new(operator, f"topic create modern --config {setting}")
-        assert "strom cluster upgrade" in done.stderr, done
+    done = run_new(operator, "topic create modern --config strom.table.created=1,1")
+    assert "strom cluster upgrade" in done.stderr, done
     for line in "config set --group workers share.auto.offset.reset=earliest", "cluster rebalance --execute --wait":
         done = run_new(operator, line)
         assert done.returncode == 0, done
@@ -91,11 +88,11 @@ def mixed_restarts(operator: Operator) -> None:
 def refused_upgrade(operator: Operator) -> None:
     """The levels stay while a node has the earlier build."""
     run_new(operator, "cluster upgrade")
-    assert operator.console.cluster_version() == level_before(), "the level was raised beside a node that does not have it"
+    assert operator.console.cluster_version() == LEVEL_BEFORE, "the level was raised beside a node that does not have it"
 
 
 def raise_levels(operator: Operator) -> None:
     """`strom cluster upgrade` raises the levels."""
     operator.fleet.program = None
-    assert operator.console.cluster_version() == level_before(), "the level has risen by itself"
+    assert operator.console.cluster_version() == LEVEL_BEFORE, "the level has risen by itself"
     operator.console.raise_levels()

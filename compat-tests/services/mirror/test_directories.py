@@ -8,8 +8,7 @@ from pathlib import Path
 
 from lib.cluster import Cluster, Node
 from lib.commands import run
-from lib.mirror.directories import DIRECTORY_ID, as_kafka, feature, format_as_kafka, metadata_record, sized
-from lib.strom import Broker
+from lib.mirror.directories import DIRECTORY_ID, as_kafka, feature, format_as_kafka, metadata_record, node_at_level_0, sized
 
 KEEP_ALL = "log.retention.hours=-1"
 
@@ -58,7 +57,7 @@ def test_directory_of_4_3():
     def uuids(tag, *ids):
         return bytes([tag, 1 + 16 * len(ids), 1 + len(ids)]) + b"".join(ids)
 
-    with Broker(["strom.feature.upgrade.enable=false"]) as broker:
+    with node_at_level_0() as broker:
         assert "orders" in says("topic", "create", "orders", "-b", broker.bootstrap)
         broker.end()
         text = Path(broker.data, "meta.properties").read_text()

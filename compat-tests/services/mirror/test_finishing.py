@@ -4,6 +4,7 @@ import json
 import signal
 
 from confluent_kafka import Producer
+from lib.mirror.directories import node_at_level_0
 from lib import commands
 from lib.cluster import until
 from lib.mirror.rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual
@@ -66,16 +67,12 @@ def test_after_an_interruption():
         until(lambda: committed(target) == ["paid"], "the committed record")
 
 
-def test_before_the_upgrade():
-    """In a cluster below the feature level the command warns, and aborts the copied transactions itself."""
-    with Broker(SMALL) as source, Broker(["strom.feature.upgrade.enable=false"]) as target:
-        former = producer(source, "till")
-        send(former, "t", "abandoned")
-        assert "strom cluster upgrade" in catch_up(source.bootstrap, target.bootstrap)
-        told = finish(source, target)
-        assert "strom cluster upgrade" in told and "1 open transaction aborted" in told, told
-        send(producer(target), "t", "new")
-        assert committed(target) == ["new"]
+def test_before_the_upgrade(source):
+    """The leaders of a cluster without Strom's feature level would not end the copied transactions."""
+    commands.strom(source, "produce", "t", text="x\n")
+    with node_at_level_0() as target:
+        assert "strom cluster upgrade" in commands.strom(target, "mirror", "--from", source.bootstrap, "--until-caught-up", code=1)
+        assert commands.strom(target, "topic", "list", "--json").strip() == "[]"
 
 
 def test_with_hidden_topics():

@@ -7,7 +7,6 @@ import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Cluster, until
 from lib.stores import BUCKET, Server
-from lib.strom import upgrades_first_release
 
 from .records import SETTINGS, advice, offline, status, strom
 
@@ -24,7 +23,7 @@ def write_segments(cluster: Cluster, start: int, count: int) -> None:
 
 @pytest.mark.upgrade
 def test_upgraded(store: Server) -> None:
-    """Manifests of version 0.1.0 get no pages before `strom cluster upgrade`, and the old objects stay readable after it."""
+    """Each build adds to the pages and manifests of the other, and all objects stay readable."""
     before = os.environ["STROM_BEFORE"]
     settings = [*store.settings(), *SETTINGS, f"strom.tier=s3://{BUCKET}/upgraded"]
 
@@ -40,7 +39,6 @@ def test_upgraded(store: Server) -> None:
             node.program = None
             node.restart()
             write_segments(cluster, 260 + index, 1)
-        assert has_pages() != upgrades_first_release()
         until(lambda: "strom.cluster.version" in strom(cluster, "cluster", "upgrade"), "the upgrade")
         write_segments(cluster, 263, 1)
         assert has_pages()

@@ -24,7 +24,7 @@ from lib.strom import ROOT
 from .jvms import SessionCluster, java
 
 HERE = Path(__file__).parent
-RELEASED = "850bf901"
+RELEASED = "d503ab91"
 #: The user of the connectors and of the tests' HTTP calls. The tests' own producers use a listener without logins.
 LOGIN = {"username": "ann", "password": "se=cret;7"}
 # Flink's settings for a delta join and a regular one, and its hint for a scan that ends.

@@ -38,16 +38,9 @@ def test_a_job_of_the_released_jar_goes_on_with_the_new_one(flink, commit):
     assert len(rows(flink, "stock", "id")) == 19 and sorted(flink.batch("SELECT * FROM sums", **old)) == [[0, 14], [1, 9]]
 
 
-class ReleasedSql(Sql):
-    """The released jar's UPDATE rewrites the members that it does not set, so the model leaves it out."""
-
-    can_update = False
-
-
 def test_all_readers_agree_with_the_model_when_the_released_jar_writes(seed):
     with brokers(1, has_logins=True) as cluster, Spark(cluster, build.SPARK_VERSIONS[-1], jar=released_connector("spark")) as spark:
-        # That jar refuses the model's Avro, which refers to another subject.
-        for format in "text", "plain_json", "json_schema":
+        for format in "avro", "text", "plain_json", "json_schema":
             table = Table(spark.api, f"model_{format}", format, "indexed", "librdkafka", random.Random(f"{seed} {format}"))
-            sql = ReleasedSql(table, spark)
+            sql = Sql(table, spark)
             table.live([Owner(table), Rows(table), sql], sql.check)

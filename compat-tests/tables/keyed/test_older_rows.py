@@ -1,6 +1,5 @@
 """The rows that retention has deleted from the log, and that the lake table still has."""
 
-import json
 
 from lib.commands import run
 from lib.keyed import rows, trim
@@ -68,23 +67,6 @@ def test_a_reader_of_a_masked_topic_is_told_of_the_rows_that_it_lacks():
         trimmed(api, "masked").write([{"id": 1, "n": 1}])
         found, warned = rows(api, "masked", "id")
         assert found == [(1,)] and "masked.fields" in warned
-
-
-def test_a_table_of_an_older_cluster_loses_the_older_of_two_spellings_after_the_upgrade():
-    with served("strom.feature.upgrade.enable=false") as api:
-        def count():
-            run(api.broker, "lake", "flush", "spelled", code=0)
-            return json.loads(run(api.broker, "lake", "verify", "spelled", "--json", code=0).stdout)[0]["rows"]
-
-        run(api.broker, "cluster", "upgrade", "--feature", "strom.cluster.version=2", code=0)
-        topic = Topic(api, "spelled", FIELDS, *UPSERT)
-        topic.key = lambda row: row["key"]
-        topic.write({"key": key, "id": 1, "n": n} for n, key in enumerate(['{"id":1}', '{"id": 1}']))
-        assert count() == 2
-        run(api.broker, "cluster", "upgrade", code=0)
-        for total in 2, 3:
-            topic.write([{"key": f"other {total}", "id": total, "n": 0}])
-            assert count() == total
 
 
 def test_the_keys_of_the_table_count_against_the_quota():

@@ -1,4 +1,4 @@
-"""The keyed topics of version 0.3.0, with their indexes, tables and readers, go on through a rolling upgrade."""
+"""The keyed topics of the last release, with their indexes, tables and readers, go on through a rolling upgrade."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
 from lib.commands import strom
 from lib.rows import EAGER
-from lib.strom import ROOT, level_before
+from lib.strom import ROOT
 
 from .model import KeyedTopic
 
@@ -23,7 +23,7 @@ print(json.dumps([list(row.values()) for row in strom.read(*sys.argv[1:], column
 
 
 def released_rows(package, node, topic):
-    """What the Python package of 0.3.0 reads."""
+    """What the Python package of the release reads."""
     found = subprocess.check_output([sys.executable, "-c", READ, f"http://{node.admin}", topic.name], env=os.environ | {"PYTHONPATH": package})
     return sorted(map(tuple, json.loads(found)), key=repr)
 
@@ -32,10 +32,8 @@ def released_rows(package, node, topic):
 @pytest.mark.timeout(1800)
 def test_readers_indexes_and_tables_go_on_through_a_rolling_upgrade(seed, tmp_path):
     """The first node also returns to the release once, which must read what the new build has written."""
-    if level_before() < 2:
-        return print("Only version 0.3.0 serves rows.")
     before, dice = os.environ["STROM_BEFORE"], random.Random(seed)
-    subprocess.run(["tar", "-x", "-C", tmp_path], input=subprocess.check_output(["git", "archive", "a78bd698:packaging/python/src"], cwd=ROOT), check=True)
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=subprocess.check_output(["git", "archive", "d503ab91:packaging/python/src"], cwd=ROOT), check=True)
     with tempfile.TemporaryDirectory() as lake, Cluster.configured(3, [*SERVED, *EAGER, "default.replication.factor=3", f"strom.lake.store=file://{lake}"], before) as cluster:
         first, second, third = cluster.nodes
         topics = [KeyedTopic(Api(first), settings, settings, keys, 3, dice) for settings, keys in (("indexed", "avro"), ("changes", "json"), ("retained", "avro"))]

@@ -20,7 +20,7 @@ from lib.commands import strom
 from lib.lake import attached, catalog
 from lib.lookups import index_of
 from lib.records import column, create, register, write
-from lib.strom import ROOT, Broker, level_before
+from lib.strom import ROOT, Broker
 
 ARCHIVE = pathlib.Path(ROOT, "Tests/Golden/fields/af1d1d95.tar.xz")
 # Nothing may expire, however old the archive becomes.
@@ -179,19 +179,11 @@ def test_the_data_directory_of_the_release_goes_on() -> None:
 @pytest.mark.upgrade
 def test_tables_and_indexes_go_on_through_a_rolling_upgrade() -> None:
     """The first node also returns to the release once, which must read what the new build has written."""
-    if level_before() == 0:
-        return print("Version 0.1.0 has neither tables nor indexes.")
-    before, is_upgraded = os.environ["STROM_BEFORE"], level_before() >= 2
-    birthday, clean_up = (date(1990, 1, 1), "false") if is_upgraded else (7305, None)
+    before, birthday = os.environ["STROM_BEFORE"], date(1990, 1, 1)
     with tempfile.TemporaryDirectory() as store, Cluster.configured(3, [*SETTINGS, f"strom.lake.store=file://{store}"], before) as cluster:
         first, second, third = cluster.nodes
-        begin(Api(first), 3, is_upgraded)
+        begin(Api(first), 3, is_upgraded=True)
         assert birthday_in_new_table(Api(first), "released") == birthday
-        for topic in ("idle", "ended"):
-            create(Api(first), topic, 1, "strom.lake=iceberg", "cleanup.policy=compact", "strom.lake.history=binlog", "strom.lake.commit.interval.ms=1000")
-            write(Api(first), topic, [{"key": "a", "value": "b"}], enable_idempotence=True)
-            flush(Api(first), topic)
-        strom(first, "topic", "delete", "ended")
         steps = [(first, None), (second, None), (first, before), (third, None), (first, None)]
         for number, (node, program) in enumerate(steps, 1):
             node.program = program
@@ -202,12 +194,6 @@ def test_tables_and_indexes_go_on_through_a_rolling_upgrade() -> None:
             check_tables(Api(node), number + 1)
             assert add_birthday(Api(node), "released") == [birthday] * (number + 1)
             for asked in cluster.nodes:
-                check_indexes(Api(asked), number + 1, is_upgraded)
-        assert birthday_in_new_table(Api(first), "early") == birthday
-        assert clean_up_of(Api(first), "early") == [clean_up] * 2
-        files = set(pathlib.Path(store).rglob("*.parquet"))
+                check_indexes(Api(asked), number + 1, is_upgraded=True)
         until(lambda: "strom.cluster.version" in strom(first, "cluster", "upgrade"), "the upgrade", 120, 0.1)
-        for name in ("ended", "ended__binlog", "idle", "idle__binlog"):
-            until(lambda: clean_up_of(Api(first), name) == ["false"] * 2, f"{name} is guarded", 120, 0.2)
-        assert all(path.exists() for path in files)
         finish(Api(first), len(steps) + 1)

@@ -26,8 +26,5 @@ def test_a_protected_topic_is_deleted_by_no_route_until_the_setting_is_removed(b
     strom(broker, "topic", "delete", "orders")
 
 
-def test_the_protection_waits_for_the_upgrade_and_is_no_setting_of_brokers(broker_with):
-    broker = broker_with(["strom.feature.upgrade.enable=false"])
-    strom(broker, "cluster", "upgrade", "--feature", "strom.cluster.version=3")
-    assert "strom cluster upgrade" in strom(broker, "topic", "create", "orders", "-c", f"{SETTING}=true", code=1)
+def test_the_protection_is_no_setting_of_brokers(broker):
     assert "on each topic" in strom(broker, "config", "set", "--broker", "all", f"{SETTING}=true", code=1)

@@ -13,7 +13,7 @@ from lib.commands import strom
 from lib.lookups import wrapped
 from lib.records import read_all, served, write
 from lib.rows import CHANGES, COMPACTING, EAGER, Topic, apply, read, record, tuples, updates
-from lib.strom import Broker, level_before
+from lib.strom import Broker
 
 FIELDS = {"id": "long", "n": "long"}
 SHOWN = "__change,id,n"
@@ -173,8 +173,6 @@ def test_a_record_without_a_key_is_a_row_of_its_own(api):
 
 @pytest.mark.upgrade
 def test_the_index_of_an_earlier_build_gets_the_new_links_and_terms():
-    if level_before() < 2:
-        return print("This release has no old rows.")
     broker = Broker(SERVED)
     broker.program = os.environ["STROM_BEFORE"]
     with broker:

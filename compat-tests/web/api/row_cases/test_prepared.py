@@ -15,7 +15,7 @@ from lib.commands import run, strom
 from lib.prepared import begin, prepare
 from lib.records import create, served
 from lib.rows import read, tuples
-from lib.strom import binary, level_before
+from lib.strom import binary
 
 SETTINGS = ["transaction.state.log.num.partitions=1", "transaction.abort.timed.out.transaction.cleanup.interval.ms=100",
             "allow.everyone.if.no.acl.found=true", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"]
@@ -163,8 +163,6 @@ def test_without_two_phase_commit_only_what_is_prepared_goes_on():
 
 @pytest.mark.upgrade
 def test_one_build_commits_what_the_other_has_prepared(enter):
-    if level_before() < 2:
-        return print("This release cannot prepare transactions.")
     before = os.environ["STROM_BEFORE"]
     cluster = enter(Cluster.configured(3, [*SERVED, "transaction.state.log.num.partitions=3", "default.replication.factor=3"], before))
     first, second, _ = cluster.nodes
