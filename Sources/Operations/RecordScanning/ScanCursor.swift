@@ -18,7 +18,7 @@ package struct ScanCursor: Equatable, Sendable {
     var offsets: [Offset]
     /// The version of the log that each offset refers to.
     ///
-    /// It is empty unless the cluster counts losses, because older brokers could not read such a cursor.
+    /// It is empty unless the cluster counts losses.
     var versions: [LogVersion] = []
 
     /// The formats of the text, without and with ``versions``.

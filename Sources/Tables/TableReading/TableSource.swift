@@ -30,8 +30,6 @@ package protocol TableSource: AnyObject {
     var caller: any TableCaller { get }
     /// The paths of the topic's masked fields.
     var masks: [[String]] { get }
-    /// The level of `strom cluster upgrade`.
-    var clusterVersion: Int { get }
     var wallTime: Timestamp { get }
     /// For a merged table, the topic to which its producers write.
     var inputName: String? { get }

@@ -28,7 +28,7 @@ final class MemorySource: TableSource, TableCaller {
     let plans: PlanPool
     let scans: ScanCache
     let (user, mayWait, isAbandoned) = ("user", true, false)
-    let (clusterVersion, comparisonBytes, wallTime) = (3, 1 << 20, Timestamp(rawValue: 0))
+    let (comparisonBytes, wallTime) = (1 << 20, Timestamp(rawValue: 0))
     let (masks, inputName, listeners): ([[String]], String?, [JSON]) = ([], nil, [])
     /// How often a reader has taken rows from the lake table.
     fileprivate(set) var lakeReadCount = 0

@@ -156,7 +156,7 @@ package final class ShareGroupDriver: Sendable {
 
     /// Has the share coordinators delete state, and repeats that while one is away.
     ///
-    /// Apache Kafka and version 0.2.0 ignore the coordinator's epoch, and would remove what the group's next
+    /// Apache Kafka ignores the coordinator's epoch, and would remove what the group's next
     /// coordinator has stored. So each attempt follows a commit in the group's log, which a deposed coordinator does
     /// not get.
     private func delete(

@@ -36,7 +36,6 @@ private final class CallerTableSource: TableSource {
     }
 
     var caller: any TableCaller { call }
-    var clusterVersion: Int { Int(call.broker.image.clusterVersion) }
     var wallTime: Timestamp { call.broker.wallTime }
     var inputName: String? { call.broker.image.input(of: topic.name)?.name }
     var columns: ColumnsCache { call.columns }

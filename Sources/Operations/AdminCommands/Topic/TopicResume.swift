@@ -39,7 +39,6 @@ struct TopicResume: ParsableCommand {
         let wait: Wait = client.wait()
         let before: ControlTableResponse = try client.control(.describe, topic: topic)
         var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
-        // An older controller has no count, and does not know the action.
         let skippedCount: Int64 = skip ? 0 : before.skippedCount
         if skippedCount > 0 { _ = try client.control(.acknowledge, topic: topic) }
         if skip {
