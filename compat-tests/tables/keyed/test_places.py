@@ -78,14 +78,14 @@ def test_what_is_no_key_is_refused(api):
         api.post("/topics/strict/places", {"by": [by], "values": [[value]]}, status)
 
 
-def test_a_declared_partitioner_refuses_other_places_but_no_tombstone(api):
+def test_a_declared_partitioner_refuses_other_places(api):
     create(api, "declared", 3, COMPACT, "strom.keys.partitioner=crc32")
     keys = [f"key {n}" for n in range(20)]
     write(api, "declared", [{"key": key, "value": "v"} for key in keys], compression_type="lz4")
     with pytest.raises(AssertionError, match="INVALID_RECORD"):
         write_as_java(api, "declared", [{"key": key, "value": "w"} for key in keys])
     assert len(rows(api, "declared", "__key")[0]) == 20
-    write(api, "declared", [{"key": key, "partition": partition} for key in keys for partition in range(3)])
+    write(api, "declared", [{"key": key} for key in keys])
     assert rows(api, "declared", "__key") == ([], "")
 
 

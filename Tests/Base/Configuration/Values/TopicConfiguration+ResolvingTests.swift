@@ -30,7 +30,7 @@ struct TopicConfigurationResolvingTests {
             "confluent.key.subject.name.strategy": "RecordNameStrategy",
             "confluent.value.subject.name.strategy": "TopicRecordNameStrategy",
             "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.merge": "last",
-            "strom.merge.errors": "skip",
+            "strom.merge.errors": "skip", TopicSettings.createdName: "1,1",
         ]
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",

@@ -113,8 +113,8 @@ import Testing
         _ = try world.controller.alterConfigs(
             [ResourceChange(.topic("t"), [("retention.ms", "5")])], now: world.now)
         #expect(
-            world.image.overrides(of: .topic("t")) == [
-                "diskless.enable": "true", "retention.ms": "5",
+            world.image.storedOverrides(of: .topic("t")) == [
+                "strom.implied.diskless.enable": "true", "retention.ms": "5",
             ])
     }
 }

@@ -51,8 +51,10 @@ import Testing
         let before = old.world.broker.image
         #expect(try new.world.values(in: new.replica) == Array(old.values.prefix(18)))
         #expect(
-            image.overrides(of: .topic("t"))
-                == before.overrides(of: .topic("t")).merging(["retention.ms": "-1"]) { $1 })
+            image.storedOverrides(of: .topic("t"))
+                == before.storedOverrides(of: .topic("t")).merging([
+                    "strom.implied.retention.ms": "-1"
+                ]) { $1 })
         #expect(image.topics["plain"] != nil)
         #expect(image.nextProducerID > before.nextProducerID)
         #expect(
