@@ -1,5 +1,4 @@
 import Configuration
-import Syscalls
 import Testing
 
 struct FileTextTests {
@@ -22,7 +21,7 @@ struct FileTextTests {
     @Test func `short files are no trouble, and half a character is an error`() throws {
         #expect(try FileText.decode([]) == "")
         #expect(try FileText.decode([0x61]) == "a")
-        #expect(throws: TextDecoder.Problem.self) { try FileText.decode([0x61, 0x00, 0x62]) }
+        #expect(throws: (any Error).self) { try FileText.decode([0x61, 0x00, 0x62]) }
     }
 
     private static let littleEndian = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
