@@ -42,6 +42,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case verification
         /// Asks which transactions are decided, for lookups by key. Producers do not wait behind it.
         case decisions
+        /// Asks how far the inputs of merged tables are written; the answer may wait for ``decisions``.
+        case inputEnds
         /// Reads and writes of the state of share partitions that the node coordinates.
         case shareState
         /// Asks where the partitions of share groups end, and for the backlogs of groups.
@@ -80,7 +82,8 @@ package struct ConnectionKey: Hashable, Sendable {
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
-            case .controller, .forwarding, .markers, .verification, .decisions, .shareState,
+            case .controller, .forwarding, .markers, .verification, .decisions, .inputEnds,
+                .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
                 .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay,

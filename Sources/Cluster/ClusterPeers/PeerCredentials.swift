@@ -29,7 +29,7 @@ package struct PeerCredentials: Sendable {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .verification, .decisions, .shareState, .shareLag, .deadLetters,
+        case .markers, .verification, .decisions, .inputEnds, .shareState, .shareLag, .deadLetters,
             .replication, .liveness,
             .groupOffsets, .copies, .schemaChanges,
             .schemaQuestions, .lake, .relay, .derivation:

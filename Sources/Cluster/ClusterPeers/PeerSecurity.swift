@@ -35,7 +35,8 @@ struct ConnectionSecurity {
         tls =
             switch purpose {
             case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
-            case .markers, .verification, .decisions, .shareState, .shareLag, .deadLetters,
+            case .markers, .verification, .decisions, .inputEnds, .shareState, .shareLag,
+                .deadLetters,
                 .replication,
                 .liveness, .groupOffsets, .copies, .schemaChanges,
                 .schemaQuestions, .lake, .relay, .derivation:

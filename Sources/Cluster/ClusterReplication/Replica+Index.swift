@@ -3,6 +3,24 @@ package import KafkaProtocol
 package import LogEngine
 import Syscalls
 
+/// How far a partition has records whose writers may have been told that they are committed.
+package struct WrittenRecords: Sendable {
+    /// The offset after the last such record, and at least the last stable offset.
+    package let end: Offset
+    /// The transactions whose end is not known yet, in the order of their first offsets; some may begin after ``end``.
+    package let undecided: [OpenTransaction]
+
+    package init(end: Offset, undecided: [OpenTransaction]) {
+        self.end = end
+        self.undecided = undecided
+    }
+
+    /// Whether a transaction of one of these producers has begun before an offset, and still lacks its marker.
+    package func lacksMarkers(of producers: Set<ProducerID>, before offset: Offset) -> Bool {
+        undecided.contains { $0.firstOffset < offset && producers.contains($0.producerID) }
+    }
+}
+
 /// What an index of committed records must know of a replica, taken at one moment.
 package struct StableRecords: Sendable {
     /// Whether it leads, and knows all that earlier leaders have committed.
@@ -11,6 +29,7 @@ package struct StableRecords: Sendable {
     package let start: Offset
     /// The last stable offset.
     package let end: Offset
+    package let written: WrittenRecords
     package let purge: PurgeMark
     /// Before it the object store has compacted, and may have purged tombstones that ``purge`` does not tell of.
     package let cleanedInTier: Offset
@@ -33,7 +52,8 @@ extension Replica {
             let isFinal = committed <= state.tier?.pointer?.endOffset ?? .zero
             return StableRecords(
                 isLeading: isLeading, leaderEpoch: state.leaderEpoch, start: state.startOffset,
-                end: state.lastStableOffset, purge: state.log?.purge ?? .none,
+                end: state.lastStableOffset, written: state.written,
+                purge: state.log?.purge ?? .none,
                 cleanedInTier: state.tier?.pointer?.cleanedTo ?? .zero,
                 anchor: ReaderPosition(
                     committed, in: isFinal ? .none : state.epoch(before: committed),
@@ -42,13 +62,16 @@ extension Replica {
         }
     }
 
-    /// The transactions that have no marker in the log, in the order of their first offsets.
-    package var openTransactions: [OpenTransaction] {
-        state.withLock { $0.log?.producers.open ?? [] }
-    }
+    package var written: WrittenRecords { state.withLock { $0.written } }
 }
 
 extension Replica.State {
+    fileprivate var written: WrittenRecords {
+        WrittenRecords(
+            end: max(lastStableOffset, min(log?.producers.committedEnd ?? .zero, highWatermark)),
+            undecided: log?.producers.undecided(highWatermark: highWatermark) ?? [])
+    }
+
     /// Whether the log still contains the anchor; nil if this follower has not reached it.
     ///
     /// An index is cheap to rebuild, so the anchor counts as lost unless a shared epoch confirms it.

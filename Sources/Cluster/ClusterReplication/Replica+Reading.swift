@@ -20,6 +20,8 @@ package struct ReadRequest: Sendable {
     package var allowsFollower = false
     /// The number of partitions that a consumer reads; it gets no key that has moved to another of them.
     package var placedAmong: Int32 = 1
+    /// Whether a reader of committed records goes on to the high watermark, and itself leaves out the open transactions.
+    package var passesOpenTransactions: Bool = false
 
     package init() {}
 
@@ -253,7 +255,8 @@ extension ReadRequest {
     fileprivate func end(_ readSnapshot: Replica.ReadSnapshot) -> Offset {
         switch (replicaID, isolation) {
         case (-1, .readUncommitted): readSnapshot.highWatermark
-        case (-1, .readCommitted): readSnapshot.lastStableOffset
+        case (-1, .readCommitted):
+            passesOpenTransactions ? readSnapshot.highWatermark : readSnapshot.lastStableOffset
         default: readSnapshot.endOffset
         }
     }

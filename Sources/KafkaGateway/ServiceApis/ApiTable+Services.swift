@@ -11,7 +11,7 @@ extension ApiTable {
         Row(ReportLoad.self, needs: [.clusterAction]),
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
         Row(LookUpKeys.self, needs: [.read(.topic), .clusterAction]),
-        Row(DescribeTable.self, needs: [.read(.topic)]),
+        Row(DescribeTable.self, needs: [.read(.topic), .clusterAction]),
         Row(ReadSource.self, needs: [.clusterAction]),
         Row(ControlTable.self, needs: [.describe(.topic), .alter(.topic), .clusterAction]),
         Row(AskRegistry.self, needs: [.clusterAction]),

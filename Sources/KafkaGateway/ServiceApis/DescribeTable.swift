@@ -5,6 +5,7 @@ import Configuration
 import KafkaGateway
 import KafkaMessages
 import KafkaProtocol
+import KeyIndex
 import LogEngine
 import Security
 
@@ -33,14 +34,57 @@ enum DescribeTable: Api {
             entry.cleanedInTier = log?.cleanedInTier.rawValue ?? 0
             return entry
         }
-        return .reply(context.reply(response))
+        guard request.asksForWrites, let index = broker.service(IndexService.self) else {
+            return .reply(context.reply(response))
+        }
+        // Below level 5, the next page or the next leader may belong to a release that passes over no transaction.
+        let listsTransactions: Bool = broker.image.clusterVersion >= 5
+        var kept: RequestContext = context
+        kept.forgetClient()
+        return context.waitForAnswer(DescribeTableResponse.self, within: 2 * IndexService.writesMs)
+        {
+            [response] respond in
+            index.findWrites(of: topic, on: broker.core) {
+                respond(response.with($0, problem: $1, listsTransactions: listsTransactions))
+            }
+        } reply: {
+            kept.reply($0 ?? DescribeTableResponse(.requestTimedOut))
+        }
     }
 
     static func authorize(_ request: inout DescribeTableRequest, _ access: Access) -> Refusal<
         DescribeTableResponse
     >? {
-        Refusal(access.allows(.read(.topic), request.topic) ? nil : .topicAuthorizationFailed)
+        // The leader of a merged table asks about its input.
+        let isBroker: Bool =
+            request.asksForWrites && access.allows(.clusterAction, isAudited: false)
+        return Refusal(
+            isBroker || access.allows(.read(.topic), request.topic)
+                ? nil : .topicAuthorizationFailed)
     }
 }
 
-extension DescribeTableResponse: CodedResponse {}
+extension DescribeTableResponse: CodedResponse {
+    /// Adds the acknowledged writes, and drops the partitions for which they are not known.
+    fileprivate func with(
+        _ writes: [Int32: WrittenRecords], problem: String?, listsTransactions: Bool
+    ) -> Self {
+        var response: Self = problem == nil ? self : Self(.requestTimedOut)
+        response.errorMessage = problem
+        response.partitions = partitions.compactMap { known in
+            guard let written = writes[known.index] else { return nil }
+            var entry: Partitions = known
+            entry.writtenEnd = written.end.rawValue
+            for open in written.undecided where listsTransactions && open.firstOffset < written.end
+            {
+                var listed: Partitions.Undecided = Partitions.Undecided()
+                (listed.producerId, listed.firstOffset) = (
+                    open.producerID.rawValue, open.firstOffset.rawValue
+                )
+                entry.undecided.append(listed)
+            }
+            return entry
+        }
+        return response
+    }
+}

@@ -80,6 +80,7 @@ final class FetchedPartitions {
         let allowsFollower: Bool
         let rack: String
         let placedAmong: Int32
+        let passesOpenTransactions: Bool
 
         init(_ limits: FetchReading.Limits, in loop: LoopContext) {
             routingVersion = loop.routingVersion
@@ -89,6 +90,7 @@ final class FetchedPartitions {
             allowsFollower = limits.allowsFollower
             rack = limits.rack
             placedAmong = limits.placedAmong
+            passesOpenTransactions = limits.passesOpenTransactions
         }
     }
 

@@ -16,6 +16,8 @@ package struct OpenTransaction: Equatable, Sendable {
 package struct EndedTransaction: Equatable, Sendable {
     package let firstOffset: Offset
     package let markerOffset: Offset
+    /// Nil if it was read from a snapshot; a leader answers no reader until such a marker is below the high watermark.
+    var producerID: ProducerID?
 }
 
 extension ProducerStates {
@@ -56,14 +58,20 @@ extension ProducerStates {
     ) -> AbortedTransaction? {
         end = offset.advanced(by: 1)
         let fresh = ProducerState(epoch: header.producerEpoch, lastWrite: now)
+        let last: Offset = producers[header.producerID]?.batches.last?.lastOffset ?? offset
         let start = producers[header.producerID, default: fresh].end(
             with: marker, epoch: header.producerEpoch, now: now)
         if producers.count > Self.limit { forgetTheOldest() }
         guard let start else { return nil }
 
         open.removeAll { $0.producerID == header.producerID }
-        ended.append(EndedTransaction(firstOffset: start, markerOffset: offset))
-        guard !marker.isCommit else { return nil }
+        ended.append(
+            EndedTransaction(
+                firstOffset: start, markerOffset: offset, producerID: header.producerID))
+        guard !marker.isCommit else {
+            committedEnd = max(committedEnd, last.advanced(by: 1))
+            return nil
+        }
         return AbortedTransaction(
             producerID: header.producerID, firstOffset: start, lastOffset: offset,
             lastStableOffset: open.first?.firstOffset ?? offset.advanced(by: 1))
@@ -102,6 +110,16 @@ extension ProducerStates {
             stable = min(stable, transaction.firstOffset)
         }
         return stable
+    }
+
+    /// The transactions without a marker below the high watermark, in the order of their first offsets.
+    package func undecided(highWatermark: Offset) -> [OpenTransaction] {
+        guard !ended.isEmpty else { return open }
+        let ending: [OpenTransaction] = ended.compactMap { each in
+            guard each.markerOffset >= highWatermark, let id = each.producerID else { return nil }
+            return OpenTransaction(producerID: id, firstOffset: each.firstOffset)
+        }
+        return (open + ending).sorted { $0.firstOffset < $1.firstOffset }
     }
 
     /// Forgets the ended transactions whose marker the high watermark has passed.

@@ -29,10 +29,23 @@ package struct ProducerStates: Equatable, Sendable {
     package internal(set) var ended: [EndedTransaction] = []
     /// The offset after the last batch that this state reflects.
     package var end: Offset
+    /// The offset after the last record that is in no transaction, or in a committed one.
+    ///
+    /// A snapshot does not keep it, so it is at least the end of the snapshot that was read.
+    package internal(set) var committedEnd: Offset
 
     /// Knows nothing yet; the first batch may stand at `start`.
     package init(from start: Offset = .zero) {
         end = start
+        committedEnd = start
+    }
+
+    /// Compares what a snapshot keeps.
+    package static func == (first: Self, second: Self) -> Bool {
+        first.end == second.end && first.open == second.open && first.producers == second.producers
+            && first.ended.elementsEqual(second.ended) {
+                $0.firstOffset == $1.firstOffset && $0.markerOffset == $1.markerOffset
+            }
     }
 
     // MARK: Appending
@@ -89,6 +102,7 @@ package struct ProducerStates: Equatable, Sendable {
     ) {
         let last = baseOffset.advanced(by: header.lastOffsetDelta)
         end = last.advanced(by: 1)
+        if !header.isTransactional { committedEnd = end }
         guard header.hasProducerID else { return }
 
         let batch = ProducerBatch(

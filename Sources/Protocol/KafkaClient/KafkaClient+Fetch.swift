@@ -28,21 +28,25 @@ extension KafkaClient {
     ///
     /// `admits` is asked whether there is memory for the answer: the first batch comes whole, however large. A leader in
     /// another epoch than `currentEpoch` refuses. A reader that has planned for so many partitions names that number in
-    /// `placedAmong`, and still gets the keys that a later rescaling has moved away.
+    /// `placedAmong`, and still gets the keys that a later rescaling has moved away. A reader of committed records
+    /// that names the open transactions in `passing` gets the records behind them, and none of theirs.
     package func fetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted,
         currentEpoch: LeaderEpoch = .none, placedAmong: Int = 0, reusing spare: SpareFrame? = nil,
-        admits: ((Int) -> Bool)? = nil
+        passing open: [(producer: ProducerID, first: Offset)] = [], admits: ((Int) -> Bool)? = nil
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             var request = FetchRequest(
                 topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
                 placedAmong)
             request.topics[0].partitions[0].currentLeaderEpoch = currentEpoch.rawValue
+            request.passesOpenTransactions = !open.isEmpty
             let posted: PostedRequest<FetchRequest> = try broker.post(fetch: request)
             broker.spareFrame = spare?.bytes.take()
-            return try records(of: posted, admits)
+            var fetched: FetchedRecords = try records(of: posted, admits)
+            fetched.aborted += open.map { .init(producerID: $0.producer, firstOffset: $0.first) }
+            return fetched
         }
     }
 
@@ -150,7 +154,7 @@ package struct FetchedRecords: ~Copyable {
     private let topic: String
     private let partition: Int32
     private let offset: Offset
-    private let aborted: [AbortedFilter.Aborted]
+    fileprivate var aborted: [AbortedFilter.Aborted]
     /// The offset after the last record that consumers see.
     package let end: Offset
     /// Whether an open transaction begins at or before the requested offset.

@@ -23,6 +23,8 @@ struct PartitionCheckpoint: Equatable {
     var toReindex: Range<Offset> = Offset.zero..<Offset.zero
     /// The ``ChangeLog`` is complete from this offset on.
     var firstChange: Offset = .zero
+    /// Nil unless a lookup has needed them; they are not stored.
+    var early: EarlyEntries?
 
     static let noAnchor: ReaderPosition = ReaderPosition(.zero, in: .none, lossCount: 0)
 
@@ -125,7 +127,10 @@ struct IndexCheckpoint: Equatable {
     mutating func beginReindexing(ofKeys: Bool) {
         reindexesKeys =
             ofKeys || reindexesKeys && partitions.values.contains { !$0.toReindex.isEmpty }
-        for (index, mark) in partitions { partitions[index]?.toReindex = mark.start..<mark.next }
+        for (index, mark) in partitions {
+            partitions[index]?.toReindex = mark.start..<mark.next
+            partitions[index]?.early = nil
+        }
     }
 
     init?(_ bytes: [UInt8]) {

@@ -20,6 +20,8 @@ package final class IndexService: Service {
     private let running: Lock<RunningIndex?> = Lock(nil)
     private let slowReads: Lock<SlowReads> = Lock(SlowReads())
 
+    /// How long ``findWrites(of:on:_:)`` waits for coordinators and markers.
+    package static let writesMs: Int64 = 3000
     /// Up to so many keys are looked up on the caller's thread, which saves two changes of threads.
     private static let fewKeys: Int = 16
 
@@ -84,6 +86,23 @@ package final class IndexService: Service {
     ) {
         if let response = answerAtOnce(request, on: broker) { return done(response) }
         index(on: broker).answer(request, done)
+    }
+
+    /// Finds the acknowledged writes in the partitions that this broker leads, whether or not the topic has an index.
+    ///
+    /// `done` is called at most once, on any thread, and gets a reason if they are not known.
+    package func findWrites(
+        of topic: TopicImage, on broker: BrokerCore,
+        _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
+    ) {
+        let led: [Int32: WrittenRecords] = (0..<Int32(topic.partitions.count)).reduce(into: [:]) {
+            $0[$1] = broker.replica(of: topic.id, $1)?.leadingRecords?.written
+        }
+        guard
+            broker.image.awaitedInput(of: topic) != nil
+                || led.values.contains(where: { !$0.undecided.isEmpty })
+        else { return done(led, nil) }
+        index(on: broker).findWrites(in: led.keys.sorted(), of: topic, done)
     }
 
     /// Whether lookups need not wait long for this broker's replicas of these partitions; true without an index.

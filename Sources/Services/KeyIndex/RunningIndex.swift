@@ -1,4 +1,6 @@
 import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import Scheduling
@@ -113,8 +115,10 @@ final class RunningIndex: Sendable {
         -> LookUpKeysResponse
     {
         var lookup = Lookup(request)
-        if !lookup.hasMarkers, let problem = try await markers.wait(for: request, during: time) {
-            return lookup.refusal(.requestTimedOut, problem)
+        do {
+            if !lookup.hasMarkers { try await markers.wait(for: request, during: time) }
+        } catch let late as MarkerWait.Late {
+            return lookup.refusal(.requestTimedOut, late.reason)
         }
         lookup.hasMarkers = true
         var tries = 0
@@ -131,6 +135,21 @@ final class RunningIndex: Sendable {
             try await readers.result { (resume: @escaping @Sendable (()) -> Void) in
                 state.withLock { $0.waiting.append((request.topic, resume)) }
                 if tries <= Self.eagerTries { queueRound() }
+            }
+        }
+    }
+
+    /// Calls `done` with the acknowledged writes of some partitions, or with the reason why they are not known.
+    func findWrites(
+        in partitions: [Int32], of topic: TopicImage,
+        _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
+    ) {
+        let time: Range<Instant> = readers.next(IndexService.writesMs)
+        readers.start { [markers] in
+            do {
+                done(try await markers.writes(in: partitions, of: topic, during: time), nil)
+            } catch let late as MarkerWait.Late {
+                done([:], late.reason)
             }
         }
     }

@@ -101,13 +101,15 @@ package struct CommittedPage {
 extension Replica {
     /// Reads as a `read_committed` consumer does, but only if the replica is still in this leader epoch.
     package func readCommitted(
-        at offset: Offset, in epoch: LeaderEpoch, maxBytes: Int, allowsFollower: Bool = false
+        at offset: Offset, in epoch: LeaderEpoch, maxBytes: Int, allowsFollower: Bool = false,
+        passesOpenTransactions: Bool = false
     ) -> ReadResult {
         var request = ReadRequest()
         request.currentLeaderEpoch = epoch
         request.isolation = .readCommitted
         request.maxBytes = maxBytes
         request.allowsFollower = allowsFollower
+        request.passesOpenTransactions = passesOpenTransactions
         return read(at: offset, request)
     }
 }

@@ -47,13 +47,18 @@ package final class KeyReader {
     private static let maxLists: Int = 20
 
     /// `ask` sends a request to each leader, with its partitions.
+    ///
+    /// With `seesAllWrites`, a lookup has every write that was acknowledged before it, or fails. Otherwise it sees what a
+    /// `read_committed` consumer does, so that a writer never waits for its own transaction.
     package init(
-        of topic: String, ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]
+        of topic: String, seesAllWrites: Bool = false,
+        ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]
     ) {
         self.ask = ask
         request.topic = topic
         request.timeoutMs = 3000
         request.listsLongKeys = true
+        request.seesAllWrites = seesAllWrites
     }
 
     /// Waits until lookups see some records, which are given as `PARTITION:OFFSET` with commas between them.

@@ -27,16 +27,21 @@ struct KeyFinder {
     private let table: OpenTable
 
     /// `ask` sends a request to the leaders.
-    init(in table: OpenTable, ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]) {
+    init(
+        in table: OpenTable, seesAllWrites: Bool = false,
+        ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]
+    ) {
         self.table = table
-        reader = KeyReader(of: table.topic.name) {
+        reader = KeyReader(of: table.topic.name, seesAllWrites: seesAllWrites) {
             request in try table.reserving { try ask(request) }
         }
     }
 
     /// Asks all leaders.
-    init(in table: OpenTable) {
-        self.init(in: table) { try table.source.askLeaders($0, partitioner: nil) }
+    init(in table: OpenTable, seesAllWrites: Bool = false) {
+        self.init(in: table, seesAllWrites: seesAllWrites) {
+            try table.source.askLeaders($0, partitioner: nil)
+        }
     }
 
     /// Does the same as ``find(_:by:as:_:)`` for a finder that asks all leaders.

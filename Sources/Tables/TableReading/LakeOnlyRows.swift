@@ -43,20 +43,22 @@ struct LakeOnlyRows {
     private let snapshot: any LakeSnapshot
     /// The log's start in each partition that has such rows.
     private var starts: [(partition: Int32, offset: Int64)] = []
+    /// Whether the table has not come as far as the log's start.
+    private var isBehind: Bool = false
 
     /// A call works for so long on the positions, and then asks its client to come again.
     private static let sliceMs: Int64 = 5000
 
-    /// Nil if there are no such rows, or if records that the table has missed may have replaced them.
+    /// Nil if there are no such rows.
     init?(of table: OpenTable) throws {
         guard table.mayRetireRows else { return nil }
         let logs: [Range<Offset>] = try table.logRanges()
         for (partition, log) in zip(Int32(0)..., logs) {
-            switch try table.olderRows(of: partition, before: log.lowerBound) {
-            case .readable: starts.append((partition, log.lowerBound.rawValue))
-            case .leftOut(let reason): table.warning = reason
-            case .none: break
+            guard let stored = try table.olderRows(of: partition, before: log.lowerBound) else {
+                continue
             }
+            starts.append((partition, min(stored.upperBound, log.lowerBound.rawValue)))
+            if stored.upperBound < log.lowerBound.rawValue { isBehind = true }
         }
         guard !starts.isEmpty, let snapshot = try table.snapshot() else { return nil }
         self.table = table
@@ -128,6 +130,7 @@ struct LakeOnlyRows {
 
     /// Adds the rows that are still live at those positions.
     func add(_ found: [Found], to page: RowPage) throws {
+        try table.requireServable(snapshot, isBehind: isBehind)
         try table.addStored(to: page, from: snapshot, found: found) { rows in
             for (partition, positions) in Dictionary(
                 grouping: found.flatMap(\.positions), by: \.partition)

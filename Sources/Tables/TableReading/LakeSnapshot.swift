@@ -9,6 +9,7 @@ package protocol LakeSnapshot: AnyObject {
     var columns: TableColumns? { get }
     var reserve: (Int) throws -> Void { get set }
     var hasLostOffsets: Bool { get }
+    var hasUnsettledLosses: Bool { get }
     var mayLackRows: Bool { get }
     func offsets(of partition: Int32, since: Int64) throws -> Range<Int64>?
     func offsets(inFilesThat matter: (any FileStatistics) -> Bool) throws -> [Int32: RangeSet<

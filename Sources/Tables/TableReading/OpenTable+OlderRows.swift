@@ -15,21 +15,15 @@ import ServiceMessages
 /// An append table has a row for each record, so a reader gets its rows up to the log's start. An upsert table has only
 /// the last row of each key, as a compacted log would. So below the log's start, its rows stand for all records.
 extension OpenTable {
-    enum OlderRows {
-        case none
-        case readable(from: Offset)
-        /// The table has such rows, but they cannot be served, for this reason.
-        case leftOut(String)
-    }
-
     /// Whether retention can leave a row only in the topic's upsert table.
     var mayRetireRows: Bool {
         isKeyed && lakeTable != nil
             && configuration.cleanupPolicy.contains(.delete)
     }
 
-    func olderRows(of partition: Int32, before logStart: Offset) throws -> OlderRows {
-        guard logStart > .zero, let snapshot = try snapshot() else { return .none }
+    /// Returns the offsets from the lake table's first row to its position; nil if it has no row before the log.
+    func olderRows(of partition: Int32, before logStart: Offset) throws -> Range<Int64>? {
+        guard logStart > .zero, let snapshot = try snapshot() else { return nil }
         // A rescaling copies keys into a new partition. Until the table has read those copies, it has their rows under the old one.
         if lakeTable?.pointer.position(partition).nextOffset ?? .zero
             < topic.copiedEnd(of: partition)
@@ -42,29 +36,34 @@ extension OpenTable {
                 0..<$0
             }
             : try snapshot.offsets(of: partition, since: .min)
-        guard let stored, stored.lowerBound < logStart.rawValue else { return .none }
-        let reason: String? =
-            if !masks.isEmpty {
-                "strom.api.masked.fields applies to the topic"
-            } else if stored.upperBound < logStart.rawValue || snapshot.hasLostOffsets {
-                "records were deleted before the table had them"
-            } else {
-                nil
-            }
-        return reason.map {
-            .leftOut(
-                "the lake table of \(topic.name) has rows that are older than its log, and they are left out because \($0)"
-            )
-        } ?? .readable(from: Offset(rawValue: stored.lowerBound))
+        return stored.flatMap { $0.lowerBound < logStart.rawValue ? $0 : nil }
     }
 
     /// The first offset that a reader of a partition with this log gets.
     func start(of partition: Int32, log: Range<Offset>) throws -> Offset {
-        guard case .readable(let start) = try olderRows(of: partition, before: log.lowerBound)
-        else {
-            return log.lowerBound
+        try olderRows(of: partition, before: log.lowerBound).map { Offset(rawValue: $0.lowerBound) }
+            ?? log.lowerBound
+    }
+
+    /// Throws if the values in the lake table must not be shown, or may be out of date.
+    ///
+    /// An upsert table that `isBehind` the log's start has missed records, and will count them in its next commit.
+    func requireServable(_ snapshot: any LakeSnapshot, isBehind: Bool = false) throws {
+        // Files may have been written under other settings, with other names for masked fields.
+        guard masks.isEmpty else {
+            throw TableReadError(
+                .masked,
+                "strom.api.masked.fields applies to topic \(topic.name), so the rows that only its lake table has cannot be read",
+                advice:
+                    "Begin at a later time, or at the logStartOffset of the table's description.")
         }
-        return start
+        guard isKeyed, isBehind || snapshot.hasUnsettledLosses else { return }
+        throw TableReadError(
+            .conflict,
+            "records of topic \(topic.name) were deleted before its lake table had them, so the rows that only that table has may be out of date",
+            advice:
+                "Accept these rows with `strom lake flush \(topic.name)` and `strom lake settle \(topic.name)`, or give them up with `strom lake drop \(topic.name)`."
+        )
     }
 
     /// The error for an offset that neither the log nor the table has.
@@ -84,11 +83,12 @@ extension OpenTable {
     func upsertTable(of partition: Int32, below logStart: Offset, before end: Offset) throws
         -> (any LakeSnapshot)?
     {
-        guard case .readable = try olderRows(of: partition, before: logStart),
+        guard let stored = try olderRows(of: partition, before: logStart),
             let snapshot = try snapshot()
         else {
             return nil
         }
+        try requireServable(snapshot, isBehind: stored.upperBound < logStart.rawValue)
         guard let position = snapshot.rewind(before: end.rawValue, in: partition),
             position >= logStart.rawValue
         else {
@@ -137,6 +137,7 @@ extension OpenTable {
     func storedRows(of snapshot: any LakeSnapshot, read: (inout RowGroup) throws -> Void) throws
         -> RowGroup
     {
+        try requireServable(snapshot)
         try memory.need(RowGroup.fullByteCount, for: .fetched)
         var rows: RowGroup = RowGroup(fields: columns.fields)
         try read(&rows)

@@ -34,6 +34,8 @@ final class OpenTable {
     private(set) var learned: ColumnsCache.Learned = ColumnsCache.Learned()
     /// The warning that the rows of the answer will carry.
     var warning: String?
+    /// The open transactions that the fetches of a page pass over.
+    var passed: PassedTransactions?
     let lakeTable: LakeTable?
     private var settings: LakeTableConfiguration { configuration.definition.rows }
     private let metadataOffset: Offset
@@ -308,7 +310,7 @@ final class OpenTable {
         try admitting {
             try source.fetch(
                 partition, from: offset, maxBytes: maxBytes, maxWaitMs: waitingMs, reusing: spare,
-                admits: $0)
+                passing: passed, admits: $0)
         }
     }
 

@@ -18,6 +18,7 @@ package struct PageRequest {
     package var maxWaitMs: Int32 = 0
     package var version: LogVersion?
     package var origin: ReadOrigin?
+    package var passed: PassedTransactions?
 
     package init(partition: Int32) { self.partition = partition }
 }
@@ -32,10 +33,19 @@ package struct PartitionPage {
     package let leader: Int32
     package let version: LogVersion
     package let origin: ReadOrigin?
+    package let passed: PassedTransactions?
     /// How many offsets were skipped because they are lost; nil if the reader's offset was not lost.
     package let missedOffsetCount: Int64?
     /// How many offsets were not read, because the lake table shows that none of their rows meets the filter.
     package let prunedOffsetCount: Int64
     /// Why a snapshot may have several rows for a key.
     package let warningOfKeys: String?
+}
+
+extension LogVersion {
+    /// The value of `Strom-Log-Version`, which has all that a reader brings back.
+    package func text(_ origin: ReadOrigin?, _ passed: PassedTransactions?) -> String {
+        "\(epoch.rawValue).\(lossCount)" + (origin.map { ".\($0.text)" } ?? "")
+            + (passed.map { "_\($0.text)" } ?? "")
+    }
 }

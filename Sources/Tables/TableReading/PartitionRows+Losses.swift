@@ -18,6 +18,10 @@ extension PartitionRows {
         guard known.epoch <= current.epoch else { return known }
         // A change of leaders alone keeps all committed records, so only a loss needs a request.
         guard known.lossCount != current.lossCount else { return current }
+        guard table.passed == nil else {
+            throw TableReadError(
+                .offsetsLost, "\(name) has lost records during the read", advice: "Read it again.")
+        }
         let shared: Offset = try table.source.sharedEnd(of: partition, before: from, in: known)
         guard shared < from else { return current }
         divergence = shared

@@ -14,21 +14,15 @@ extension PartitionRows {
     func records() throws -> EncodedRows {
         let first: Offset = try from ?? table.start(of: partition, log: logRange())
         var range: Range<Offset> = first..<max(first, end)
+        if origin == nil, request.snapshot == nil, table.hasOrigins {
+            origin = try newOrigin(at: first)
+        }
         // The changes of a keyed topic include those that its upsert table no longer has.
         if !table.isKeyed { range = try firstUnpruned(in: range) }
         let start: Offset = range.lowerBound
         if range.isEmpty, start > first {
             next = start
             return try answer { _ in }
-        }
-        if origin == nil, request.snapshot == nil, table.isKeyed {
-            let log: Range<Offset> = try logRange()
-            // Only a reader who has seen nothing yet can begin with the rows of the upsert table.
-            let last: Offset = min(end, log.upperBound)
-            origin = ReadOrigin(
-                compactedEnd: Offset(
-                    rawValue: try table.source.describe(partition).compactedOffset),
-                log: (start == .zero ? min(log.lowerBound, last) : .zero)..<last)
         }
         do {
             let count: Int = Int(
@@ -51,6 +45,24 @@ extension PartitionRows {
                 before: log.lowerBound)
         }
     }
+
+    /// Only a reader who has seen nothing yet can take the lake table's rows for all that came before the log.
+    private func newOrigin(at first: Offset) throws -> ReadOrigin {
+        let log: Range<Offset> = try logRange()
+        let last: Offset = min(end, log.upperBound)
+        let isAtStart: Bool =
+            try first == .zero
+            || !table.isKeyed && first < log.lowerBound
+                && first == table.start(of: partition, log: log)
+        let compactedEnd: Int64 =
+            table.isKeyed ? try table.source.describe(partition).compactedOffset : 0
+        return ReadOrigin(
+            compactedEnd: Offset(rawValue: compactedEnd),
+            log: (isAtStart ? min(log.lowerBound, last) : .zero)..<last)
+    }
+
+    /// The records that are missing below this offset were deleted before the reader began, so they are none of its rows.
+    private var settledEnd: Int64 { origin?.log.lowerBound.rawValue ?? 0 }
 
     private func rows(of fetched: borrowing FetchedRecords, in range: Range<Offset>) throws
         -> EncodedRows
@@ -84,16 +96,17 @@ extension PartitionRows {
         }
         guard let stored = try table.snapshot(),
             let offsets = try stored.offsets(of: partition, since: .min),
-            offsets ~= range.lowerBound
+            offsets.lowerBound <= range.lowerBound
         else { throw lost }
-        // Files may have been written under other settings, with other names for masked fields.
-        guard table.masks.isEmpty else {
-            throw TableReadError(
-                .masked,
-                "strom.api.masked.fields applies to \(name), so it is read only from its log, which begins at \(logStart)"
-            )
+        let part: Range<Int64> =
+            range.lowerBound < settledEnd ? range.clamped(to: 0..<settledEnd) : range
+        guard offsets ~= range.lowerBound else {
+            guard range.lowerBound < settledEnd else { throw lost }
+            next = Offset(rawValue: part.upperBound)
+            try table.loadColumns()
+            return try answer { _ in }
         }
-        return try rows(of: stored, in: range.clamped(to: offsets))
+        return try rows(of: stored, in: part.clamped(to: offsets))
     }
 
     /// Answers with the first rows of a range of the lake table.
@@ -108,7 +121,9 @@ extension PartitionRows {
             try table.addStored(to: page, from: stored) { rows in
                 let found = try stored.read(
                     range, of: partition, maxBytes: RowPage.usualBytes, only: isWanted, into: &rows)
-                if stored.hasLostOffsets, Set(found.offsets).count < found.next - range.lowerBound {
+                if !table.isKeyed, stored.hasLostOffsets, found.next > settledEnd,
+                    Set(found.offsets).count < found.next - range.lowerBound
+                {
                     throw gone(
                         "may lack records before offset \(found.next), because some were deleted before its table had them"
                     )

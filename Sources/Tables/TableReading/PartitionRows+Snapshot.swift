@@ -29,7 +29,7 @@ extension PartitionRows {
         }
         try table.loadColumns()
         let listed: [Int64]? =
-            start < log.lowerBound
+            start < log.lowerBound || table.passed != nil
             ? nil : try KeyCondition(of: table)?.offsets(before: snapshot, in: partition, ask: ask)
         guard listed != nil || !keepsChanges else { return nil }
         var unpruned: Range<Offset> = start..<min(snapshot, end)
@@ -88,7 +88,8 @@ extension PartitionRows {
             Int64(leaders.versions[Int(partition)].lossCount), Int64(table.topic.partitions.count),
         ]
         return try table.source.scans.use(
-            ScanCache.Name(table.topic.id, numbers), for: table.call.user
+            ScanCache.Name(table.topic.id, numbers + (table.passed?.numbers ?? [])),
+            for: table.call.user
         ) {
             (known: inout CurrentOffsets?) in
             let scan: CurrentOffsets =

@@ -38,6 +38,12 @@ final class PartitionRows {
         self.table = table
         self.request = request
         (origin, maxWaitMs) = (request.origin, request.maxWaitMs)
+        // A reader who goes further would never get the records of those transactions, and changes need all of them.
+        if let passed = request.passed, request.end <= passed.end,
+            !request.wantsChanges || request.snapshot ?? .zero >= request.end
+        {
+            (table.passed, maxWaitMs) = (passed, 0)
+        }
         leaders = try table.source.leaders()
         try leaders.require(partition)
         try table.requirePartitions(count: leaders.partitions.count)
@@ -54,6 +60,7 @@ final class PartitionRows {
         let rows: EncodedRows
         do {
             version = try checkedVersion()
+            try awaitEnd()
             rows = try chosenRows()
             assert(readsChanges || next >= from ?? .zero, "only a lost offset leads a reader back")
         } catch let lost as TableReadError where lost.kind == .offsetsLost {
@@ -68,19 +75,25 @@ final class PartitionRows {
         try table.require(id: table.source.topicID())
         return PartitionPage(
             rows: rows, next: next, end: max(last, next), leader: leaders.leaders[Int(partition)],
-            version: version, origin: table.isKeyed ? origin : nil,
+            version: version, origin: table.hasOrigins ? origin : nil, passed: table.passed,
             missedOffsetCount: missedCount, prunedOffsetCount: prunedCount, warningOfKeys: warning)
     }
 
     /// Asks for the offsets of the partition's committed records.
-    func logRange() throws -> Range<Offset> { try leaders.stableRanges(of: [partition])[0] }
+    func logRange() throws -> Range<Offset> {
+        let stable: Range<Offset> = try leaders.stableRanges(of: [partition])[0]
+        return stable.lowerBound..<max(stable.upperBound, table.passed?.end ?? .zero)
+    }
 
-    var keepsChanges: Bool { table.configuration.definition.keepsChanges }
+    /// Whether the key index has the old rows; it has none behind an open transaction.
+    var keepsChanges: Bool { table.configuration.definition.keepsChanges && table.passed == nil }
 
     var readsChanges: Bool { keepsChanges && (request.wantsChanges || request.snapshot != nil) }
 
     private func chosenRows() throws -> EncodedRows {
-        guard keepsChanges || !request.wantsChanges, table.isKeyed || request.snapshot == nil else {
+        guard table.configuration.definition.keepsChanges || !request.wantsChanges,
+            table.isKeyed || request.snapshot == nil
+        else {
             throw TableReadError(
                 .conflict, "topic \(table.topic.name) keeps no old rows",
                 advice: "Give it the settings cleanup.policy=compact and strom.changes=true.")

@@ -1,12 +1,13 @@
 import KafkaProtocol
 
-/// The offsets of a keyed partition at the time when a reader of its records began.
+/// The offsets of a partition at the time when a reader of its records began.
 ///
-/// The reader brings them back with each call. They tell whether it has seen a row whose delete it can no longer get.
+/// The reader brings them back with each call. They tell whether it has seen a row whose delete it can no longer get, and
+/// whether a gap in the lake table is a loss that has happened since.
 package struct ReadOrigin {
     /// The tombstones below this offset had no older records left, so the reader loses nothing when they are purged.
     let compactedEnd: Offset
-    /// Below its start, the reader gets the rows of the upsert table, in a version that does not go beyond its end.
+    /// Below its start, the reader gets the rows of the lake table; of an upsert table, in a version that does not go beyond its end.
     let log: Range<Offset>
 
     package var text: String {
@@ -22,4 +23,9 @@ extension ReadOrigin {
         else { return nil }
         self.init(compactedEnd: numbers[0], log: numbers[1]..<numbers[2])
     }
+}
+
+extension OpenTable {
+    /// Whether its readers get a ``ReadOrigin``.
+    var hasOrigins: Bool { isKeyed || lakeTable != nil }
 }

@@ -67,7 +67,7 @@ final class RowLookup {
         let wanted = question.values.enumerated().filter { _, values in
             !values.contains { if case .null = $0 { true } else { false } }
         }
-        let finder: KeyFinder = KeyFinder(in: table)
+        let finder: KeyFinder = KeyFinder(in: table, seesAllWrites: true)
         found.reserveCapacity(wanted.count)
         if table.isWholeKey(names) {
             try finder.findAtLeaders(wanted, by: names, keep)

@@ -28,7 +28,7 @@ struct TableDescription {
     /// About the memory that a partition takes in the answer.
     private static let partitionBytes: Int = 1024
 
-    init(_ table: OpenTable, at time: Int64?, withStatistics: Bool) throws {
+    init(_ table: OpenTable, at time: Int64?, withStatistics: Bool, withWrites: Bool) throws {
         self.table = table
         self.time = time
         leaders = try table.source.leaders()
@@ -40,12 +40,16 @@ struct TableDescription {
         hasAllColumns = try table.learnSchemas(in: logs)
         estimates = try withStatistics ? ColumnEstimates(of: table, logs) : nil
         for leader in Set(leaders.leaders).sorted() {
-            let response: DescribeTableResponse = try table.source.describe(at: leader)
+            let response: DescribeTableResponse = try table.source.describe(
+                at: leader, withWrites: withWrites)
             if !response.apiUrl.isEmpty { urls.append(("\(leader)", .string(response.apiUrl))) }
             for entry in response.partitions
             where leaders.partitions ~= entry.index && leaders.leaders[Int(entry.index)] == leader {
                 facts[entry.index] = entry
             }
+        }
+        for partition in leaders.partitions where withWrites && facts[partition] == nil {
+            facts[partition] = try table.source.describe(partition, withWrites: true)
         }
     }
 
@@ -134,13 +138,6 @@ struct TableDescription {
     /// Why a reader of the whole table may not get what was written to it.
     private func warnings() throws -> [String] {
         var all: [String] = [table.warningOfKeys(recounts: true)].compactMap { $0 }
-        for (partition, log) in zip(leaders.partitions, logs) {
-            guard
-                case .leftOut(let reason) = try table.olderRows(
-                    of: partition, before: log.lowerBound)
-            else { continue }
-            if !all.contains(reason) { all.append(reason) }
-        }
         if try table.isPlainJSON(.value) {
             all += table.columns.splitFields.map {
                 "the lake table of \(table.topic.name) cannot change the type of \($0.columns[0]), so its values lie in several columns; read \(SplitField.expression(joining: $0.columns))"
@@ -181,8 +178,11 @@ struct TableDescription {
             {
                 atTime = Offset(rawValue: first)
             }
+            let end: Offset = max(
+                log.upperBound, Offset(rawValue: facts[partition]?.writtenEnd ?? 0))
+            let passed: PassedTransactions? = facts[partition].flatMap { PassedTransactions($0) }
             let origin: ReadOrigin? =
-                table.isKeyed
+                table.hasOrigins
                 ? ReadOrigin(
                     compactedEnd: Offset(rawValue: facts[partition]?.compactedOffset ?? 0), log: log
                 ) : nil
@@ -190,10 +190,11 @@ struct TableDescription {
                 ("partition", JSON(partition)), ("leader", JSON(leaders.leaders[Int(partition)])),
                 ("startOffset", JSON(start.rawValue)),
                 ("logStartOffset", JSON(log.lowerBound.rawValue)),
-                ("endOffset", JSON(log.upperBound.rawValue)),
+                ("endOffset", JSON(end.rawValue)),
                 ("compactedOffset", JSON(facts[partition]?.compactedOffset ?? 0)),
                 ("offsetAtTime", atTime.map { JSON($0.rawValue) } ?? .null),
                 ("origin", JSON(origin?.text)),
+                ("logVersion", JSON(passed.map { leaders.versions[Int(partition)].text(nil, $0) })),
             ])
         }
     }

@@ -171,7 +171,7 @@ struct TableForWriting: WritableTable {
         _ offsets: [Int64], of partition: Int32, before logStart: Offset, _ keep: Keep
     ) throws {
         guard var next = offsets.first, let last = offsets.last,
-            case .readable = try table.olderRows(of: partition, before: logStart),
+            try table.olderRows(of: partition, before: logStart) != nil,
             let snapshot = try table.snapshot()
         else { return }
         try table.loadColumns(likeSnapshot: true)

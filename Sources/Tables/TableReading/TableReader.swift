@@ -22,8 +22,14 @@ package struct TableReader {
     }
 
     /// Returns the table's columns, key, offsets and size; with `time`, also the first offsets at or after it.
-    package func describe(at time: Int64? = nil, withStatistics: Bool = false) throws -> JSON {
-        try TableDescription(table, at: time, withStatistics: withStatistics).json()
+    ///
+    /// `withWrites`, the partitions end behind all acknowledged writes, and otherwise at their first open transaction.
+    package func describe(
+        at time: Int64? = nil, withStatistics: Bool = false, withWrites: Bool = true
+    ) throws -> JSON {
+        try TableDescription(
+            table, at: time, withStatistics: withStatistics, withWrites: withWrites
+        ).json()
     }
 
     /// Returns one page of a partition's records, of its changes, or of the rows that were current at an offset.

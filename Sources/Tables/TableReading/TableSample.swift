@@ -45,7 +45,7 @@ struct TableSample {
         }
         guard table.isKeyed, recordCount == 0 else { return }
         for (partition, log) in zip(Int32(0)..., logs).prefix(Self.maxPartitions) {
-            guard case .readable = try table.olderRows(of: partition, before: log.lowerBound),
+            guard try table.olderRows(of: partition, before: log.lowerBound) != nil,
                 let stored = try table.snapshot()
             else { continue }
             _ = try table.readKeys(

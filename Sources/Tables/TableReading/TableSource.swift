@@ -41,9 +41,11 @@ package protocol TableSource: AnyObject {
     /// Returns the id of the topic that the last requests have reached under this name.
     func topicID() throws -> Uuid
     /// Fetches committed records; it throws `ClientError.refused(.offsetOutOfRange, …)` for an offset outside the log.
+    ///
+    /// It stops at an open transaction, unless it is `passing` over all that lie before the reader's end.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
-        reusing spare: SpareFrame?, admits: @escaping (Int) -> Bool
+        reusing spare: SpareFrame?, passing: PassedTransactions?, admits: @escaping (Int) -> Bool
     ) throws -> FetchedRecords
     /// Begins a long poll, which holds no thread; it returns only if the caller may not have one.
     ///
@@ -54,10 +56,10 @@ package protocol TableSource: AnyObject {
     ) throws
     /// Returns the offset, at most `end`, below which a log still has the records that it had in an earlier version.
     func sharedEnd(of partition: Int32, before end: Offset, in version: LogVersion) throws -> Offset
-    /// Asks a partition's leader for its size and for how far it is compacted.
-    func describe(_ partition: Int32) throws -> DescribeTableResponse.Partitions
+    /// Asks a partition's leader for its size and for how far it is compacted; `withWrites`, also for its acknowledged writes.
+    func describe(_ partition: Int32, withWrites: Bool) throws -> DescribeTableResponse.Partitions
     /// Asks one broker the same about all partitions that it leads.
-    func describe(at leader: Int32) throws -> DescribeTableResponse
+    func describe(at leader: Int32, withWrites: Bool) throws -> DescribeTableResponse
 
     /// Asks the key index of one partition's leader.
     func ask(_ request: LookUpKeysRequest, in partition: Int32) throws -> LookUpKeysResponse
@@ -96,6 +98,12 @@ package protocol TableSource: AnyObject {
     var comparisonBytes: Int { get }
     /// Returns a temporary file that counts toward the caller's share of the disk.
     func newSpool() -> Spool
+}
+
+extension TableSource {
+    func describe(_ partition: Int32) throws -> DescribeTableResponse.Partitions {
+        try describe(partition, withWrites: false)
+    }
 }
 
 /// The request for which a ``TableReader`` works, with its limits.

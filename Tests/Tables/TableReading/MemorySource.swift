@@ -73,7 +73,7 @@ final class MemorySource: TableSource, TableCaller {
     /// Returns at most four offsets, so that a partition takes many pages.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
-        reusing: SpareFrame?, admits: @escaping (Int) -> Bool
+        reusing: SpareFrame?, passing: PassedTransactions?, admits: @escaping (Int) -> Bool
     ) throws -> FetchedRecords {
         let own = topic.partitions[Int(partition)]
         guard own.range.lowerBound...own.range.upperBound ~= offset.rawValue else {
@@ -83,7 +83,7 @@ final class MemorySource: TableSource, TableCaller {
         return FetchedRecords(own.log, in: range, of: partition)
     }
 
-    func describe(_ partition: Int32) -> DescribeTableResponse.Partitions {
+    func describe(_ partition: Int32, withWrites: Bool) -> DescribeTableResponse.Partitions {
         var entry = DescribeTableResponse.Partitions()
         entry.index = partition
         entry.compactedOffset = topic.partitions[Int(partition)].compactedEnd
@@ -91,9 +91,11 @@ final class MemorySource: TableSource, TableCaller {
         return entry
     }
 
-    func describe(at: Int32) -> DescribeTableResponse {
+    func describe(at: Int32, withWrites: Bool) -> DescribeTableResponse {
         var response = DescribeTableResponse()
-        response.partitions = topic.partitions.indices.map { describe(Int32($0)) }
+        response.partitions = topic.partitions.indices.map {
+            describe(Int32($0), withWrites: false)
+        }
         return response
     }
 
@@ -155,7 +157,7 @@ private final class MemoryLeaders: TableLeaders {
 
 private final class MemorySnapshot: LakeSnapshot {
     let columns: TableColumns? = TableColumns(mapping: 2, isUpsert: true)
-    let (hasLostOffsets, mayLackRows) = (false, false)
+    let (hasLostOffsets, hasUnsettledLosses, mayLackRows) = (false, false, false)
     var reserve: (Int) throws -> Void = { _ in }
     private let source: MemorySource
     /// The last one is read.

@@ -59,3 +59,10 @@ package final class MergeInput: Sendable, Equatable {
             && left.skipped == right.skipped && left.passes == right.passes
     }
 }
+
+extension MergeInput {
+    /// What a reader can do whose merged table lacks acknowledged changes.
+    package static func adviceOnLag(of input: String) -> String {
+        "`strom cluster status` shows whether its merging has stopped, and `strom txn producers \(input)` whether a transaction holds it up. With strom.merge.stale.reads=true, reads do not wait."
+    }
+}

@@ -104,9 +104,9 @@ enum TopicCalls {
 
     /// The offset before which each partition's records are to be deleted.
     private static func deletions(_ call: ApiCall) throws -> [(PartitionName, Offset)] {
-        let body = try call.object("before", "value", "partitions")
+        let body = try call.object("before", "value", "partitions", "skipLakeFlush")
         let before = try body["before"].word(["offset", "time", "end"])
-        if before == "end" { _ = try body.object(["before", "partitions"]) }
+        if before == "end" { _ = try body.object(["before", "partitions", "skipLakeFlush"]) }
         let value =
             try before == "end"
             ? 0 : before == "time" ? body["value"].time() : body["value"].integer(from: 0)
@@ -148,7 +148,9 @@ enum TopicCalls {
     /// Deletes records up to an offset, a time or the end; all partitions are checked before anything is deleted.
     private static func deleteRecords(_ call: ApiCall) throws -> JSON {
         let steps = try deletions(call)
-        try StorageCalls.withLake(call) { $0.flushUpserts(of: [try call.subject()]) }
+        if try BodyValue(call.body())["skipLakeFlush"].given?.flag() != true {
+            try StorageCalls.withLake(call) { try $0.flush(before: steps, orElse: "skipLakeFlush") }
+        }
         return .array(
             try steps.map { partition, offset in
                 let first = try call.client.deleteRecords(before: offset, of: partition)

@@ -74,12 +74,12 @@ private final class CallerTableSource: TableSource {
     /// It asks for the moved keys of rescalings too, because the reader passes over those that it knows of.
     func fetch(
         _ partition: Int32, from offset: Offset, maxBytes: Int, maxWaitMs: Int32,
-        reusing spare: SpareFrame?, admits: @escaping (Int) -> Bool
+        reusing spare: SpareFrame?, passing: PassedTransactions?, admits: @escaping (Int) -> Bool
     ) throws -> FetchedRecords {
         try call.client.fetch(
             topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
             maxBytes: Int32(maxBytes), isolation: .readCommitted, placedAmong: 1, reusing: spare,
-            admits: admits)
+            passing: passing?.transactions ?? [], admits: admits)
     }
 
     func suspend(
@@ -103,13 +103,13 @@ private final class CallerTableSource: TableSource {
 
     private func name(of partition: Int32) -> String { "partition \(partition) of \(topic.name)" }
 
-    func describe(_ partition: Int32) throws -> DescribeTableResponse.Partitions {
+    func describe(_ partition: Int32, withWrites: Bool) throws -> DescribeTableResponse.Partitions {
         var request: DescribeTableRequest = DescribeTableRequest()
-        request.topic = topic.name
+        (request.topic, request.asksForWrites) = (topic.name, withWrites)
         return try call.client.withLeader(of: partition, topic: request.topic) {
             broker, _ throws(ClientError) in
             let response: DescribeTableResponse = try broker.ask(request)
-            try call.client.check(response.errorCode, name(of: partition), nil)
+            try call.client.check(response.errorCode, name(of: partition), response.errorMessage)
             guard let own = response.partitions.first(where: { $0.index == partition }) else {
                 throw .refused(.notLeaderOrFollower, subject: name(of: partition), message: nil)
             }
@@ -117,11 +117,11 @@ private final class CallerTableSource: TableSource {
         }
     }
 
-    func describe(at leader: Int32) throws -> DescribeTableResponse {
+    func describe(at leader: Int32, withWrites: Bool) throws -> DescribeTableResponse {
         var request: DescribeTableRequest = DescribeTableRequest()
-        request.topic = topic.name
+        (request.topic, request.asksForWrites) = (topic.name, withWrites)
         let response: DescribeTableResponse = try call.client.ask(request, of: .broker(leader))
-        try call.client.check(response.errorCode, "topic \(topic.name)", nil)
+        try call.client.check(response.errorCode, "topic \(topic.name)", response.errorMessage)
         return response
     }
 

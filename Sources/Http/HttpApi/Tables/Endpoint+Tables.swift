@@ -17,13 +17,17 @@ extension Endpoint {
             ]
         return [
             Endpoint(
-                "GET", "/topics/{topic}/table", query: ["topicId", "time", "statistics"],
+                "GET", "/topics/{topic}/table", query: ["topicId", "time", "statistics", "ends"],
                 pool: .rows
             ) {
-                .json(
+                // Streams ask again and again by the topic's id, and must not get ahead of an open transaction.
+                let ends: String? = try $0.query.word("ends", of: ["written", "stable"])
+                return .json(
                     try TableReader(for: $0).describe(
                         at: $0.query.integer("time", in: 0...Int64.max),
-                        withStatistics: $0.query.flag("statistics")))
+                        withStatistics: $0.query.flag("statistics"),
+                        withWrites: ends == "written"
+                            || ends == nil && $0.query.text("topicId") == nil))
             },
             Endpoint(
                 "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, pool: .rows
@@ -63,8 +67,10 @@ extension PageRequest {
         }
         wantsChanges = try query.flag("changes")
         skipsLostOffsets = try query.word("lostOffsets", of: ["fail", "skip"]) == "skip"
-        // The value of `Strom-Log-Version` is the leader epoch, the count of losses, and the origin if there is one.
-        let parts: [Substring]? = query.text("logVersion")?.split(separator: ".", maxSplits: 2)
+        // `LogVersion.text` makes the value of `Strom-Log-Version`.
+        let halves: [Substring]? = query.text("logVersion")?.split(separator: "_", maxSplits: 1)
+        let parts: [Substring]? = halves.map { $0.first?.split(separator: ".", maxSplits: 2) ?? [] }
+        passed = halves?.dropFirst().first.flatMap { PassedTransactions($0) }
         if let text = query.text("origin")?[...] ?? parts?.dropFirst(2).first {
             origin = ReadOrigin(text)
             guard origin != nil else {
@@ -74,7 +80,7 @@ extension PageRequest {
             }
         }
         guard from != nil, let numbers = parts?.prefix(2).compactMap({ Int32($0) }) else { return }
-        guard numbers.count == 2 else {
+        guard numbers.count == 2, passed != nil || halves?.count == 1 else {
             throw ApiError(
                 400, "logVersion is not valid", advice: "Send it as Strom-Log-Version gave it.")
         }
@@ -117,9 +123,7 @@ extension HttpAnswer {
     }
 
     init(_ page: PartitionPage) {
-        let version: String =
-            "\(page.version.epoch.rawValue).\(page.version.lossCount)"
-            + (page.origin.map { ".\($0.text)" } ?? "")
+        let version: String = page.version.text(page.origin, page.passed)
         if let names = page.rows.namesInJSON {
             let warnings: [String] = [page.rows.warning, page.warningOfKeys].compactMap { $0 }
             self = .json(

@@ -158,7 +158,8 @@ extension Fetch {
                 isolation: .init(rawValue: request.isolationLevel) ?? .readUncommitted,
                 replicaID: replicaID, allowsFollower: replicaID == -1 && context.version >= 11,
                 rack: request.rackId, access: replicaID < 0 ? Access(context) : nil,
-                placedAmong: replicaID < 0 ? placedAmong : 1)
+                placedAmong: replicaID < 0 ? placedAmong : 1,
+                passesOpenTransactions: request.passesOpenTransactions)
             self.context = context
             self.context.forgetClient()
             self.step = step

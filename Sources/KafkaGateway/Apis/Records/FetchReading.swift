@@ -79,6 +79,8 @@ struct FetchReading {
         var catchUpBytes = Int.max
         /// See ``ClusterReplication/ReadRequest/placedAmong``.
         var placedAmong: Int32 = 1
+        /// See ``ClusterReplication/ReadRequest/passesOpenTransactions``.
+        var passesOpenTransactions: Bool = false
 
         /// Whether the fetch comes from a read_committed consumer.
         var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
@@ -150,6 +152,7 @@ struct FetchReading {
         request.replicaID = limits.replicaID
         request.allowsFollower = limits.allowsFollower
         request.placedAmong = limits.placedAmong
+        request.passesOpenTransactions = limits.passesOpenTransactions
         return request
     }
 

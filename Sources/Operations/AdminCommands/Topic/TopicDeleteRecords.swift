@@ -12,7 +12,8 @@ struct TopicDeleteRecords: ParsableCommand {
         commandName: "delete-records",
         abstract: "Delete the oldest records of partitions.",
         discussion: """
-            The records before the given place are deleted for good.
+            The records before the given place are deleted for good. If the topic has
+            a lake table, the command flushes that first, and fails unless it has them all.
 
             EXAMPLES
               strom topic delete-records orders:0 --before 1200
@@ -39,6 +40,9 @@ struct TopicDeleteRecords: ParsableCommand {
     @Option(help: ArgumentHelp("Read partitions and offsets from this file.", valueName: "file"))
     var fromFile: FilePath?
 
+    @Flag(help: "Also delete records that the topic's lake table does not have yet.")
+    var skipLakeFlush: Bool = false
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -56,7 +60,9 @@ struct TopicDeleteRecords: ParsableCommand {
         if case .time(let time)? = before { Notice.print(time, for: "--before") }
         var kept: [(partition: PartitionName, first: Offset)] = []
         let steps = try steps(client)
-        try LakeClient(beside: client)?.flushUpserts(of: Set(steps.map(\.partition.topic)))
+        if !skipLakeFlush {
+            try LakeClient(beside: client)?.flush(before: steps, orElse: "--skip-lake-flush")
+        }
         try Each.of(steps) { step in
             kept.append(
                 (step.partition, try client.deleteRecords(before: step.offset, of: step.partition)))

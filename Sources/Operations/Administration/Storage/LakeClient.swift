@@ -2,7 +2,8 @@ import Bytes
 import ClusterMetadata
 package import KafkaClient
 package import KafkaMessages
-import KafkaProtocol
+package import KafkaProtocol
+import Encoding
 package import ServiceMessages
 package import Syscalls
 
@@ -62,11 +63,50 @@ package struct LakeClient {
         "the table of \(topic) stays; `strom lake drop \(topic)` deletes it"
     }
 
-    /// Flushes the upsert tables of topics whose records are to be deleted; one that misses them raises an alert.
-    package func flushUpserts(of topics: Set<String>) {
-        for (topic, table) in filledTables() where table.mode == "upsert" && topics.contains(topic)
-        {
-            _ = try? ask(.flush, about: topic)
+    /// Brings the records before these offsets into their topics' lake tables, or throws; -1 stands for a partition's end.
+    ///
+    /// `option` is what lets the user delete them all the same.
+    package func flush(
+        before steps: [(partition: PartitionName, offset: Offset)], orElse option: String
+    )
+        throws
+    {
+        let listed: AskLakeResponse
+        do throws(ClientError) {
+            listed = try client.ask(AskLakeRequest(.status, table: "", timeoutMs: timeoutMs))
+        } catch {
+            guard case .notSupported = error else { throw error }
+            return
+        }
+        for table in try checked(listed, about: "")?.tables ?? []
+        where !table.formats.isEmpty && table.name == table.topic {
+            let own = steps.filter { $0.partition.topic == table.topic }
+            guard !own.isEmpty else { continue }
+            let starts = try client.offsets(.beginning, of: own.map(\.partition))
+            let ends = try client.offsets(.end, of: own.map(\.partition))
+            func lacksRecords(_ report: TableReport?) -> Bool {
+                own.contains { partition, offset in
+                    guard let start = starts[partition]?.offset, let end = ends[partition]?.offset
+                    else { return true }
+                    let position: Int64 =
+                        report?.nextOffsets.dropFirst(Int(partition.index)).first ?? 0
+                    return max(position, start.rawValue)
+                        < (offset < .zero ? end : min(offset, end)).rawValue
+                }
+            }
+            guard lacksRecords(table) else { continue }
+            var reason: String =
+                "an open transaction keeps them out, which `\(commandLine("txn producers", table.topic))` shows"
+            do {
+                guard lacksRecords(try ask(.flush, about: table.topic)?.tables.first) else {
+                    continue
+                }
+            } catch {
+                reason = "its flush has failed: \((error as? Failure)?.sentence ?? "\(error)")"
+            }
+            throw Failure(
+                "nothing is deleted, because the lake table of \(table.topic) lacks some of the records; \(reason)",
+                advice: "Try again when the table has them. With \(option), it never gets them.")
         }
     }
 

@@ -144,7 +144,9 @@ struct Get: ParsableCommand {
         let decoder = try decoding.decoder(options, client, keyFormat: keyFormat?.format)
         let formats = try TopicFormats(of: topic, by: client)
         let notation = keyFormat ?? .plain(formats.keyFormat ?? .text)
-        let reader = KeyReader(of: topic) { try client.askLeaders($0, isPartial: partial) }
+        let reader = KeyReader(of: topic, seesAllWrites: true) {
+            try client.askLeaders($0, isPartial: partial)
+        }
         var printed = 0
         var output = ByteOutput()
         defer { try? output.flush() }

@@ -83,6 +83,9 @@ struct TableRead: ParsableCommand {
             var skipped: Int64 = 0
             for partition in table["partitions"]?.items ?? [] {
                 var position: [(String, String)] = [("from", partition["startOffset"]?.text ?? "0")]
+                if let version = partition["logVersion"]?.string {
+                    position.append(("logVersion", version))
+                }
                 while printer.isEmpty || printer.rowCount < limit.map(Int.init) ?? .max {
                     let page: JSON = try api.json(
                         "GET", api.path("/partitions/\(partition["partition"]?.text ?? "")/rows"),

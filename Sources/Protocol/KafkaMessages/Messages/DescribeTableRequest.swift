@@ -10,16 +10,28 @@ package struct DescribeTableRequest: RequestMessage {
     package static var flexibleFrom: Int16 { 0 }
 
     package var topic: String = ""
+    package var asksForWrites: Bool = false
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topic = reader.string(true)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: asksForWrites = reader.bool()
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.string(topic, true)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if asksForWrites {
+            writer.begin(0, &tags)
+            writer.bool(asksForWrites)
+            writer.end(&tags)
+        }
     }
 }

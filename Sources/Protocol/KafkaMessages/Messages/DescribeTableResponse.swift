@@ -11,6 +11,7 @@ package struct DescribeTableResponse: ResponseMessage {
     package var errorCode: Int16 = 0
     package var apiUrl: String = ""
     package var partitions: [Partitions] = []
+    package var errorMessage: String? = nil
 
     package init() {}
 
@@ -18,14 +19,25 @@ package struct DescribeTableResponse: ResponseMessage {
         errorCode = reader.int16()
         apiUrl = reader.string(true)
         partitions = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: errorMessage = reader.optionalString(true, nullable: true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.errorCode(errorCode)
         writer.string(apiUrl, true)
         writer.structs(partitions, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if errorMessage != nil {
+            writer.begin(0, &tags)
+            writer.optionalString(errorMessage, true, nullable: true)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `partitions` holds.
@@ -35,6 +47,8 @@ package struct DescribeTableResponse: ResponseMessage {
         package var sizeBytes: Int64 = 0
         package var purgedOffset: Int64 = 0
         package var cleanedInTier: Int64 = 0
+        package var writtenEnd: Int64 = -1
+        package var undecided: [Undecided] = []
 
         package init() {}
 
@@ -47,6 +61,8 @@ package struct DescribeTableResponse: ResponseMessage {
                 switch tag {
                 case 0: purgedOffset = reader.int64()
                 case 1: cleanedInTier = reader.int64()
+                case 2: writtenEnd = reader.int64()
+                case 3: undecided = reader.structs(true, version)
                 default: break
                 }
             }
@@ -66,6 +82,36 @@ package struct DescribeTableResponse: ResponseMessage {
                 writer.begin(1, &tags)
                 writer.int64(cleanedInTier)
                 writer.end(&tags)
+            }
+            if writtenEnd != -1 {
+                writer.begin(2, &tags)
+                writer.int64(writtenEnd)
+                writer.end(&tags)
+            }
+            if !undecided.isEmpty {
+                writer.begin(3, &tags)
+                writer.structs(undecided, true, version)
+                writer.end(&tags)
+            }
+        }
+
+        /// What one of `undecided` holds.
+        package struct Undecided: Fields {
+            package var producerId: Int64 = 0
+            package var firstOffset: Int64 = 0
+
+            package init() {}
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                producerId = reader.int64()
+                firstOffset = reader.int64()
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.int64(producerId)
+                writer.int64(firstOffset)
+                writer.noTags(true)
             }
         }
     }

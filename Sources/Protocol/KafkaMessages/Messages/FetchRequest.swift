@@ -32,6 +32,8 @@ package struct FetchRequest: RequestMessage {
     package var sender: Sender = Sender()
     /// In versions 12+.
     package var placedAmong: Int32 = 0
+    /// In versions 12+.
+    package var passesOpenTransactions: Bool = false
 
     package init() {}
 
@@ -62,6 +64,7 @@ package struct FetchRequest: RequestMessage {
                 case 0: clusterId = reader.optionalString(true, nullable: true)
                 case 1 where version >= 15: replicaState = ReplicaState(fieldsFrom: &reader, version: version)
                 case 10000: placedAmong = reader.int32()
+                case 10001: passesOpenTransactions = reader.bool()
                 case 10030: sender = Sender(fieldsFrom: &reader, version: version)
                 default: break
                 }
@@ -104,6 +107,11 @@ package struct FetchRequest: RequestMessage {
             if placedAmong != 0 {
                 writer.begin(10000, &tags)
                 writer.int32(placedAmong)
+                writer.end(&tags)
+            }
+            if passesOpenTransactions {
+                writer.begin(10001, &tags)
+                writer.bool(passesOpenTransactions)
                 writer.end(&tags)
             }
             if !sender.holdsDefaults {

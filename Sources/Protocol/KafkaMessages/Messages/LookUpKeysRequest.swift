@@ -24,6 +24,7 @@ package struct LookUpKeysRequest: RequestMessage {
     package var snapshotOffset: Int64 = -1
     package var countsUndecodable: Bool = false
     package var followerOffset: Int64 = -1
+    package var seesAllWrites: Bool = false
 
     package init() {}
 
@@ -46,6 +47,7 @@ package struct LookUpKeysRequest: RequestMessage {
             case 4: snapshotOffset = reader.int64()
             case 5: countsUndecodable = reader.bool()
             case 6: followerOffset = reader.int64()
+            case 7: seesAllWrites = reader.bool()
             default: break
             }
         }
@@ -94,6 +96,11 @@ package struct LookUpKeysRequest: RequestMessage {
         if followerOffset != -1 {
             writer.begin(6, &tags)
             writer.int64(followerOffset)
+            writer.end(&tags)
+        }
+        if seesAllWrites {
+            writer.begin(7, &tags)
+            writer.bool(seesAllWrites)
             writer.end(&tags)
         }
     }

@@ -44,6 +44,10 @@ struct Lookup {
     var revision: Result<Int, RegistryResponse>?
     /// The last stable offsets at the first try, in the order of the request.
     private var goals: [Offset] = []
+    /// What was acknowledged at the first try, in the partitions where some of it lay behind an open transaction.
+    private var earlyGoals: [Int32: WrittenRecords] = [:]
+    /// Such a partition, if the last try has lacked its entries.
+    private var blocked: Int32?
     private var response: LookUpKeysResponse = LookUpKeysResponse()
 
     /// A lookup fails at once if the index lacks more offsets, because waiting for its build would take too long.
@@ -61,7 +65,7 @@ struct Lookup {
         _ context: IndexContext?, on broker: BrokerCore, mayBlock: Bool, last: Bool = false
     ) -> LookUpKeysResponse? {
         let view = context?.store.view ?? IndexStore.View()
-        needsRegistry = false
+        (needsRegistry, blocked) = (false, nil)
         defer { response = LookUpKeysResponse() }
         do throws(Stop) {
             try read(view, context, on: broker, mayBlock: mayBlock)
@@ -75,6 +79,12 @@ struct Lookup {
             case .later: break
             }
             guard last else { return nil }
+            if let blocked {
+                return refusal(
+                    .requestTimedOut,
+                    "partition \(blocked) has too many records behind an open transaction, which `strom txn producers \(request.topic)` shows"
+                )
+            }
             return response.partitions.contains { $0.nextOffset < $0.endOffset }
                 ? refusal(.offsetNotAvailable, "its index is being built")
                 : refusal(.requestTimedOut, "its index or its records could not be read in time")
@@ -212,7 +222,7 @@ struct Lookup {
         }
     }
 
-    /// Throws unless the index has all that was stable at the first try.
+    /// Throws unless the index has all that was stable at the first try, or with `seesAllWrites` all that was acknowledged.
     private mutating func sources(
         of topic: TopicImage, _ checkpoint: IndexCheckpoint, isOpen: Bool, _ context: IndexContext?,
         on broker: BrokerCore
@@ -220,6 +230,7 @@ struct Lookup {
         var sources: [Source] = []
         var lag: Int64 = 0
         lazy var decided = MarkerWait.decidedProducers(ifAllAreOn: broker)
+        let input: TopicImage? = request.seesAllWrites ? broker.image.awaitedInput(of: topic) : nil
         sources.reserveCapacity(request.partitions.count)
         goals.reserveCapacity(request.partitions.count)
         response.partitions.reserveCapacity(request.partitions.count)
@@ -234,12 +245,24 @@ struct Lookup {
                     .notLeaderOrFollower, "the leader of partition \(partition) is changing")
             }
             if mark?.continues(in: log) == true { mark?.follow(log) } else { mark = nil }
+            if !request.seesAllWrites { mark?.early = nil }
             if !hasMarkers, log.end < log.anchor.nextOffset {
-                guard let decided,
-                    replica.decidedEnd(before: log.anchor.nextOffset, decided) <= log.end
+                // A marker may have come between the look at the log and the one at the coordinators.
+                guard let decided, replica.written.undecided == log.written.undecided,
+                    !log.written.lacksMarkers(of: decided, before: log.anchor.nextOffset)
                 else { throw .later }
             }
-            if goals.count == place { goals.append(min(log.end, ChangeSearch.goal(of: request))) }
+            if !hasMarkers, let input {
+                guard let changes = broker.replica(of: input.id, partition)?.leadingRecords,
+                    changes.written.undecided.isEmpty, changes.written.end <= log.end
+                else { throw .later }
+            }
+            if goals.count == place {
+                goals.append(min(log.end, ChangeSearch.goal(of: request)))
+                if request.seesAllWrites, log.end < log.written.end {
+                    earlyGoals[partition] = log.written
+                }
+            }
             var next = mark?.next ?? log.start
             if next < min(goals[place], log.end), replica.evictsEarly {
                 response.isRebuiltAfterMoves = true
@@ -258,7 +281,11 @@ struct Lookup {
             progress.endOffset = max(next, goal).rawValue
             response.partitions.append(progress)
             lag += progress.endOffset - progress.nextOffset
-            if let mark, next >= goal {
+            if let written = earlyGoals[partition], next >= goal, next < written.end,
+                mark?.early?.cover(written) != true
+            {
+                blocked = partition
+            } else if let mark, next >= goal {
                 sources.append(
                     Source(
                         replica: replica, log: log, mark: mark,

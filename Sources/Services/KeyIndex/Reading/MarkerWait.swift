@@ -3,17 +3,20 @@ import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
 import ClusterTransactions
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import ServiceToolkit
 import Syscalls
 
-/// Lets lookups wait for the markers of the transactions that were committed before they began.
+/// Lets lookups and bounded reads wait for the markers of the transactions that were committed before they began.
 ///
 /// A coordinator answers a commit before it writes the markers, so a log cannot tell a committed transaction from an open
 /// one. Nor does it know the coordinator of a producer. So all coordinators are asked which transactions are decided. One
 /// that they do not name is either still open, or has its marker by the time of their answer.
+///
+/// The writes of a merged table are those of its input, whose leaders do this for it.
 final class MarkerWait: Sendable {
     private typealias Resume = @Sendable (Set<ProducerID>?) -> Void
 
@@ -38,10 +41,82 @@ final class MarkerWait: Sendable {
         (try? broker.transactions.ending(in: partitions)).map { Set($0.map { $0.producerID }) }
     }
 
-    /// Returns nil once the markers are there, or else why they were not in time.
-    func wait(for request: LookUpKeysRequest, during time: Range<Instant>) async throws -> String? {
-        guard let topic = runner.broker.image.topics[request.topic] else { return nil }
-        let unstable: [(replica: Replica, end: Offset)] = Set(request.partitions).compactMap {
+    /// Why the acknowledged writes are not known.
+    struct Late: Error { let reason: String }
+
+    /// Returns once the markers are there, and with `seesAllWrites` once a merged table has merged what was acknowledged.
+    func wait(for request: LookUpKeysRequest, during time: Range<Instant>) async throws {
+        guard let topic = runner.broker.image.topics[request.topic] else { return }
+        guard request.seesAllWrites, let input = runner.broker.image.awaitedInput(of: topic) else {
+            return try await waitForMarkers(in: request.partitions, of: topic, during: time)
+        }
+        let ends: [Int32: Offset] = try await ends(in: request.partitions, of: input, during: time)
+        let isMerged: Bool = try await runner.wait(during: time) {
+            ends.allSatisfy { partition, end in
+                runner.broker.replica(of: topic.id, partition)?.leadingRecords?.end ?? end >= end
+            }
+        }
+        guard !isMerged else { return }
+        throw Late(
+            reason:
+                "it lacks acknowledged changes of \(input.name). \(MergeInput.adviceOnLag(of: input.name))"
+        )
+    }
+
+    /// Returns the end of the acknowledged writes in those of some partitions that this broker leads.
+    func writes(in partitions: [Int32], of topic: TopicImage, during time: Range<Instant>)
+        async throws -> [Int32: WrittenRecords]
+    {
+        if let input = runner.broker.image.awaitedInput(of: topic) {
+            return try await ends(in: partitions, of: input, during: time).mapValues {
+                WrittenRecords(end: $0, undecided: [])
+            }
+        }
+        try await waitForMarkers(in: partitions, of: topic, during: time)
+        return partitions.reduce(into: [:]) {
+            $0[$1] = runner.broker.replica(of: topic.id, $1)?.leadingRecords?.written
+        }
+    }
+
+    /// Asks the leaders of a merged table's input; below level 5, only this broker can tell.
+    private func ends(in partitions: [Int32], of input: TopicImage, during time: Range<Instant>)
+        async throws -> [Int32: Offset]
+    {
+        var ends: [Int32: Offset] = [:]
+        let led: [Int32: [Int32]] = Dictionary(grouping: partitions) {
+            input.partition($0)?.leader ?? -1
+        }
+        for (leader, own) in led.sorted(by: { $0.key < $1.key }) {
+            guard leader != runner.broker.nodeID else {
+                for (index, found) in try await writes(in: own, of: input, during: time) {
+                    ends[index] = found.end
+                }
+                continue
+            }
+            guard runner.broker.image.clusterVersion >= 5 else {
+                for index in own { ends[index] = .zero }
+                continue
+            }
+            var request: DescribeTableRequest = DescribeTableRequest()
+            (request.topic, request.asksForWrites) = (input.name, true)
+            let answer: Result<DescribeTableResponse, PeerFailure> = try await runner.result {
+                runner.broker.askBroker(
+                    leader, request, over: .inputEnds, timeoutMs: Self.timeoutMs, $0)
+            }
+            for entry in (try? answer.get().partitions) ?? []
+            where entry.writtenEnd >= 0 && own.contains(entry.index) {
+                ends[entry.index] = Offset(rawValue: entry.writtenEnd)
+            }
+        }
+        guard let unknown = partitions.first(where: { ends[$0] == nil }) else { return ends }
+        throw Late(
+            reason: "partition \(unknown) of its input \(input.name) has no leader that answers")
+    }
+
+    private func waitForMarkers(
+        in partitions: [Int32], of topic: TopicImage, during time: Range<Instant>
+    ) async throws {
+        let unstable: [(replica: Replica, end: Offset)] = Set(partitions).compactMap {
             guard let replica = runner.broker.replica(of: topic.id, $0) else { return nil }
             let status = replica.status
             let isUnstable = status.isLeader && status.lastStableOffset < status.highWatermark
@@ -51,18 +126,19 @@ final class MarkerWait: Sendable {
             if let decided = try await decidedProducers() {
                 let hasMarkers = try await runner.wait(during: time) {
                     unstable.allSatisfy { replica, end in
-                        replica.decidedEnd(before: end, decided) <= replica.status.lastStableOffset
+                        !replica.written.lacksMarkers(of: decided, before: end)
                             || !replica.status.isLeader
                     }
                 }
-                return hasMarkers ? nil : "the end of a transaction has not reached it in time"
+                guard !hasMarkers else { return }
+                throw Late(reason: "the end of a transaction has not reached it in time")
             }
             guard runner.now < time.upperBound else {
-                return "a coordinator does not tell whether a transaction in it is committed"
+                throw Late(
+                    reason: "a coordinator does not tell whether a transaction in it is committed")
             }
             try await runner.backOff(since: time.lowerBound)
         }
-        return nil
     }
 
     private func decidedProducers() async throws -> Set<ProducerID>? {
@@ -119,8 +195,16 @@ final class MarkerWait: Sendable {
 }
 
 extension Replica {
-    /// The last stable offset, at most `end`, once the transactions of these producers have their markers.
-    func decidedEnd(before end: Offset, _ decided: Set<ProducerID>) -> Offset {
-        min(end, openTransactions.first { !decided.contains($0.producerID) }?.firstOffset ?? end)
+    /// Nil unless it leads, and knows all that earlier leaders have committed.
+    var leadingRecords: StableRecords? {
+        stableRecords(since: PartitionCheckpoint.noAnchor).flatMap { $0.isLeading ? $0 : nil }
+    }
+}
+
+extension MetadataImage {
+    /// The input whose acknowledged changes the readers of a merged table wait for.
+    func awaitedInput(of topic: TopicImage) -> TopicImage? {
+        topic.definition.isMerged && !topic.definition.mergeOptions.allowsStaleReads
+            ? input(of: topic.name) : nil
     }
 }

@@ -73,7 +73,14 @@ struct StoreSearch {
         } catch {
             throw .store(error)
         }
-        return found
+        let early: [[UInt8]] = sources.compactMap(\.mark.early).flatMap {
+            base == keys.entries(of: []) ? Array($0.entries.keys) : Array($0.postings[base] ?? [])
+        }.filter {
+            $0.starts(with: prefix) && !$0.lexicographicallyPrecedes(start)
+                && (request.listsLongKeys || $0.count <= WantedKey.maxWholeBytes)
+        }
+        guard !early.isEmpty else { return found }
+        return Array(Set(found + early).sorted { $0.lexicographicallyPrecedes($1) }.prefix(limit))
     }
 
     /// Counts the current records whose key or value cannot be decoded, up to the most keys of a listing.
@@ -226,6 +233,13 @@ struct StoreSearch {
                 sources[place].mark.counts(entry)
             else { return }
             found.append((entry, key, place))
+        }
+        for (place, source) in sources.enumerated() {
+            guard let entry = source.mark.early?.entries[key], source.mark.counts(entry) else {
+                continue
+            }
+            found.removeAll { $0.place == place && $0.entry.offset < entry.offset }
+            if !found.contains(where: { $0.place == place }) { found.append((entry, key, place)) }
         }
         guard found.contains(where: { sources[$0.place].keyFilter != nil }) else { return found }
         var rows: [Candidate] = []

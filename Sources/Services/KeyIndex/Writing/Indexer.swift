@@ -45,14 +45,14 @@ final class Indexer {
         guard broker.isServing, pauseEnd ?? now <= now else { return false }
         do throws(KeyValueStoreError) {
             try plan(on: broker)
-            for name in awaited.sorted() { try visit(name, on: broker, wake) }
+            for name in awaited.sorted() { try visit(name, isAwaited: true, on: broker, wake) }
             if wantsPass, unvisited.isEmpty {
                 unvisited = names
                 wantsPass = false
             }
             let end = broker.clock().advanced(byMilliseconds: Self.timeSliceMs)
             while broker.clock() < end, let name = unvisited.popLast() {
-                try visit(name, on: broker, wake)
+                try visit(name, isAwaited: false, on: broker, wake)
             }
             if nextSync ?? now <= now {
                 try context.store.view.store?.sync()
@@ -68,10 +68,11 @@ final class Indexer {
     }
 
     private func visit(
-        _ name: String, on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void
+        _ name: String, isAwaited: Bool, on broker: BrokerCore,
+        _ wake: @escaping @Sendable () -> Void
     ) throws(KeyValueStoreError) {
         guard let topic = topics[name] else { return }
-        if try topic.proceed(on: broker, wake: wake) { wantsPass = true }
+        if try topic.proceed(isAwaited: isAwaited, on: broker, wake: wake) { wantsPass = true }
     }
 
     private func recover(from error: KeyValueStoreError, on broker: BrokerCore, now: Instant) {

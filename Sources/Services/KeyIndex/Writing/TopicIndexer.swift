@@ -64,7 +64,7 @@ final class TopicIndexer {
     }
 
     /// Writes a batch of new records, one of reindexing and one of the sweep; returns whether there is more to do at once.
-    func proceed(on broker: BrokerCore, wake: @escaping @Sendable () -> Void)
+    func proceed(isAwaited: Bool, on broker: BrokerCore, wake: @escaping @Sendable () -> Void)
         throws(KeyValueStoreError)
         -> Bool
     {
@@ -78,6 +78,9 @@ final class TopicIndexer {
             if follow(hosted[turn], on: broker, into: &changes, wake) { hasMore = true }
         }
         if !changes.wantsMore { hasMore = true }
+        for partition in hosted where isAwaited || checkpoint.partitions[partition]?.early != nil {
+            if readAhead(in: partition, on: broker, wake) { hasMore = true }
+        }
         try commit(changes)
         changes = IndexChanges(keys, store)
         for partition in hosted where reindex(partition, on: broker, into: &changes, wake) {
@@ -256,6 +259,48 @@ final class TopicIndexer {
         return mark.next > before && mark.next < log.end
     }
 
+    /// Adds a page of a leader's ``EarlyEntries``; returns whether another one can follow at once.
+    private func readAhead(
+        in partition: Int32, on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void
+    ) -> Bool {
+        guard let mark = checkpoint.partitions[partition],
+            let replica = broker.replica(of: topic, partition),
+            let log = replica.stableRecords(since: mark.anchor), log.isLeading,
+            mark.continues(in: log), mark.next < log.written.end, log.end < log.written.end
+        else {
+            checkpoint.partitions[partition]?.early = nil
+            return false
+        }
+        guard mark.next >= log.end else { return false }
+        // The entries count only while the log has the anchor, so that must lie behind their records.
+        checkpoint.partitions[partition]?.anchor = log.anchor
+        var early: EarlyEntries = mark.early ?? EarlyEntries(from: mark.next)
+        early.follow(log.written, storedEnd: mark.next, keys)
+        checkpoint.partitions[partition]?.early = early
+        let start: Offset = early.next
+        guard start < log.written.end,
+            checkpoint.partitions.values.reduce(0, { $0 + ($1.early?.byteCount ?? 0) })
+                < EarlyEntries.maxBytes
+        else { return false }
+        var slot: [UInt8] = []
+        // A record that cannot be read is reported when the store comes to it.
+        guard let page = try? page(of: replica, log, at: start),
+            let next = try? read(
+                page, log, from: start, in: mark, on: broker, wake,
+                { record, header, terms in
+                    guard let key = record.key else { return true }
+                    IndexEntry.write(record, of: header, mark, terms: terms, to: &slot)
+                    for entry in IndexEntry.all(in: slot) {
+                        early.add(entry, of: WantedKey.shortened(key.array), keys)
+                    }
+                    return true
+                })
+        else { return false }
+        early.advance(to: next)
+        checkpoint.partitions[partition]?.early = early
+        return start < next && next < log.written.end
+    }
+
     /// Renews the terms of a page of older records; returns whether it has made progress.
     private func reindex(
         _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
@@ -328,7 +373,7 @@ final class TopicIndexer {
             return take(record, header, terms)
         }
         guard lacksSchema else { return next }
-        schemas.ask(for: [mark.run: log.end], on: broker, wake)
+        schemas.ask(for: [mark.run: log.written.end], on: broker, wake)
         if next == start, let problem = schemas.problem {
             throw .permanent("the schema registry is not available: \(problem)")
         }

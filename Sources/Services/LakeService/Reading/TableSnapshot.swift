@@ -64,6 +64,12 @@ package final class TableSnapshot {
     /// Whether the log has deleted records before the table had them, so that a gap in its offsets may be a loss.
     package var hasLostOffsets: Bool { metadata[.lostOffsets] > metadata[.compactedOffsets] }
 
+    /// The same, unless an operator has accepted the table since.
+    package var hasUnsettledLosses: Bool {
+        guard hasLostOffsets, let columns else { return false }
+        return Divergence(of: metadata, columns, partitionCount: pointer.positions.count) != nil
+    }
+
     /// Whether retention, an erasure or another writer may have removed or changed rows whose records the log still has.
     package var mayLackRows: Bool { metadata.removedRows != 0 || isExternal }
 

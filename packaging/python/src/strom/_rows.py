@@ -27,6 +27,8 @@ def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequen
          start: Bound = None, end: Bound = None) -> Any:
     """The committed rows that a topic has now, as a `pyarrow.Table`, or with `stream` as a `pyarrow.RecordBatchReader`.
 
+    It has every write that was acknowledged before the call, or raises `ApiError`.
+
     A compacted topic has the current row of each key, unless `all_records` asks for a row for each record. `filter` is a
     condition in SQL, such as `amount > 10 and item is not null`. A record that cannot be decoded raises `ApiError`, unless
     `bad_records` is `skip`, which warns of their number, or `keep`. It also warns if the broker knows that rows may be missing
@@ -114,7 +116,12 @@ class _Reader:
             first = _offset(self._start, number, max(partition["startOffset"], partition["offsetAtTime"] or 0))
             # An empty range is read at the log's end, where it is no error, for the types of its columns.
             first, last = (first, last) if first < last else (partition["endOffset"],) * 2
-            for page, count in self._pages(number, {**query, "from": first, "to": last, **({"snapshotOffset": last} if only_current else {})}):
+            wanted = {**query, "from": first, "to": last, **({"snapshotOffset": last} if only_current else {})}
+            # A caller who goes by offsets may continue at the end, and would never get what the read has passed over.
+            if all(bound is None or isinstance(bound, datetime) for bound in (self._start, end)):
+                names = ["logVersion"] if self.table["key"] else ["logVersion", "origin"]
+                wanted.update({name: partition[name] for name in names if partition.get(name)})
+            for page, count in self._pages(number, wanted):
                 skipped += count
                 yield page.select([name for name in page.column_names if name not in _OF_ANSWERS] if columns is None else list(columns))
         if skipped:

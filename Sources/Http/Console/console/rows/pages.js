@@ -14,9 +14,9 @@ import { members, pieces } from "../lib/json.js";
 export async function* pages({ topic, topicId, key, partitions, warnings }, filter, signal, most = Infinity) {
     const columns = new Set(), known = new Set(warnings);
     let skipped = 0;
-    for (const { partition, startOffset, endOffset: to } of partitions) {
+    for (const { partition, startOffset, endOffset: to, logVersion: first } of partitions) {
         const fixed = { format: "json", topicId, filter, to, badRecords: "skip", maxWaitMs: 500 };
-        let from = Math.min(startOffset, to), logVersion = "";
+        let from = Math.min(startOffset, to), logVersion = first ?? "";
         do {
             const limit = most < Infinity && most, snapshotOffset = key.length > 0 && to;
             const query = { ...fixed, from, logVersion, limit, snapshotOffset };

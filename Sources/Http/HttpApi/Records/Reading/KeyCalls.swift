@@ -49,7 +49,9 @@ final class KeyCalls {
             try call.query.choice("keyFormat", of: KeyNotation.allCases, { $0.name })
             ?? .plain(formats.keyFormat ?? .text)
         let isPartial: Bool = try call.query.flag("partial")
-        reader = KeyReader(of: query.topic) { try Self.ask($0, for: call, isPartial: isPartial) }
+        reader = KeyReader(of: query.topic, seesAllWrites: true) {
+            try Self.ask($0, for: call, isPartial: isPartial)
+        }
         // A lookup would reveal whether a masked key exists.
         guard !query.masks.contains(where: { $0.first == "key" }) else {
             throw ApiError(403, "strom.api.masked.fields applies to the keys of this topic")

@@ -107,7 +107,8 @@ public final class RowScan extends Value implements Serializable {
      * excludes are done.
      */
     public List<RowRange> plan(long start, boolean isBounded) {
-        return plan(locate(start), start, isBounded);
+        long time = Math.max(start, bounds().minTime);
+        return plan(isBounded ? table.reloadWithAllWrites(time) : locate(start), start, isBounded);
     }
 
     /**
@@ -150,7 +151,8 @@ public final class RowScan extends Value implements Serializable {
                             from,
                             condition.admits(each.index) ? to : from,
                             snapshot,
-                            "",
+                            // A group goes on at the end, and would never get the open transactions.
+                            options.group.isEmpty() ? each.logVersion : "",
                             located.planId()));
         }
         return ranges;

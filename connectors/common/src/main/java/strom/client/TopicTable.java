@@ -29,14 +29,18 @@ public final class TopicTable implements Serializable {
         public final long atTime;
         public final String origin;
 
+        /** Lets a read up to `end` pass over the open transactions; empty if there are none. */
+        public final String logVersion;
+
         public Partition(
-                int index, long start, long end, long compacted, long atTime, String origin) {
+                int index, long start, long end, long compacted, long atTime, String origin, String logVersion) {
             this.index = index;
             this.start = start;
             this.end = end;
             this.compacted = compacted;
             this.atTime = atTime;
             this.origin = origin;
+            this.logVersion = logVersion;
         }
     }
 
@@ -91,6 +95,16 @@ public final class TopicTable implements Serializable {
     public TopicTable reload(long time) {
         String query = "/table?topicId=" + id() + (time > 0 ? "&time=" + time : "");
         return new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
+    }
+
+    /**
+     * The same for a bounded read: the partitions end behind all acknowledged writes, and not at their first open transaction.
+     */
+    TopicTable reloadWithAllWrites(long time) {
+        String query = "/table" + (time > 0 ? "?time=" + time : "");
+        TopicTable now = new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
+        // The broker words the refusal of another topic.
+        return now.id().equals(id()) ? now : reload(time);
     }
 
     /**
@@ -365,7 +379,7 @@ public final class TopicTable implements Serializable {
                                         each.get("endOffset").number(),
                                         each.get("compactedOffset").number(),
                                         each.get("offsetAtTime").number(),
-                                        each.get("origin").text()))
+                                        each.get("origin").text(), each.get("logVersion").text()))
                 .collect(Collectors.toList());
     }
 
