@@ -8,7 +8,7 @@ struct Root: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "strom",
         subcommands: ClientCommands.data + [Cluster.self] + ClientCommands.settings
-            + ClientCommands.access + ClientCommands.checks + ClientCommands.tools)
+            + ClientCommands.access + [ClientCommands.migrate] + ClientCommands.tools)
 
     struct Cluster: ParsableCommand {
         static let configuration = CommandConfiguration(
