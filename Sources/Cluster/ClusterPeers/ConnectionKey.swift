@@ -42,8 +42,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case verification
         /// Asks which transactions are decided, for lookups by key. Producers do not wait behind it.
         case decisions
-        /// Asks how far the inputs of merged tables are written; the answer may wait for ``decisions``.
-        case inputEnds
+        /// Asks how far partitions have acknowledged writes; the answer may wait for ``decisions``.
+        case writtenEnds
         /// Reads and writes of the state of share partitions that the node coordinates.
         case shareState
         /// Asks where the partitions of share groups end, and for the backlogs of groups.
@@ -82,7 +82,7 @@ package struct ConnectionKey: Hashable, Sendable {
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
-            case .controller, .forwarding, .markers, .verification, .decisions, .inputEnds,
+            case .controller, .forwarding, .markers, .verification, .decisions, .writtenEnds,
                 .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,

@@ -29,7 +29,8 @@ package struct PeerCredentials: Sendable {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .verification, .decisions, .inputEnds, .shareState, .shareLag, .deadLetters,
+        case .markers, .verification, .decisions, .writtenEnds, .shareState, .shareLag,
+            .deadLetters,
             .replication, .liveness,
             .groupOffsets, .copies, .schemaChanges,
             .schemaQuestions, .lake, .relay, .derivation:

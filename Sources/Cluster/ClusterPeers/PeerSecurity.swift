@@ -35,7 +35,7 @@ struct ConnectionSecurity {
         tls =
             switch purpose {
             case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
-            case .markers, .verification, .decisions, .inputEnds, .shareState, .shareLag,
+            case .markers, .verification, .decisions, .writtenEnds, .shareState, .shareLag,
                 .deadLetters,
                 .replication,
                 .liveness, .groupOffsets, .copies, .schemaChanges,

@@ -55,7 +55,7 @@ enum DescribeTable: Api {
     static func authorize(_ request: inout DescribeTableRequest, _ access: Access) -> Refusal<
         DescribeTableResponse
     >? {
-        // The leader of a merged table asks about its input.
+        // Brokers ask for the readers of merged tables and of lake tables.
         let isBroker: Bool =
             request.asksForWrites && access.allows(.clusterAction, isAudited: false)
         return Refusal(

@@ -1,8 +1,10 @@
 import ClusterBroker
 import ClusterMetadata
+import ClusterReplication
 import Configuration
 import Encoding
 import KafkaProtocol
+import KeyIndex
 import LakeService
 import Scheduling
 import Security
@@ -10,7 +12,7 @@ import Syscalls
 
 /// Answers the requests of Iceberg's REST API that read.
 ///
-/// The namespace `strom` has all tables. Loading one from `live` first commits what is stable in its topic.
+/// The namespace `strom` has all tables. Loading one from `live` first commits all acknowledged writes of its topic.
 struct RestCatalog: Sendable {
     let broker: BrokerCore
     let lake: LakeService
@@ -191,15 +193,42 @@ struct RestCatalog: Sendable {
         _ topic: String, andLoad name: String, _ request: RouteRequest, _ reply: HttpReply
     ) {
         precondition(request.method == "GET", "a request that is refused commits a table")
+        // A stream gets the records behind an open transaction in a later load.
+        guard isLive(request), !request.headers.contains(where: { $0 == ("strom-ends", "stable") }),
+            let source = broker.image.topics[topic], source.definition.lake != nil,
+            let index = broker.service(IndexService.self)
+        else { return flush(topic, upTo: [:], since: .now(), andLoad: name, request, reply) }
+        let start: Instant = .now()
+        index.findUnstableWrites(of: source, on: broker) { writes, problem in
+            if let problem { return reply.send(Self.uncommitted(problem)) }
+            flush(
+                topic, upTo: writes.mapValues(\.end.rawValue), since: start, andLoad: name, request,
+                reply)
+        }
+    }
+
+    private static func uncommitted(_ reason: String) -> HttpAnswer {
+        CatalogError(
+            503,
+            "the newest records cannot be committed: \(reason); the namespace strom has the table without them"
+        ).answer
+    }
+
+    private func flush(
+        _ topic: String, upTo ends: [Int32: Int64], since start: Instant, andLoad name: String,
+        _ request: RouteRequest, _ reply: HttpReply
+    ) {
         // The flush ends before the request, so that the client gets its reason.
-        let limitMs: Int32 = isLive(request) ? Self.timeoutMs - 500 : Self.columnsMs
-        lake.flush(topic, on: broker, withinMs: limitMs, awaitsDefaults: isLive(request)) { fault in
+        let limitMs: Int32 =
+            isLive(request)
+            ? Self.timeoutMs - 500 - Int32(clamping: Instant.now().milliseconds(since: start))
+            : Self.columnsMs
+        lake.flush(
+            topic, on: broker, withinMs: limitMs, awaitsDefaults: isLive(request), ends: ends
+        ) { fault in
             // A table without its topic or the setting has no newer records to wait for.
             if isLive(request), let fault, fault.code != .unknownTopicOrPartition {
-                let reason =
-                    "the newest records cannot be committed: \(fault.reason); "
-                    + "the namespace strom has the table without them"
-                return reply.send(CatalogError(503, reason).answer)
+                return reply.send(Self.uncommitted(fault.reason))
             }
             enqueue(on: queue, for: reply) { () throws(CatalogError) in
                 try load(name, request, reply)

@@ -102,7 +102,25 @@ package final class IndexService: Service {
             broker.image.awaitedInput(of: topic) != nil
                 || led.values.contains(where: { !$0.undecided.isEmpty })
         else { return done(led, nil) }
-        index(on: broker).findWrites(in: led.keys.sorted(), of: topic, done)
+        index(on: broker).findWrites(done) {
+            try await $0.writes(in: led.keys.sorted(), of: topic, during: $1)
+        }
+    }
+
+    /// The same at all leaders, for the partitions whose stable records may lack some of those writes.
+    package func findUnstableWrites(
+        of topic: TopicImage, on broker: BrokerCore,
+        _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
+    ) {
+        let input: TopicImage? = broker.image.awaitedInput(of: topic)
+        index(on: broker).findWrites(done) { markers, time in
+            try await markers.writes(
+                atLeadersOf: Array(0..<Int32(topic.partitions.count)), of: input ?? topic,
+                during: time
+            ).filter { _, written in
+                input != nil || written.undecided.contains { $0.firstOffset < written.end }
+            }
+        }
     }
 
     /// Whether lookups need not wait long for this broker's replicas of these partitions; true without an index.

@@ -1,5 +1,4 @@
 import ClusterBroker
-import ClusterMetadata
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
@@ -139,16 +138,15 @@ final class RunningIndex: Sendable {
         }
     }
 
-    /// Calls `done` with the acknowledged writes of some partitions, or with the reason why they are not known.
+    /// Calls `done` with the acknowledged writes that `find` gets, or with the reason why they are not known.
     func findWrites(
-        in partitions: [Int32], of topic: TopicImage,
-        _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
+        _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void,
+        by find:
+            @escaping @Sendable (MarkerWait, Range<Instant>) async throws -> [Int32: WrittenRecords]
     ) {
         let time: Range<Instant> = readers.next(IndexService.writesMs)
         readers.start { [markers] in
-            do {
-                done(try await markers.writes(in: partitions, of: topic, during: time), nil)
-            } catch let late as MarkerWait.Late {
+            do { done(try await find(markers, time), nil) } catch let late as MarkerWait.Late {
                 done([:], late.reason)
             }
         }

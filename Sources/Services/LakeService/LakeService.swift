@@ -92,14 +92,20 @@ package final class LakeService: Service {
     ///
     /// A table gets at most one such commit a second. `done` is called at most once, on any thread, and must not
     /// wait. If it gets nil, this broker's image has the pointer. It may not come if the broker stops. With
-    /// `awaitsDefaults`, it also waits while maintenance gives older rows the values of a new column.
+    /// `awaitsDefaults`, it also waits while maintenance gives older rows the values of a new column. It waits until the
+    /// table has reached `ends`.
     package func flush(
         _ topic: String, on broker: BrokerCore, withinMs milliseconds: Int32,
-        awaitsDefaults: Bool = false,
+        awaitsDefaults: Bool = false, ends: [Int32: Int64] = [:],
         _ done: @escaping @Sendable (LakeError?) -> Void
     ) {
         var request = AskLakeRequest(.flush, table: topic, timeoutMs: milliseconds)
         request.awaitsDefaults = awaitsDefaults
+        request.partitions = ends.sorted { $0.key < $1.key }.map { index, end in
+            var goal: AskLakeRequest.Partitions = AskLakeRequest.Partitions()
+            (goal.index, goal.endOffset) = (index, end)
+            return goal
+        }
         answer(request, on: broker) { done($0.fault) }
     }
 

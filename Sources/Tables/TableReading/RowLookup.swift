@@ -87,8 +87,13 @@ final class RowLookup {
                 try keep(wanted[$0].offset, $1)
             }
             if finder.reader.undecodableCount > 0 {
-                table.warning =
+                let problem: String =
                     "topic \(table.topic.name) has rows that cannot be decoded, which a search by a column does not find"
+                guard table.query.badRecords ?? .fail != .fail else {
+                    throw TableReadError(
+                        .badData, problem, advice: "With badRecords=skip, such rows are left out.")
+                }
+                table.warning = problem
             }
         } else {
             throw TableReadError(

@@ -50,26 +50,25 @@ final class MarkerWait: Sendable {
         guard request.seesAllWrites, let input = runner.broker.image.awaitedInput(of: topic) else {
             return try await waitForMarkers(in: request.partitions, of: topic, during: time)
         }
-        let ends: [Int32: Offset] = try await ends(in: request.partitions, of: input, during: time)
+        let changes: [Int32: WrittenRecords] = try await writes(
+            atLeadersOf: request.partitions, of: input, during: time)
         let isMerged: Bool = try await runner.wait(during: time) {
-            ends.allSatisfy { partition, end in
-                runner.broker.replica(of: topic.id, partition)?.leadingRecords?.end ?? end >= end
+            changes.allSatisfy {
+                runner.broker.replica(of: topic.id, $0)?.leadingRecords?.end ?? $1.end >= $1.end
             }
         }
         guard !isMerged else { return }
-        throw Late(
-            reason:
-                "it lacks acknowledged changes of \(input.name). \(MergeInput.adviceOnLag(of: input.name))"
-        )
+        let advice: String = MergeInput.adviceOnLag(of: input.name)
+        throw Late(reason: "it lacks acknowledged changes of \(input.name). \(advice)")
     }
 
-    /// Returns the end of the acknowledged writes in those of some partitions that this broker leads.
+    /// Returns the acknowledged writes in those of some partitions that this broker leads.
     func writes(in partitions: [Int32], of topic: TopicImage, during time: Range<Instant>)
         async throws -> [Int32: WrittenRecords]
     {
         if let input = runner.broker.image.awaitedInput(of: topic) {
-            return try await ends(in: partitions, of: input, during: time).mapValues {
-                WrittenRecords(end: $0, undecided: [])
+            return try await writes(atLeadersOf: partitions, of: input, during: time).mapValues {
+                WrittenRecords(end: $0.end, undecided: [])
             }
         }
         try await waitForMarkers(in: partitions, of: topic, during: time)
@@ -78,39 +77,33 @@ final class MarkerWait: Sendable {
         }
     }
 
-    /// Asks the leaders of a merged table's input; below level 5, only this broker can tell.
-    private func ends(in partitions: [Int32], of input: TopicImage, during time: Range<Instant>)
-        async throws -> [Int32: Offset]
+    /// The same wherever they are led; below level 5, those of other brokers count as empty.
+    func writes(atLeadersOf partitions: [Int32], of topic: TopicImage, during time: Range<Instant>)
+        async throws -> [Int32: WrittenRecords]
     {
-        var ends: [Int32: Offset] = [:]
+        var found: [Int32: WrittenRecords] = [:]
         let led: [Int32: [Int32]] = Dictionary(grouping: partitions) {
-            input.partition($0)?.leader ?? -1
+            topic.partition($0)?.leader ?? -1
         }
         for (leader, own) in led.sorted(by: { $0.key < $1.key }) {
-            guard leader != runner.broker.nodeID else {
-                for (index, found) in try await writes(in: own, of: input, during: time) {
-                    ends[index] = found.end
+            if leader == runner.broker.nodeID {
+                found.merge(try await writes(in: own, of: topic, during: time)) { $1 }
+            } else if runner.broker.image.clusterVersion < 5 {
+                for index in own { found[index] = WrittenRecords(end: .zero, undecided: []) }
+            } else {
+                var request: DescribeTableRequest = DescribeTableRequest()
+                (request.topic, request.asksForWrites) = (topic.name, true)
+                let answer: Result<DescribeTableResponse, PeerFailure> = try await runner.result {
+                    runner.broker.askBroker(
+                        leader, request, over: .writtenEnds, timeoutMs: Self.timeoutMs, $0)
                 }
-                continue
-            }
-            guard runner.broker.image.clusterVersion >= 5 else {
-                for index in own { ends[index] = .zero }
-                continue
-            }
-            var request: DescribeTableRequest = DescribeTableRequest()
-            (request.topic, request.asksForWrites) = (input.name, true)
-            let answer: Result<DescribeTableResponse, PeerFailure> = try await runner.result {
-                runner.broker.askBroker(
-                    leader, request, over: .inputEnds, timeoutMs: Self.timeoutMs, $0)
-            }
-            for entry in (try? answer.get().partitions) ?? []
-            where entry.writtenEnd >= 0 && own.contains(entry.index) {
-                ends[entry.index] = Offset(rawValue: entry.writtenEnd)
+                for entry in (try? answer.get().partitions) ?? [] where own.contains(entry.index) {
+                    found[entry.index] = WrittenRecords(entry)
+                }
             }
         }
-        guard let unknown = partitions.first(where: { ends[$0] == nil }) else { return ends }
-        throw Late(
-            reason: "partition \(unknown) of its input \(input.name) has no leader that answers")
+        guard let unknown = partitions.first(where: { found[$0] == nil }) else { return found }
+        throw Late(reason: "partition \(unknown) of \(topic.name) has no leader that answers")
     }
 
     private func waitForMarkers(
@@ -191,6 +184,18 @@ final class MarkerWait: Sendable {
                 take(Set(answer.transactionStates.map { ProducerID(rawValue: $0.producerId) }))
             }
         }
+    }
+}
+
+extension WrittenRecords {
+    fileprivate init(_ entry: DescribeTableResponse.Partitions) {
+        self.init(
+            end: Offset(rawValue: entry.writtenEnd),
+            undecided: entry.undecided.map {
+                OpenTransaction(
+                    producerID: ProducerID(rawValue: $0.producerId),
+                    firstOffset: Offset(rawValue: $0.firstOffset))
+            })
     }
 }
 

@@ -94,14 +94,11 @@ struct LakeCommands: Sendable {
         while true {
             let topic = try flushedTopic(of: request)
             let response = try await askCommitter(of: topic, request, until: time.upperBound)
-            if response.fault == nil, response.lacksDefaults, request.awaitsDefaults,
-                !request.isForwarded
+            if response.fault == nil, !request.isForwarded,
+                let reason = Self.lack(in: response, for: request)
             {
                 let next: Instant = runner.next(Self.rewriteMs).upperBound
-                guard next < time.upperBound else {
-                    throw LakeError(
-                        .requestTimedOut, "older rows are still getting the values of a new column")
-                }
+                guard next < time.upperBound else { throw LakeError(.requestTimedOut, reason) }
                 try await runner.sleep(until: next)
                 continue
             }
@@ -113,6 +110,19 @@ struct LakeCommands: Sendable {
                 return response
             }
             try await runner.sleep(until: runner.next(Self.pauseMs).upperBound)
+        }
+    }
+
+    /// What a flush must still wait for after its commit.
+    private static func lack(in response: AskLakeResponse, for request: AskLakeRequest) -> String? {
+        if response.lacksDefaults, request.awaitsDefaults {
+            return "older rows are still getting the values of a new column"
+        }
+        let positions: [Int64] = response.tables.first?.nextOffsets ?? []
+        return request.partitions.first {
+            positions.dropFirst(max(0, Int($0.index))).first ?? 0 < $0.endOffset
+        }.map {
+            "partition \($0.index) has acknowledged writes that are behind an open transaction, or not merged yet"
         }
     }
 

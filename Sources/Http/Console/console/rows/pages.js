@@ -13,9 +13,11 @@ import { members, pieces } from "../lib/json.js";
  */
 export async function* pages({ topic, topicId, key, partitions, warnings }, filter, signal, most = Infinity) {
     const columns = new Set(), known = new Set(warnings);
+    // A download has no place for the notice that rows are missing.
+    const badRecords = most < Infinity ? "skip" : "fail";
     let skipped = 0;
     for (const { partition, startOffset, endOffset: to, logVersion: first } of partitions) {
-        const fixed = { format: "json", topicId, filter, to, badRecords: "skip", maxWaitMs: 500 };
+        const fixed = { format: "json", topicId, filter, to, badRecords, maxWaitMs: 500 };
         let from = Math.min(startOffset, to), logVersion = first ?? "";
         do {
             const limit = most < Infinity && most, snapshotOffset = key.length > 0 && to;

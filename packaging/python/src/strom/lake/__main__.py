@@ -54,7 +54,7 @@ class Copier:
             raise ValueError("--grace must be a number of seconds, and not negative")
         self._given = given
         self._copy = LanceCopy(given.path, properties_in(given.storage))
-        self._source = Source(given.url, given.topic, properties_in(given.properties))
+        self._source = Source(given.url, given.topic, properties_in(given.properties), is_stream=not given.once)
         start = self._copy.position()
         self._appends = Follower(self._source, start._replace(counts=None) if start and given.skip_missed else start, given.batch_rows)
         self._upserts: Optional[UpsertFollower] = None

@@ -33,18 +33,18 @@ def needed(module: str, package: Optional[str] = None) -> Any:
 
 
 class Source:
-    """The table of a topic. Nothing is asked before the first load."""
+    """The table of a topic. Nothing is asked before the first load. A stream does not wait for open transactions."""
 
-    def __init__(self, url: str, topic: str, properties: Optional[Mapping[str, str]]) -> None:
+    def __init__(self, url: str, topic: str, properties: Optional[Mapping[str, str]], is_stream: bool = False) -> None:
         self.arrow, self._rest = needed("pyarrow"), needed("pyiceberg.catalog.rest")
         self._io, self._errors = needed("pyiceberg.io.pyarrow"), needed("pyiceberg.exceptions")
         url = url.rstrip("/")
         self.topic, self._uri = topic, url if url.endswith("/iceberg") else f"{url}/iceberg"
-        self._properties = {"uri": self._uri, **(properties or {})}
+        self._properties = {"uri": self._uri, "header.Strom-Ends": "stable" if is_stream else "written", **(properties or {})}
         self._catalog: Any = None
 
     def load(self, live: bool) -> Any:
-        """pyiceberg's table; with `live`, after a commit of all that is stable."""
+        """pyiceberg's table; with `live`, after a commit of the newest records."""
         if self._catalog is None:
             self._catalog = self._connect()
         try:
@@ -96,7 +96,7 @@ def read(
     url: str, topic: str, *, columns: Optional[Sequence[str]] = None, where: str = "true", live: bool = True,
     properties: Optional[Mapping[str, str]] = None,
 ) -> pyarrow.Table:
-    """All rows of a topic's table, in no order, up to the last record that a `read_committed` consumer could read.
+    """All rows of a topic's table, in no order, with every write that was acknowledged before the call.
 
     `url` is the broker's HTTP address, such as http://localhost:9644. `where` is a filter of pyiceberg, such as
     "price > 10". Without `live`, the rows end at the table's last commit. `properties` are those of pyiceberg's catalog:

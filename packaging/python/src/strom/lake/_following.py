@@ -207,7 +207,7 @@ def follow(
     restart of the broker. `url` and `properties` are those of `read`. It raises `MissedRows` if rows have expired unread, or the
     table has missed records.
     """
-    source = Source(url, topic, properties)
+    source = Source(url, topic, properties, is_stream=wait)
     # A position that went through JSON has texts for its partitions.
     follower = Follower(source, start, batch_rows)
     yield from watch(source, follower.new_batches, wait=wait, interval=interval, live=live, patience=patience)

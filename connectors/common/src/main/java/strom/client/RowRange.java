@@ -19,7 +19,10 @@ public final class RowRange implements Serializable {
     /** Before this offset only the rows that were current at it are read; -1 for none. */
     public final long snapshot;
 
-    /** Lets the broker notice if the partition has lost records that were read; mostly empty at first. */
+    /**
+     * Lets the broker notice if the partition has lost records that were read; mostly empty at
+     * first.
+     */
     public final String logVersion;
 
     /**

@@ -151,7 +151,8 @@ public final class RowScan extends Value implements Serializable {
                             from,
                             condition.admits(each.index) ? to : from,
                             snapshot,
-                            // A group goes on at the end, and would never get the open transactions.
+                            // A group goes on at the end, and would never get the open
+                            // transactions.
                             options.group.isEmpty() ? each.logVersion : "",
                             located.planId()));
         }

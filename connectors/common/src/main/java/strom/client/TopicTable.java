@@ -33,7 +33,13 @@ public final class TopicTable implements Serializable {
         public final String logVersion;
 
         public Partition(
-                int index, long start, long end, long compacted, long atTime, String origin, String logVersion) {
+                int index,
+                long start,
+                long end,
+                long compacted,
+                long atTime,
+                String origin,
+                String logVersion) {
             this.index = index;
             this.start = start;
             this.end = end;
@@ -98,11 +104,13 @@ public final class TopicTable implements Serializable {
     }
 
     /**
-     * The same for a bounded read: the partitions end behind all acknowledged writes, and not at their first open transaction.
+     * The same for a bounded read: the partitions end behind all acknowledged writes, and not at
+     * their first open transaction.
      */
     TopicTable reloadWithAllWrites(long time) {
         String query = "/table" + (time > 0 ? "?time=" + time : "");
-        TopicTable now = new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
+        TopicTable now =
+                new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
         // The broker words the refusal of another topic.
         return now.id().equals(id()) ? now : reload(time);
     }
@@ -379,7 +387,8 @@ public final class TopicTable implements Serializable {
                                         each.get("endOffset").number(),
                                         each.get("compactedOffset").number(),
                                         each.get("offsetAtTime").number(),
-                                        each.get("origin").text(), each.get("logVersion").text()))
+                                        each.get("origin").text(),
+                                        each.get("logVersion").text()))
                 .collect(Collectors.toList());
     }
 
