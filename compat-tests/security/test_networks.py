@@ -82,12 +82,13 @@ def test_an_earlier_allow_grants_only_when_it_is_added_again():
 
 
 def test_a_rule_that_matches_nobody_gets_a_warning(broker_with):
-    broker = broker_with(OPEN)
+    broker = broker_with([*OPEN, "super.users=User:ANONYMOUS"])
     for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Team:staff"):
         assert "matches nobody" in add(broker, "allow", host, user=user)
     until(lambda: len(named(broker)) == 4, "the warnings")
     strom(broker, "cluster", "status", "--check")
-    assert "matches nobody" in add(broker, "deny", "example.org")
+    denial = "--add", "--deny-principal", "User:*", "--deny-host", "example.org", "--topic", "t"
+    assert "matches nobody" in run(broker, "kafka-acls", *denial, code=0).stderr
     until(lambda: len(named(broker)) == 5, "the alert of the DENY")
     assert run(broker, "cluster", "status", "--check").returncode == 1
     assert broker.says("from example.org")

@@ -18,7 +18,7 @@ from lib.strom import Broker, binary
 
 
 def finish_anyway(source, target, *words):
-    return json.loads(strom(target, "mirror", "finish", "--from", source.bootstrap, "--json", *words))
+    return json.loads(strom(target, "mirror", "finish", "--from", source.bootstrap, "--json", "--accept-gaps", *words))
 
 
 def interrupt_finish(target):
@@ -123,13 +123,15 @@ def test_a_last_batch_in_the_tier_is_compared(source, broker_with, tmp_path):
     assert "has replaced records" in copy(source, target, "--timeout", "5", code=1)
 
 
-def test_without_the_right_to_read_finish_only_warns():
+def test_without_the_right_to_read_the_last_records_are_a_gap():
     with protected_source() as source, Broker(PROTECTED) as target:
         admin(source, "acl", "add", "--allow", "mover", "--operation", "describe", "--topic", "orders")
         admin(target, "acl", "add", "--allow", "mover", "--operation", "all", "--topic", "orders")
         admin(target, "acl", "add", "--allow", "mover", "--operation", "all", "--cluster")
         assert mirror(source, target, "--until-caught-up", user="admin").returncode == 0
         done = mirror(source, target, "finish", "orders", user="mover")
+        assert done.returncode == 1 and "needs READ on the topics" in done.stderr, done
+        done = mirror(source, target, "finish", "orders", "--accept-gaps", user="mover")
         assert done.returncode == 0 and "needs READ on the topics" in done.stdout, done
 
 

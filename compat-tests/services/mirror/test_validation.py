@@ -42,7 +42,7 @@ def test_names_a_validation_without_schemas() -> None:
     with validating_source() as source, Broker() as target:
         origin = ("--from", source.bootstrap, "orders")
         strom("mirror", *origin, "--until-caught-up", to=target.bootstrap)
-        strom("mirror", "finish", *origin, "--strict", to=target.bootstrap, succeeds=False)
-        (gap,) = last_report(strom("mirror", "finish", *origin, "--json", to=target.bootstrap))["missingProtections"]
+        strom("mirror", "finish", *origin, to=target.bootstrap, succeeds=False)
+        (gap,) = last_report(strom("mirror", "finish", *origin, "--json", "--accept-gaps", to=target.bootstrap))["missingProtections"]
         assert "confluent.value.schema.validation=true" in gap, gap
         assert takes(target, b"text\n")

@@ -126,7 +126,8 @@ public final class Transactions {
         }
         String query =
                 String.format(
-                        "/records?limit=1&fields=offset&partitions=%d&from=%d",
+                        "/records?isolation=read_uncommitted&limit=1&fields=offset"
+                                + "&partitions=%d&from=%d",
                         witness.partition, witness.offset);
         for (Json record : api.call("GET", path + query, null).get("records").items()) {
             if (record.get("offset").number() == witness.offset) {
