@@ -8,7 +8,7 @@ from collections import Counter
 
 import pyarrow
 from deltalake import DeltaTable
-from lib.mirror.directories import append_metadata, metadata_record, sized
+from lib.mirror.directories import append_metadata, feature, metadata_record, sized
 from lib.cluster import free_ports, until
 from lib.commands import run
 from lib.lake import attached, catalog
@@ -33,14 +33,6 @@ def http():
     return [f"strom.admin.listener=HTTP://127.0.0.1:{next(free_ports(1))}", "strom.admin.services=all"]
 
 
-def give_first_mapping(broker, *topics):
-    """Restarts the broker as if a release had set strom.lake.mapping=1 for these topics, which have no table yet."""
-    broker.end()
-    fields = sized(b"strom.lake.mapping") + sized(b"1")
-    append_metadata(broker.data, [metadata_record(4, b"\2" + sized(topic.encode()) + fields) for topic in topics])
-    broker.start()
-
-
 def strom(broker, *words, code=0):
     """Runs a command. Returns its JSON, or its error if it prints nothing."""
     done = run(broker, *words, "--json", code=code, seconds=None)
@@ -48,7 +40,15 @@ def strom(broker, *words, code=0):
 
 
 def create(broker, topic, *settings, partitions=PARTITIONS):
-    strom(broker, "topic", "create", topic, "--partitions", str(partitions), *(word for line in settings for word in ("--config", line)))
+    """Only a release can begin a table with mapping 1, so the broker restarts with the records that it would have written."""
+    formats = [line for line in settings if line.startswith("strom.lake=") and "strom.lake.mapping=1" in settings]
+    strom(broker, "topic", "create", topic, "--partitions", str(partitions),
+          *(word for line in settings if line not in formats for word in ("--config", line)))
+    for line in formats:
+        broker.end()
+        config = b"\2" + b"".join(sized(word.encode()) for word in (topic, *line.split("=")))
+        append_metadata(broker.data, [feature("strom.lake.version", 2), metadata_record(4, config)])
+        broker.start()
 
 
 def status(broker, table):

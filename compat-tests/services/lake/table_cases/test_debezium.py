@@ -9,7 +9,6 @@ from typing import Any
 import fastavro
 from confluent_kafka import Producer
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
-from lib.lake_tables.judges import give_first_mapping
 from lib.lake import catalog
 from lib.lake_tables.judges import FORMATS, NEVER, create, status, strom
 from lib.strom import Broker
@@ -147,10 +146,8 @@ def test_the_mapping_decides_about_keys_subjects_and_connects_json(broker) -> No
     for kind in ("AVRO", "CONNECT"):
         # Mapping 1 compares keys with a schema id by their bytes, and those in JSON by their payloads.
         for mapping, expected in [("1", [(None, None)] * (2 if kind == "AVRO" else 1)), ("auto", [("d", "Envelope")])]:
-            settings = ["cleanup.policy=compact", "confluent.value.subject.name.strategy=TopicRecordNameStrategy"]
+            settings = ["cleanup.policy=compact", f"strom.lake.mapping={mapping}", "confluent.value.subject.name.strategy=TopicRecordNameStrategy"]
             source = Source(broker, kind + mapping, kind, *settings, partitions=2)
-            if mapping == "1":
-                give_first_mapping(broker, source.topic)
             source.subjects["Envelope"] = f"{source.topic}-Envelope"
             source.commit(change("c", 1, "Bern"))
             source.commit(change("d", 1), bits=64)

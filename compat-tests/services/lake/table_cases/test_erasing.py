@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 from confluent_kafka import Producer
 from confluent_kafka.schema_registry import Schema
-from lib.lake_tables.judges import give_first_mapping
 from lib.cluster import Cluster, until
 from lib.commands import run
 from lib.lake_tables.judges import CLUSTER, NEVER, create, status, strom
@@ -141,9 +140,8 @@ def test_erased_rows_are_never_guessed(shop) -> None:
 
     broker = shop.broker
     for topic in "whole", "new", "old", "proto":
-        create(broker, topic, "strom.lake=iceberg", partitions=1)
-    assert "remove the setting" in strom(broker, "config", "set", "--topic", "old", "strom.lake.mapping=1", code=1)
-    give_first_mapping(broker, "old")
+        create(broker, topic, "strom.lake=iceberg", *["strom.lake.mapping=1"] * (topic == "old"), partitions=1)
+    assert "remove the setting" in strom(broker, "topic", "create", "t", "-c", "strom.lake=iceberg", "-c", "strom.lake.mapping=1", code=1)
     put("whole", "AVRO", "string", "ann", "bob")
     put("whole", "AVRO", record("R", value="string"), {"value": "ann"})
     put("whole", "JSON", {"title": "Event", "oneOf": [{"type": "object"}, {"type": "string"}]}, {"name": "ann"})

@@ -5,7 +5,6 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from lib.lake_tables.judges import give_first_mapping
 from lib.cluster import until
 from lib.commands import run
 from lib.lake import catalog
@@ -37,13 +36,11 @@ def test_evolution_widens_columns_in_place(shop) -> None:
     rows = [cells(Decimal(amount), weight) for _, amount, weight in written]
     tables = {
         "plain": [], "parted": ["strom.lake.partition.by=amount"], "hashed": ["strom.lake.partition.by=bucket(4,amount),truncate(100,amount)"],
-        "keyed": UPSERTS[1:], "shared": [FORMATS], "first": [],
+        "keyed": UPSERTS[1:], "shared": [FORMATS], "first": ["strom.lake.mapping=1"],
     }
     broker = shop.broker
     for topic, settings in tables.items():
         create(broker, topic, *NEVER[topic == "shared":], *settings, partitions=1)
-        if topic == "first":
-            give_first_mapping(broker, topic)
         records = ((b"%d" % (n % 4), payment(topic, digits, Decimal(amount), weight)) for n, (digits, amount, weight) in enumerate(written))
         # A table that begins after the wider versions were registered gets their types, as the readers of rows do.
         if topic == "shared":
