@@ -15,10 +15,11 @@ from lib.records import create, write
 COLUMNS = [{"name": name, "type": "long"} for name in ("id", "n")]
 HASH = "strom.keys.partitioner"
 IDS = range(20)
+PLAIN_KEYS = {"strom.lake.key": "latest"}
 
 
 def table(api, name, configs=None, key=("id",)):
-    api.put(f"/topics/{name}/table", {"columns": COLUMNS, "key": list(key), "format": "plain-json", "partitions": 4, "configs": configs or {}}, 201)
+    api.put(f"/topics/{name}/table", {"columns": COLUMNS, "key": list(key), "format": "plain-json", "partitions": 4, "configs": PLAIN_KEYS | (configs or {})}, 201)
 
 
 def records(n, ids=IDS):
@@ -27,12 +28,12 @@ def records(n, ids=IDS):
 
 
 def refusals(api, topic, records):
-    """Sends each record in a batch of its own with librdkafka's hash, and returns the errors by the ids of their keys."""
+    """Sends each record in a batch of its own with librdkafka's hash, and returns the ids of those that are refused."""
     producer, errors = Producer({"bootstrap.servers": api.broker.bootstrap, "batch.num.messages": 1, "log_level": 0}), {}
     for record in records:
         producer.produce(topic, **record, on_delivery=lambda error, sent: error and errors.update({json.loads(sent.key())["id"]: error}))
     assert producer.flush(60) == 0 and all(error.name() == "INVALID_RECORD" for error in errors.values()), errors
-    return {id: error.str() for id, error in errors.items()}
+    return set(errors)
 
 
 def status(api):
@@ -43,9 +44,14 @@ def test_each_acknowledged_record_of_a_stock_producer_replaces_or_deletes_its_ro
     table(api, "stock")
     write_as_java(api, "stock", records(1))
     refused = refusals(api, "stock", records(2))
-    assert 0 < len(refused) < len(IDS) and all("partitioner=murmur2_random" in text for text in refused.values()), refused
+    assert 0 < len(refused) < len(IDS)
+    # confluent-kafka shows only the error's code, so the status has the remedy too.
+    assert "partitioner=murmur2_random" in status(api).stdout
+    line = "{key}|{value}".format(**records(1)[min(refused)])
+    told = [run(api.broker, "produce", "stock", "--key-separator", "|", "--partition", str(n), text=line).stderr for n in range(4)]
+    assert sum("partitioner=murmur2_random" in each for each in told) == 3, told
     assert rows(api, "stock", "id", "n") == (sorted([(id, 1 if id in refused else 2) for id in IDS], key=repr), "")
-    assert refusals(api, "stock", records(None)).keys() == refused.keys()
+    assert refusals(api, "stock", records(None)) == refused
     assert rows(api, "stock", "id") == (sorted([(id,) for id in refused], key=repr), "")
 
 
@@ -56,9 +62,9 @@ def test_a_misplaced_tombstone_is_taken_only_while_its_key_has_a_row_there(api, 
     if name == "retired":
         trim(api, name)
     strom(api.broker, "config", "set", "--topic", name, f"{HASH}=murmur2")
-    first = refusals(api, name, records(None)).keys()
+    first = refusals(api, name, records(None))
     assert first and min(first) >= 10 and rows(api, name, "__key")[0] == []
-    again = refusals(api, name, records(None)).keys()
+    again = refusals(api, name, records(None))
     assert again > first and min(again) < 10
 
 
@@ -108,8 +114,8 @@ def test_the_tables_of_the_last_release_get_their_marks_and_hashes_with_the_leve
         until(lambda: "strom.cluster.version" in strom(cluster, "cluster", "upgrade"), "the upgrade")
         until(lambda: [described(cluster, name)[HASH].value for name in ("hashed", "empty")] == ["crc32", "murmur2"], "the hashes")
         create(api, "dropped", 4, "cleanup.policy=compact")
-        assert [own(cluster, name) for name in ("hashed", "merged", "merged__in", "plain")] == [{}, {"strom.merge": "last"}, {}, {"cleanup.policy": "compact"}]
-        replace(cluster, "hashed", {})
+        assert [own(cluster, name) for name in ("hashed", "merged", "merged__in", "plain")] == [PLAIN_KEYS, {"strom.merge": "last"}, {}, {"cleanup.policy": "compact"}]
+        replace(cluster, "hashed", PLAIN_KEYS)
         write(api, "hashed", records(2))
         assert rows(api, "hashed", "n") == ([(2,)] * 20, "")
         strom(cluster, "topic", "alter", "empty", "--partitions", "5")
