@@ -6,7 +6,7 @@ import random
 import pytest
 from lib.commands import strom
 from lib.records import request
-from lib.rows import CHANGES, Topic, read, tuples
+from lib.rows import CHANGES, Topic
 
 from .shells import BOUNDED, failure
 from .test_flink_jobs import exactly_once, rows

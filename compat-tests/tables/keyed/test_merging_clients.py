@@ -113,7 +113,7 @@ def test_each_way_to_write_exported_rows_to_sums_is_refused(api):
     assert "sums of n" in run(api.broker, "produce", "counts", "--json", text=changes, code=1).stderr
     api.post("/topics/counts_copy/records", {"key": "ann", "value": {"n": 1}})
     strom(api.broker, "produce", "counts_copy", "--json", "--add-to-sums", text=changes)
-    api.post("/topics/counts_copy/records?addToSums=true", {"records": page[:1]})
+    api.post("/topics/counts_copy/records", {"records": page[:1]}, addToSums=True)
     has_sum(api.broker, "counts_copy", "ann", 71)
 
 
@@ -148,7 +148,7 @@ def test_the_input_of_a_deleted_table_is_not_created_automatically(api):
 
 
 def test_an_acl_for_an_input_gets_a_warning_wherever_it_is_shown():
-    with served("allow.everyone.if.no.acl.found=true", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as api:
+    with served("super.users=User:ANONYMOUS", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as api:
         def add(permission, topic):
             return run(api.broker, "acl", "add", f"--{permission}-principal", "User:app", "--operation", "write", "--topic", topic, code=0).stderr
 
@@ -178,7 +178,7 @@ def test_the_manuals_copy_keeps_all_rows_with_schemas_and_takes_another_hash(api
     saved = strom(api.broker, "get", "large", "--prefix", "", "--json")
     strom(api.broker, "topic", "delete", "large")
     create(api, "large", 3, SUMS, "strom.keys.partitioner=crc32")
-    strom(api.broker, "produce", "large", "--records", text=saved)
+    strom(api.broker, "produce", "large", "--records", "--add-to-sums", text=saved)
     write(api, "large__in", changes[1:2])
     until(lambda: sorted(rows(api, "large", *fields)[0]) == [(1, 3), *wanted[1:]], "the copy")
 

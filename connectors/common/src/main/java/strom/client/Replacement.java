@@ -1,14 +1,11 @@
 package strom.client;
 
 import java.io.Serializable;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 
 /**
  * Carries out REPLACE TABLE so that a query which fails leaves the old rows.
@@ -99,7 +96,9 @@ public final class Replacement implements Serializable {
 
     /** Makes the table anew with the rows of the stage. It can be repeated after a failure. */
     public void commit() {
-        TopicTable source = settledStage();
+        // The old rows stay until the new ones are committed and merged.
+        Statement.awaitEarlierWrites(stage, "REPLACE TABLE");
+        TopicTable source = stage.reload(0);
         RowScan scan = scan(source);
         try (var producer =
                 new RowProducer(
@@ -123,38 +122,6 @@ public final class Replacement implements Serializable {
                     error);
         }
         dropStage();
-    }
-
-    /** A transaction's rows can be read only a moment after its commit. */
-    private TopicTable settledStage() {
-        Instant deadline = Instant.now().plus(stage.connection().retryTimeout());
-        while (Instant.now().isBefore(deadline) && !Thread.currentThread().isInterrupted()) {
-            List<Object> ends =
-                    stage
-                            .api()
-                            .call("GET", Api.topicPath(stage.topic()), null)
-                            .get("partitions")
-                            .items()
-                            .stream()
-                            .<Object>map(
-                                    each ->
-                                            each.get("end").value == null
-                                                    ? -1L
-                                                    : each.get("end").number())
-                            .collect(Collectors.toList());
-            TopicTable now = stage.reload(0);
-            if (ends.equals(
-                    now.partitions().stream()
-                            .map(partition -> partition.end)
-                            .collect(Collectors.toList()))) {
-                return now;
-            }
-            LockSupport.parkNanos(100_000_000);
-        }
-        throw new StromException(
-                String.format(
-                        "%s is not replaced, because its new rows in %s cannot all be read.",
-                        old, stage));
     }
 
     public void dropStage() {

@@ -51,13 +51,18 @@ public enum Statement {
      * statement would write back rows that an earlier one has changed.
      */
     public void awaitEarlierWrites(TopicTable table) {
+        awaitEarlierWrites(table, name());
+    }
+
+    /** The same for any statement, which the error names. */
+    static void awaitEarlierWrites(TopicTable table, String statement) {
         String path = Api.topicPath(table.topic()) + "/barrier";
         Instant deadline = Instant.now().plus(table.connection().retryTimeout());
         Json barrier = table.api().call("POST", path, Map.of());
         while (barrier.get("waitsFor").value != null) {
             if (Instant.now().isAfter(deadline) || Thread.currentThread().isInterrupted()) {
                 throw new StromException(
-                        this
+                        statement
                                 + " of "
                                 + table
                                 + " must see all earlier writes, and has waited in vain for "
