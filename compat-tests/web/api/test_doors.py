@@ -182,7 +182,7 @@ def test_a_masked_column_is_hidden_in_the_primary_key_too(broker_with, tmp_path)
     topic = "GET /api/v1/topics/people"
     (record,) = json.loads(ask(broker, f"{topic}/records").text)["records"]
     assert record["key"] == {"email": "***", "city": "Oslo"}
-    for query in "keyFormat=hex", "keyEncoding=base64", "keyEncoding=text":
+    for query in "keyEncoding=hex", "keyEncoding=base64", "keyEncoding=text":
         assert json.loads(ask(broker, f"{topic}/records?{query}").text)["records"][0]["key"] in ("***", record["key"]), query
     assert not json.loads(ask(broker, f"{topic}/records?search=ann").text)["records"]
     for path in f"partitions/{record['partition']}/records/0/key", "keys":
