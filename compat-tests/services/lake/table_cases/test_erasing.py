@@ -141,7 +141,7 @@ def test_erased_rows_are_never_guessed(shop) -> None:
     broker = shop.broker
     for topic in "whole", "new", "old", "proto":
         create(broker, topic, "strom.lake=iceberg", *["strom.lake.mapping=1"] * (topic == "old"), partitions=1)
-    assert "remove the setting" in strom(broker, "topic", "create", "t", "-c", "strom.lake=iceberg", "-c", "strom.lake.mapping=1", code=1)
+    assert "remove the setting" in run(broker, "topic", "create", "t", "-c", "strom.lake=iceberg", "-c", "strom.lake.mapping=1", code=1).stderr
     put("whole", "AVRO", "string", "ann", "bob")
     put("whole", "AVRO", record("R", value="string"), {"value": "ann"})
     put("whole", "JSON", {"title": "Event", "oneOf": [{"type": "object"}, {"type": "string"}]}, {"name": "ann"})
