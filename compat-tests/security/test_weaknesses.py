@@ -137,7 +137,8 @@ def test_a_mirror_over_tls_keeps_every_acl():
         encrypted = source.last_words().split("kafka=")[-1].split()[0].strip('"').split(",")[1]
         options = ["--from", encrypted, "--from-config", theirs, "-b", target.bootstrap, "--command-config", ours]
         for words in (["--until-caught-up"], ["finish"]):
-            done = run("mirror", *words, *options)
+            assert words == ["finish"] or "reached with TLS" in run("mirror", *words, *options).stderr
+            done = run("mirror", *words, *options, "--accept-gaps")
             assert done.returncode == 0, done
         with login(target.bootstrap, "alice") as alice:
             eventually(lambda: expect(alice.fetch("t")["ErrorCode"], NONE))

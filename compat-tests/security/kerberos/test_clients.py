@@ -137,7 +137,7 @@ def test_commands_take_a_keytab_or_the_tickets_of_kinit(kdc):
 def test_the_mirror_copies_from_a_cluster_with_kerberos(kdc):
     with Broker(kdc.listener()) as old, Broker() as new:
         output(kdc.kcat(old, "alice", "-Pt", "t", text="one\n"))
-        words = [binary(), "mirror", "-b", new.bootstrap, "--from", old.bootstrap, "--from-config"]
+        words = [binary(), "mirror", "--accept-gaps", "-b", new.bootstrap, "--from", old.bootstrap, "--from-config"]
         with subprocess.Popen([*words, kdc.login("alice")], stdout=subprocess.DEVNULL) as mirror:
             try:
                 until(lambda: run(binary(), "consume", "t", "-b", new.bootstrap).stdout == "one\n", "the copy", pause=0.3)

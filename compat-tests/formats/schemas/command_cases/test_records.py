@@ -112,7 +112,7 @@ def test_edited_records_keep_their_schemas_unless_options_name_others(user):
                         ('{"value":1,"valueSchema":1}', "line 1: the field valueSchema is not")):
         user.is_told(words, "produce", "edited", "--records", "--schema", input=line)
     printed = user.sees("consume", "edited", "--decode", "--json")
-    assert "--schema encodes it" in user.run("produce", "forgotten", "--json", input=printed)[1]
+    assert "--schema encodes it" in user.run("produce", "forgotten", "--json", input=printed, code=1)[1]
 
 
 def test_long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
