@@ -111,19 +111,40 @@ def test_input_that_would_be_mangled_is_refused(broker):
     assert strom(broker, "consume", "t") == ""
 
 
-def test_a_follower_fails_if_its_topic_is_made_again(broker):
-    strom(broker, "produce", "again", text="old\n")
-    line = [binary(), "consume", "again", "--follow", "--count", "2", "-b", broker.bootstrap]
+def follow_past(broker, interruption):
+    """Lets a follower read one record, stops it for the interruption, and gives the rest of its output and its errors."""
+    strom(broker, "produce", "t", text="old\n")
+    line = [binary(), "consume", "t", "--follow", "--count", "2", "--where", "value != 'filler'", "-b", broker.bootstrap]
     with subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follower:
         assert follower.stdout.readline() == "old\n"
         follower.send_signal(signal.SIGSTOP)
         try:
-            strom(broker, "topic", "delete", "again")
-            strom(broker, "produce", "again", text="first\nsecond\n")
+            interruption()
         finally:
             follower.send_signal(signal.SIGCONT)
-        output, errors = follower.communicate(timeout=20)
-    assert (follower.returncode, output) == (1, "") and "created again" in errors, errors
+        result = follower.communicate(timeout=20)
+    assert follower.returncode == 1, result
+    return result
+
+
+def test_a_follower_fails_if_its_topic_is_made_again(broker):
+    def make_again():
+        strom(broker, "topic", "delete", "t")
+        strom(broker, "produce", "t", text="first\nsecond\n")
+
+    output, errors = follow_past(broker, make_again)
+    assert not output and "created again" in errors, errors
+
+
+def test_a_follower_fails_in_the_end_if_it_has_missed_records(broker):
+    def overtake():
+        # The filler answers the fetch that is under way.
+        for text in "filler\n", "missed\nnew\n":
+            strom(broker, "produce", "t", text=text)
+        strom(broker, "topic", "delete-records", "t", "--before", "3")
+
+    output, errors = follow_past(broker, overtake)
+    assert output == "new\n" and "missing in the output" in errors, errors
 
 
 def test_an_answer_without_a_partition_is_no_success(cluster_of):
