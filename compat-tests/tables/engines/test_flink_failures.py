@@ -86,15 +86,6 @@ def test_a_table_has_2000_columns_and_a_refused_change_leaves_no_schema(flink):
     assert [schemas(flink, name)[0] for name in ("wide", "thin")] == [2, 1]
 
 
-def test_an_insert_of_some_columns_warns_that_it_clears_the_others(flink):
-    flink.batch("CREATE TABLE partly (id INT PRIMARY KEY NOT ENFORCED, a INT, b INT)", "INSERT INTO partly (b, a, id) VALUES (1, 1, 1)")
-    flink.batch("UPDATE partly SET a = 5")
-    assert not [line for line in flink.warnings() if "partly" in line]
-    flink.batch("INSERT INTO partly (id, a) VALUES (1, 2)")
-    assert rows(flink, "partly", "a", "b") == [(2, None)]
-    assert [line for line in flink.warnings() if "INSERT into partly" in line and "[b] become null" in line]
-
-
 def test_old_rows_do_not_change_the_answer_of_a_temporal_join(flink):
     times = "ts AS TO_TIMESTAMP_LTZ(ms, 3), WATERMARK FOR ts AS ts"
     rates = Topic(flink.api, "rates", {"currency": "string", "rate": "long", "ms": "long"}, *CHANGES, key=["currency"])

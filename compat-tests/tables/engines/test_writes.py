@@ -129,18 +129,34 @@ def test_an_update_leaves_the_bytes_of_other_members_alone(engine):
     assert found.value() == ORDER.replace(b'"new"', b'"paid"') and found.headers() == [("trace", b"1")]
 
 
-@pytest.mark.parametrize("is_limited", [False, True], ids=["in a transaction", "without one"])
+@pytest.mark.parametrize("is_limited", [False, True], ids=["usual limit", "short transactions"])
 def test_a_statement_that_fails_at_a_late_row_changes_none(engine, is_limited):
     name = f"late_{is_limited}"
     with contextlib.ExitStack() as stack:
         if is_limited:
-            engine = stack.enter_context(type(engine)(stack.enter_context(brokers(1, has_logins=True, settings=["transaction.max.timeout.ms=1000"])), engine.version))
+            engine = stack.enter_context(type(engine)(stack.enter_context(brokers(1, has_logins=True, settings=["transaction.max.timeout.ms=50000"])), engine.version))
         Topic(engine.api, name, {"id": "long", "n": "int"}, COMPACT, key=["id"]).write({"id": n, "n": 2**31 - 1 if n == 2499 else 0} for n in range(2500))
         assert "field n" in failure(engine.batch, f"UPDATE {name} SET n = n + 1")
         assert engine.api.get(f"/topics/{name}")["records"] == 2500
         engine.batch(f"UPDATE {name} SET n = n - 1")
         assert sum(read(engine.api, name, "n")["n"].to_pylist()) == 2**31 - 1 - 2500
-        assert any(f"{name}: UPDATE runs without a transaction" in line for line in engine.warnings()) == is_limited
+        assert any(each["transactionalId"].startswith("strom-import-") for each in engine.api.get("/transactions")["transactions"])
+
+
+def test_an_insert_of_some_columns_erases_no_other(engine):
+    columns = [{"name": name, "type": "int"} for name in ("id", "a", "b")]
+    engine.api.put("/topics/partly/table", {"columns": columns, "key": ["id"]}, 201)
+    engine.batch("INSERT INTO partly (b, a, id) VALUES (1, 1, 1), (2, 2, 2)")
+    engine.batch("INSERT INTO partly (id, a, b) VALUES (2, 2, CAST(NULL AS INT))")
+    partial = "INSERT INTO partly (id, a) VALUES (1, 5), (3, 6)"
+    if isinstance(engine, Flink):
+        engine.batch(partial)
+        assert rows(engine.api, "partly", "id", "a", "b")[0] == [(1, 5, 1), (2, 2, None), (3, 6, None)]
+        assert "lacks the columns [b]" in failure(engine.plan, "INSERT INTO partly (id, a) SELECT id, a FROM partly WHERE b > 0")
+    else:
+        # Before 4.1, Spark itself wants a value for each column.
+        assert "would erase" in failure(engine.batch, partial) or engine.version < "4.1"
+        assert rows(engine.api, "partly", "id", "a", "b")[0] == [(1, 1, 1), (2, 2, None)]
 
 
 def requests_for_producers(engine):

@@ -34,22 +34,6 @@ final class Place {
                 bytes(json.get("header")));
     }
 
-    /** A record that the broker has encoded and placed. */
-    static RecordWriter.Outgoing record(Json json) {
-        List<Map.Entry<String, byte[]>> headers = new ArrayList<>();
-        for (Json each : json.get("headers").items()) {
-            headers.add(
-                    new AbstractMap.SimpleEntry<>(
-                            each.get("name").text(), bytes(each.get("value64"))));
-        }
-        return new RecordWriter.Outgoing(
-                (int) json.get("partition").number(),
-                null,
-                bytes(json.get("key64")),
-                bytes(json.get("value64")),
-                headers);
-    }
-
     /** The same key, for a producer with a partitioner of its own. */
     Place anywhere() {
         return new Place(null, key, schemaId);

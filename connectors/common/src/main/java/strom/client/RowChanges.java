@@ -9,29 +9,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Collects the changes of one UPDATE or DELETE in a temporary file, and writes all of them or none.
  *
  * <p>The broker patches the stored records, so the fields that a statement does not set keep their
- * bytes. It first checks every change. Then they are written in one transaction, or with Kafka's
- * producer if that is not possible.
+ * bytes. It first checks every change. Then they are written in one transaction.
  */
 public final class RowChanges implements AutoCloseable {
     /** The fields that say where the record of a row is, in the order of their names. */
     public static final List<TableField> POSITION =
             List.of(TableField.OFFSET, TableField.PARTITION);
 
-    private static final int MAX_BATCH_ROWS = 1000;
-    private static final int MAX_BATCH_CHARS = 256 << 10;
+    static final int MAX_BATCH_ROWS = 1000;
+    static final int MAX_BATCH_CHARS = 256 << 10;
 
     /** A transaction gets this time, and ten times what the check has taken. */
     private static final long MIN_TIMEOUT_MS = 60_000;
 
     private final TopicTable table;
     private final Statement statement;
-    private final String path;
 
     /** Both are null until the first change. */
     private Path file;
@@ -44,7 +43,6 @@ public final class RowChanges implements AutoCloseable {
     public RowChanges(TopicTable table, Statement statement) {
         this.table = table;
         this.statement = statement;
-        path = Api.topicPath(table.topic()) + "/rows";
     }
 
     /** Takes the new values of the row that was read from this record; a DELETE has none. */
@@ -87,34 +85,34 @@ public final class RowChanges implements AutoCloseable {
                 Math.min(
                         MIN_TIMEOUT_MS + 10 * (System.nanoTime() - start) / 1_000_000,
                         Integer.MAX_VALUE);
-        try {
-            transaction =
-                    table.api()
-                            .call("POST", "/api/v1/imports?timeoutMs=" + timeoutMs, Map.of())
-                            .get("transaction")
-                            .text();
-            forEachBatch(
-                    batch ->
-                            transaction =
-                                    send(Map.of("rows", batch, "transaction", transaction))
-                                            .get("transaction")
-                                            .text());
-        } catch (StromException error) {
-            // The broker refuses a timeout above its limit with 400.
-            if (error.status() != 403 && (error.status() != 400 || transaction != null)) {
-                throw error;
-            }
-            abort();
-            table.warn(
-                    statement
-                            + " runs without a transaction, so a failure can leave a part of its"
-                            + " changes. "
-                            + error.getMessage());
-            writeAtLeastOnce();
-        }
+        transaction = begin(String.valueOf(timeoutMs));
+        forEachBatch(this::send);
         String open = transaction;
         transaction = null;
         return open;
+    }
+
+    private String begin(String timeoutMs) {
+        try {
+            return table.api()
+                    .call("POST", "/api/v1/imports?timeoutMs=" + timeoutMs, Map.of())
+                    .get("transaction")
+                    .text();
+        } catch (StromException error) {
+            // The broker refuses a timeout above its limit with 400.
+            if (error.status() == 400 && !timeoutMs.equals("max")) {
+                return begin("max");
+            }
+            if (error.status() != 403) {
+                throw error;
+            }
+            throw new StromException(
+                    statement
+                            + " needs a transaction, and so an HTTP API that is not read-only, and"
+                            + " WRITE on the transactional ids that begin with strom-import-. "
+                            + error.getMessage(),
+                    error);
+        }
     }
 
     /** Commits or aborts what {@link #write} has returned. */
@@ -128,47 +126,41 @@ public final class RowChanges implements AutoCloseable {
         }
     }
 
-    private Json preview(List<?> batch) {
+    private void preview(List<?> batch) {
         Json answer =
                 table.api()
                         .call(
                                 "POST",
-                                path + "/preview?topicId=" + table.id(),
+                                Api.topicPath(table.topic())
+                                        + "/rows/preview?topicId="
+                                        + table.id(),
                                 Map.of("rows", batch));
         if (answer.get("warning").value != null) {
             table.warn(answer.get("warning").text());
         }
-        return answer;
     }
 
-    private Json send(Map<String, Object> body) {
-        Json answer = table.api().call("POST", path + "?topicId=" + table.id(), body);
-        for (Json outcome : answer.get("records").items()) {
-            if (!outcome.get("written").isTrue()) {
-                throw new StromException(
-                        "Cannot write to " + table + ": " + outcome.get("error").text());
-            }
+    private void send(List<?> batch) {
+        Json answer = post(table, Map.of("rows", batch, "transaction", transaction));
+        Optional<StromException> failure = failure(table, answer);
+        if (failure.isPresent()) {
+            throw failure.get();
         }
-        return answer;
+        transaction = answer.get("transaction").text();
     }
 
-    /**
-     * The producer may have other credentials than the HTTP calls, and a read-only API does not
-     * concern it.
-     */
-    private void writeAtLeastOnce() {
-        try (RowProducer producer = new RowProducer(table)) {
-            forEachBatch(
-                    batch -> {
-                        Json records = preview(batch).get("records");
-                        // The broker does not show the records of a topic with masks.
-                        if (records.value == null) {
-                            send(Map.of("rows", batch));
-                        }
-                        records.items().forEach(record -> producer.send(Place.record(record)));
-                    });
-            producer.flush();
-        }
+    static Json post(TopicTable table, Map<String, Object> body) {
+        String path = Api.topicPath(table.topic()) + "/rows?topicId=" + table.id();
+        return table.api().call("POST", path, body);
+    }
+
+    /** The error of the first record that an answer does not show as written. */
+    static Optional<StromException> failure(TopicTable table, Json answer) {
+        return answer.get("records").items().stream()
+                .filter(outcome -> !outcome.get("written").isTrue())
+                .map(outcome -> "Cannot write to " + table + ": " + outcome.get("error").text())
+                .findFirst()
+                .map(StromException::new);
     }
 
     private void forEachBatch(Consumer<List<?>> action) {

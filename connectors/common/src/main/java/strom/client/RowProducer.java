@@ -15,9 +15,7 @@ public final class RowProducer implements AutoCloseable {
         default void failed(StromException error) {}
     }
 
-    /** Null, like `values`, in a producer of records that the broker has encoded. */
     private final RecordEncoder encoder;
-
     private final String topic;
     private final String topicId;
     private final Function<Object[], byte[]> values;
@@ -53,38 +51,18 @@ public final class RowProducer implements AutoCloseable {
 
     /** Begins a transaction, unless its id is null. The thread's class loader has the plug-ins. */
     public RowProducer(RecordEncoder encoder, String transactionalId, Listener listener) {
-        this(
-                encoder.table(),
-                encoder.topic(),
-                encoder.topicId(),
-                encoder,
-                transactionalId,
-                listener);
-    }
-
-    /** Creates a producer of records that the broker has encoded. */
-    RowProducer(TopicTable table) {
-        this(table, table.written().topic(), "", null, null, new Listener() {});
-    }
-
-    private RowProducer(
-            TopicTable table,
-            String topic,
-            String topicId,
-            RecordEncoder encoder,
-            String transactionalId,
-            Listener listener) {
-        this.topic = topic;
-        this.topicId = topicId;
+        TopicTable table = encoder.table();
+        topic = encoder.topic();
+        topicId = encoder.topicId();
         this.encoder = encoder;
         this.listener = listener;
-        values = encoder == null ? null : encoder.values();
+        values = encoder.values();
         Map<String, Object> settings = settings(table, transactionalId);
         ClassLoader job = Thread.currentThread().getContextClassLoader();
         writer = EmbeddedKafka.call(job, kafka -> kafka.open(settings));
         boolean hasPartitioner = settings.containsKey("partitioner.class");
         queue =
-                encoder != null && table.isKeyed()
+                table.isKeyed()
                         ? new PlacingQueue(
                                 new KeyPlaces(table),
                                 (place, value) ->
@@ -138,11 +116,6 @@ public final class RowProducer implements AutoCloseable {
         } else {
             queue.add(encoder.key(row), value);
         }
-        throwFailure();
-    }
-
-    void send(RecordWriter.Outgoing record) {
-        writer.send(topic, record, receipt);
         throwFailure();
     }
 

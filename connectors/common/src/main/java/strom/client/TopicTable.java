@@ -2,7 +2,9 @@ package strom.client;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -330,6 +332,21 @@ public final class TopicTable implements Serializable {
     /** Whether a row that is written twice counts twice. */
     public boolean hasSums() {
         return !get("sums").items().isEmpty();
+    }
+
+    /** The names of the columns that must keep their values in a write of these fields. */
+    public List<String> keptColumns(List<TableField> written) {
+        if (!get("keepsColumns").isTrue()) {
+            return List.of();
+        }
+        // A field whose type has changed has several columns.
+        Set<String> names = new HashSet<>();
+        written.forEach(field -> names.addAll(field.column.sourceNames));
+        return fields().stream()
+                .filter(field -> !written.contains(field))
+                .filter(field -> Collections.disjoint(names, field.column.sourceNames))
+                .map(TableField::name)
+                .collect(Collectors.toList());
     }
 
     /** The topic to which its rows are written. */

@@ -2,6 +2,7 @@ package strom.flink;
 
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ResolvedSchema;
+import org.apache.flink.table.types.logical.LogicalType;
 
 import strom.client.TableField;
 import strom.client.TopicTable;
@@ -41,11 +42,13 @@ final class SinkColumns {
         return new SinkColumns(all, parts);
     }
 
+    List<LogicalType> types() {
+        return columns.stream()
+                .map(each -> each.getDataType().getLogicalType())
+                .collect(Collectors.toList());
+    }
+
     Converter converter() {
-        return Converter.ofRows(
-                columns.stream()
-                        .map(each -> each.getDataType().getLogicalType())
-                        .collect(Collectors.toList()),
-                fields);
+        return Converter.ofRows(types(), fields);
     }
 }

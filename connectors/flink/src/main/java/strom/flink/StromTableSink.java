@@ -10,6 +10,7 @@ import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.streaming.api.operators.ChainingStrategy;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.transformations.PhysicalTransformation;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.Column;
@@ -33,6 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import strom.client.OneTransaction;
+import strom.client.PartialRows;
 import strom.client.RecordEncoder;
 import strom.client.Replacement;
 import strom.client.RowProducer;
@@ -196,7 +198,9 @@ final class StromTableSink
         };
     }
 
-    /** Those who know Fluss expect the other columns to keep their values. */
+    /**
+     * A topic that a Kafka client has created takes only whole rows, as it does from a producer.
+     */
     private void noteNamedColumns(int[][] paths) {
         List<String> physical = Definitions.physicalType(schema).getFieldNames();
         List<String> given =
@@ -211,7 +215,9 @@ final class StromTableSink
             return;
         }
         named = physical.stream().filter(given::contains).collect(Collectors.toList());
-        if (table.isKeyed() && !table.mergesColumns()) {
+        if (table.isKeyed()
+                && !table.mergesColumns()
+                && table.keptColumns(table.fields(named)).isEmpty()) {
             LOG.warn(
                     "The INSERT into {} names only some columns. It replaces whole rows, so {}"
                             + " become null. UPDATE keeps them, and so does a table with"
@@ -275,18 +281,20 @@ final class StromTableSink
         String prefix = commitsAtCheckpoints ? prefix(input) : null;
         int sink = prefix == null ? 0 : sinkNumber(prefix, input);
         OneTransaction whole = writesOnce() && isBatch ? new OneTransaction() : null;
-        SinkOperator writer =
-                new SinkOperator(
-                        new RecordEncoder(table, columns.fields)
-                                .changing(
-                                        named == null ? columns.fields : table.fields(named),
-                                        named != null,
-                                        options.get(StromOptions.NULLS)),
-                        columns.converter(),
-                        whole,
-                        prefix,
-                        sink,
-                        options.get(StromOptions.IGNORES_LOST));
+        List<TableField> given = named == null ? columns.fields : table.fields(named);
+        RecordEncoder encoder =
+                new RecordEncoder(table, columns.fields)
+                        .changing(given, named != null, options.get(StromOptions.NULLS));
+        OneInputStreamOperator<RowData, Void> writer =
+                table.keptColumns(given).isEmpty()
+                        ? new SinkOperator(
+                                encoder,
+                                columns.converter(),
+                                whole,
+                                prefix,
+                                sink,
+                                options.get(StromOptions.IGNORES_LOST))
+                        : partialWriter(given);
         Optional<Integer> chosen =
                 whole == null ? options.getOptional(FactoryUtil.SINK_PARALLELISM) : Optional.of(1);
         int parallelism = chosen.orElse(input.getParallelism());
@@ -304,6 +312,22 @@ final class StromTableSink
                 .setParallelism(last.getParallelism(), isStaged || chosen.isPresent());
         ids.generateUid("strom-end").ifPresent(end::uid);
         return end;
+    }
+
+    private PartialInsertOperator partialWriter(List<TableField> given) {
+        if (mayDelete || writesOnce()) {
+            throw new ValidationException(
+                    String.format(
+                            "The INSERT into %s lacks the columns %s, which keep their values only"
+                                    + " if its query deletes no rows, and is written at least once."
+                                    + " Write all columns, or use a table with 'strom.merge' ="
+                                    + " 'partial'.",
+                            table, table.keptColumns(given)));
+        }
+        List<TableField> declared = Converter.declared(columns.types(), columns.fields);
+        return new PartialInsertOperator(
+                new PartialRows(table, declared, given),
+                Converter.ofRows(columns.types(), declared));
     }
 
     /**

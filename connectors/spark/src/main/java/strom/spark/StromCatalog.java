@@ -9,6 +9,7 @@ import org.apache.spark.sql.connector.catalog.StagedTable;
 import org.apache.spark.sql.connector.catalog.StagingTableCatalog;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableChange;
+import org.apache.spark.sql.connector.catalog.TableWritePrivilege;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,15 @@ public final class StromCatalog implements StagingTableCatalog {
     public Table loadTable(Identifier identifier) throws NoSuchTableException {
         return new StromTable(
                 find(identifier).orElseThrow(() -> new NoSuchTableException(identifier)));
+    }
+
+    @Override
+    public Table loadTable(Identifier identifier, Set<TableWritePrivilege> privileges)
+            throws NoSuchTableException {
+        return privileges.contains(TableWritePrivilege.INSERT)
+                ? new InsertedTable(
+                        find(identifier).orElseThrow(() -> new NoSuchTableException(identifier)))
+                : loadTable(identifier);
     }
 
     /** Spark 4.1 has newer forms of this method and the next three, which call these. */

@@ -239,6 +239,19 @@ class StromTable
         return () -> new RowChange(table, info.command());
     }
 
+    /** The columns whose stored values a write of only these fields could erase. */
+    final List<String> erasedColumns(List<TableField> written) {
+        boolean isEmpty = table.partitions().stream().allMatch(each -> each.end == 0);
+        return isEmpty ? List.of() : table.keptColumns(written);
+    }
+
+    final String refusal(List<String> lacking) {
+        return String.format(
+                "The rows for %s lack %s, and would erase the stored values there. Write all"
+                        + " columns, with NULL where you mean it, or use UPDATE.",
+                table, String.join(", ", lacking));
+    }
+
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
         refuseIgnored(info.options());
@@ -265,6 +278,9 @@ class StromTable
             }
         }
         RecordEncoder encoder = new RecordEncoder(table, fields);
+        if (!erasedColumns(fields).isEmpty()) {
+            throw new StromException(refusal(erasedColumns(fields)));
+        }
         if (info.options().containsKey(Nulls.OPTION)) {
             encoder.changing(fields, false, Nulls.of(info.options().get(Nulls.OPTION)));
         }
