@@ -110,7 +110,7 @@ def test_concurrent_writers_at_three_brokers_lose_no_column():
                 for n in range(12):
                     list(pool.map(lambda writer: writer(n), writers))
             until(lambda: apis[0].post(f"/topics/{name}/barrier", {})["waitsFor"] is None, "the changes")
-            assert rows(apis[0], name, "a", "b", "c") == [(1, 1, 1)] * 12, name
+            assert rows(apis[0], name, "id", "a", "b", "c") == [(n, 1, 1, 1) for n in range(12)], name
 
 
 def test_a_write_that_could_miss_the_row_of_its_key_is_refused(api):
