@@ -94,7 +94,7 @@ extension Replica {
     ///
     /// The caller must call ``writeAppends()`` before it acknowledges the batch. `placedAmong` is the number of partitions
     /// for which it has checked the keys, or 0 if it has not. With `end`, it throws
-    /// ``ReplicaError/offsetNotAvailable`` unless the log ends there.
+    /// ``ReplicaError/offsetNotAvailable`` unless the log ends there, with the batches that it holds.
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
@@ -102,7 +102,7 @@ extension Replica {
         placedAmong: Int? = nil, at end: Offset? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try appending { state throws(ReplicaError) in
-            if let end, end != state.endOffset { throw .offsetNotAvailable }
+            if let end, end != state.log?.endOffset { throw .offsetNotAvailable }
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
                 origin: origin, transaction: transaction,

@@ -51,9 +51,10 @@ struct WriteCondition {
         var request: ReadRequest = ReadRequest()
         request.replicaID = -2
         while budget > 0 {
-            let end: Offset = replica.status.endOffset
-            guard checkedEnd != end else { return end }
             budget -= Self.stepBytes
+            // Small batches of this turn may still be in a buffer, where no read sees them.
+            do { try replica.writeAppends() } catch { throw ProduceRefusal(error) }
+            guard checkedEnd != replica.status.endOffset else { return checkedEnd }
             let result: ReadResult = replica.read(at: checkedEnd, request)
             if case .log(.outOfRange)? = result.error { throw Self.conflict }
             if let error = result.error { throw ProduceRefusal(error) }

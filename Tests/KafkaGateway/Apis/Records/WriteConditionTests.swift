@@ -22,6 +22,18 @@ import Testing
         #expect(try world.end("t") == 4)
     }
 
+    @Test func `a batch that the log still holds in this turn counts too`() throws {
+        let world = try ApiWorld()
+        try world.create("t", configs: ["preallocate": "true"])
+        _ = try world.put(["b"])
+        let response = try world.ask(Produce.self, version: 12) { request in
+            request.acks = 1
+            request.topicData = (0..<2).map { _ in .init("t", 0, world.batch(keys: ["a"])) }
+            request.topicData[1].partitionData[0].readAt = 1
+        }
+        #expect(response.responses.map { $0.partitionResponses[0].errorCode } == [0, conflict])
+    }
+
     @Test func `an open transaction counts for all but its own producer`() throws {
         let world = try ApiWorld()
         try world.create("t")
@@ -60,10 +72,9 @@ import Testing
 }
 
 extension ApiWorld {
-    fileprivate func put(
-        _ keys: [String], readAt: Int64 = -1, by producer: TestProducer? = nil, sequence: Int32 = 0,
-        valueBytes: Int = 1
-    ) throws -> ProduceResponse.Responses.PartitionResponses {
+    fileprivate func batch(
+        keys: [String], by producer: TestProducer? = nil, sequence: Int32 = 0, valueBytes: Int = 1
+    ) -> [UInt8] {
         var builder = RecordBatchBuilder()
         for key in keys {
             builder.append(
@@ -77,7 +88,15 @@ extension ApiWorld {
             builder.header.attributes.isTransactional = true
         }
         let batch = builder.finish()
-        let bytes: [UInt8] = batch.bytes.array
+        return batch.bytes.array
+    }
+
+    fileprivate func put(
+        _ keys: [String], readAt: Int64 = -1, by producer: TestProducer? = nil, sequence: Int32 = 0,
+        valueBytes: Int = 1
+    ) throws -> ProduceResponse.Responses.PartitionResponses {
+        let bytes: [UInt8] = batch(
+            keys: keys, by: producer, sequence: sequence, valueBytes: valueBytes)
         return try ask(Produce.self, version: 12) { request in
             request.acks = -1
             request.timeoutMs = 1000
