@@ -111,7 +111,7 @@ def test_a_user_who_may_not_write_the_schemas_leaves_no_topic():
 
 def test_a_table_in_plain_json_can_share_its_keys_with_other_producers(api):
     create_table(api, "shared_keys", column("n", "int"), format="plain-json", partitions=3, configs={"strom.lake.key": "latest"})
-    write(api, "shared_keys", [{"key": json.dumps({"id": id}), "value": json.dumps({"id": id, "n": 0})} for id in range(6)])
+    write(api, "shared_keys", [{"key": json.dumps({"id": id}), "value": json.dumps({"id": id, "n": 0})} for id in range(6)], partitioner="murmur2_random")
     change(api, "shared_keys", *({"insert": {"id": id, "n": 1}} for id in range(6)))
     assert rows(api, "shared_keys", "id", "n") == ([(id, 1) for id in range(6)], "")
 

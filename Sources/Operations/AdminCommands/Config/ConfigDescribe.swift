@@ -43,7 +43,9 @@ struct ConfigDescribe: ParsableCommand {
                 key, of: target.resource,
                 among: try client.configs(of: target.resource).map(\.name))
         }
-        let configs = found.filter { !changed || $0.configSource != Self.fallbackSource }
+        let configs = found.filter {
+            !changed || $0.configSource != Self.fallbackSource || $0.isOfTopic
+        }
         guard !options.json else { return try Output.print(.array(configs.map(\.json))) }
         guard !KafkaOutput.isWanted else {
             return try Output.print(
