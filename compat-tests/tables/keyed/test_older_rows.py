@@ -1,10 +1,11 @@
 """The rows that retention has deleted from the log, and that the lake table still has."""
 
-
+import pytest
 from lib.commands import run
 from lib.keyed import rows, trim
 from lib.records import request, served
 from lib.rows import Topic, tuples
+from strom import ApiError
 
 FIELDS = {"id": "long", "n": "long"}
 UPSERT = ("strom.lake=iceberg", "strom.lake.mode=upsert", "strom.lake.commit.interval.ms=3600000")
@@ -50,23 +51,53 @@ def test_a_look_up_finds_them_by_their_key_and_refuses_to_search_a_field(api):
     assert "only its lake table" in topic.look_up(["n"], [[0]], 409)
 
 
-def test_a_gap_behind_a_table_leaves_the_log_readable_and_warns(api):
-    for name, settings in ("appended", UPSERT[::2]), ("upserted", UPSERT):
-        topic = Topic(api, name, FIELDS, *settings, key=["id"])
-        topic.write({"id": n, "n": n} for n in range(3))
-        run(api.broker, "lake", "flush", name, code=0)
-        topic.configure({"strom.lake": None})
-        topic.write({"id": n, "n": n} for n in range(3, 8))
-        run(api.broker, "topic", "delete-records", name, "--before", "6", code=0)
-        found, warned = rows(api, name, "id")
-        assert found == [(6,), (7,)] and "deleted before the table had them" in warned
+def test_deleting_records_flushes_an_append_table_first(api):
+    topic = Topic(api, "freed", FIELDS, *UPSERT[::2])
+    for ids in range(3), range(3, 5):
+        topic.write({"id": n, "n": n} for n in ids)
+        run(api.broker, "topic", "delete-records", "freed", "--before", "end", code=0)
+    topic.write([{"id": 5, "n": 5}])
+    api.post("/topics/freed/delete-records", {"before": "end"})
+    assert rows(api, "freed", "id") == ([(n,) for n in range(6)], "")
 
 
-def test_a_reader_of_a_masked_topic_is_told_of_the_rows_that_it_lacks():
+def with_gap(api, name, settings):
+    """The lake table has the ids 0 to 2, and the log 6 and 7. Returns the topic, and a reader's version from before the loss."""
+    topic = Topic(api, name, FIELDS, *settings, key=["id"])
+    topic.write({"id": n, "n": n} for n in range(3))
+    run(api.broker, "lake", "flush", name, code=0)
+    topic.write({"id": n, "n": n} for n in range(3, 8))
+    version = api.get(f"/topics/{name}/partitions/0/rows", format="json", to=1)["logVersion"]
+    run(api.broker, "topic", "delete-records", name, "--before", "6", "--skip-lake-flush", code=0)
+    return topic, version
+
+
+def test_a_gap_in_an_append_table_hides_no_row_and_stops_those_who_began_before_it(api):
+    topic, version = with_gap(api, "appended", UPSERT[::2])
+    for _ in "the table ends before the gap", "it has passed it":
+        assert rows(api, "appended", "id") == ([(n,) for n in (0, 1, 2, 6, 7)], "")
+        topic.page(410, logVersion=version, **{"from": 3})
+        run(api.broker, "lake", "flush", "appended", code=0)
+
+
+def test_the_rows_of_an_upsert_table_with_a_gap_are_read_once_they_are_accepted(api):
+    topic, _ = with_gap(api, "upserted", (*UPSERT, "strom.index=key"))
+    for command in "flush", "settle":
+        with pytest.raises(ApiError, match="strom lake settle upserted"):
+            rows(api, "upserted", "id")
+        assert "out of date" in topic.look_up(["__key_decoded.id"], [[1]], 409)
+        run(api.broker, "lake", command, "upserted", code=0)
+    assert rows(api, "upserted", "id") == ([(n,) for n in (0, 1, 2, 6, 7)], "")
+
+
+def test_a_masked_topic_fails_where_it_would_lack_rows():
     with served("strom.api.masked.fields=masked:value.n") as api:
-        trimmed(api, "masked").write([{"id": 1, "n": 1}])
-        found, warned = rows(api, "masked", "id")
-        assert found == [(1,)] and "masked.fields" in warned
+        topic = trimmed(api, "masked", "strom.index=key")
+        topic.write([{"id": 1, "n": 1}])
+        with pytest.raises(ApiError, match="masked.fields"):
+            rows(api, "masked", "id")
+        assert topic.look_up(["__key_decoded.id"], [[1], [77]], columns="id") == [(1,)]
+        assert "masked.fields" in topic.look_up(["__key_decoded.id"], [[2]], 403, columns="id")
 
 
 def test_the_keys_of_the_table_count_against_the_quota():

@@ -57,7 +57,7 @@ def test_the_tab_names_an_input_masked_columns_and_bad_records(site, tab):
     tab.open("topics/sums/table")
     tab.sees(f"Merged from its input {site.call('GET', 'topics/sums/table')['writeTo']}")
     assert not tab.violations()
-    strom.write(site.url, "cards", [{"number": "hush", "brand": "plain"}])
+    strom.write(site.url, "cards", [{"number": "hush", "brand": "plain"}], configs={"strom.rows.validation": "false"})
     site.produce("cards", [site.read("cards")[0][1][:-2]])
     tab.open("topics/cards/table")
     tab.sees("plain", "Masked, and so left out: number", "Left out 1 record that cannot be decoded")

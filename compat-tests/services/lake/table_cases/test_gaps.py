@@ -162,7 +162,7 @@ def test_no_gap_is_hidden_from_a_follower(broker):
     values, current = read(missed(lagging, "1 rows of t have expired"))
     assert values == ["c"]
     put("d", 0)
-    strom(broker, "topic", "delete-records", "t:0", "--before", "4")
+    strom(broker, "topic", "delete-records", "t:0", "--before", "4", "--skip-lake-flush")
     put("e", 0)
     assert read(missed(current, "1 offsets were removed"))[0] == ["e"]
 

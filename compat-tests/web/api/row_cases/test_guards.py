@@ -38,8 +38,8 @@ def test_a_masked_topic_is_read_only_from_its_log(api):
     topic.write([{"n": 0}, {"n": 1}])
     strom(api.broker, "lake", "flush", "stored")
     api.post("/topics/stored/delete-records", {"before": "offset", "value": 1})
-    assert tuples(read(api, "stored", "n")) == [(1,)]
-    assert "only from its log" in topic.page(403, **{"from": 0})
+    assert tuples(read(api, "stored", "n", start=1)) == [(1,)]
+    assert "only its lake table" in topic.page(403, **{"from": 0})
 
 
 def allow_only(api, operation, *resource):
