@@ -54,7 +54,7 @@ def test_scans_and_lookups_pass_over_open_transactions(api, settings):
         assert sorted((each["id"], each["n"]) for each in map(json.loads, printed.splitlines())) == rows
         assert topic.look_up(["__key_decoded.id"], [[id] for id in range(10)], columns="id,n") == rows
         assert topic.look_up(["n"], [[7]], columns="id,n") == [each for each in rows if each[1] == 7]
-        listed = run(api.broker, "get", topic.name, "--by", "value.n=7", "--json", "--registry", api.url, code=0).stdout
+        listed = run(api.broker, "get", topic.name, "--by", "value.n=7", "--json", code=0).stdout
         assert len(listed.splitlines()) == sum(n == 7 for _, n in rows)
 
     check([(2, 0), (3, 7)])
@@ -108,11 +108,11 @@ def test_a_merged_table_has_the_acknowledged_changes_of_its_input_or_fails():
         for n in range(20):
             write(api, "merged__in", arguments(topic, row(1, n)))
             assert topic.look_up(["__key_decoded.id"], [[1]], columns="n") == [(n,)] if n % 2 else found(topic) == [(1, n)]
-        with open_transaction(api, "merged__in", arguments(topic, row(2))):
+        with open_transaction(api, "merged__in", arguments(topic, row(1, 20))):
             assert found(topic) == [(1, 19)]
-            write(api, "merged__in", arguments(topic, row(3)))
+            write(api, "merged__in", arguments(topic, row(1, 21)))
             with pytest.raises(strom.ApiError, match="strom.merge.stale.reads"):
                 found(topic, timeout=3)
-            assert "lacks acknowledged changes" in topic.look_up(["__key_decoded.id"], [[3]], 503)
+            assert "lacks acknowledged changes" in topic.look_up(["__key_decoded.id"], [[1]], 503)
             topic.configure({"strom.merge.stale.reads": "true"})
             assert found(topic) == [(1, 19)]

@@ -21,7 +21,7 @@ extension Endpoint {
                 pool: .rows
             ) {
                 // Streams ask again and again by the topic's id, and must not get ahead of an open transaction.
-                let ends: String? = try $0.query.word("ends", of: ["written", "stable"])
+                let ends: String? = try $0.query.choice("ends", of: ["written", "stable"]) { $0 }
                 return .json(
                     try TableReader(for: $0).describe(
                         at: $0.query.integer("time", in: 0...Int64.max),
