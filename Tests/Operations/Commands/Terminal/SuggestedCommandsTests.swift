@@ -7,7 +7,10 @@ struct SuggestedCommandsTests {
         root: Root.self, clusterOptions: " -b x", registryOption: " --registry y")
 
     @Test(arguments: [
-        ("`strom topic list`, `strom doctor`.", "`strom topic list -b x`, `strom doctor -b x`."),
+        (
+            "`strom topic list`, `strom acl list`.",
+            "`strom topic list -b x`, `strom acl list -b x`."
+        ),
         ("`strom group describe -- -a`", "`strom group describe -b x -- -a`"),
         ("`strom group describe 'a -- b'`", "`strom group describe 'a -- b' -b x`"),
         ("`strom schema list`", "`strom schema list -b x --registry y`"),
