@@ -220,9 +220,10 @@ def test_a_failed_import_is_aborted_and_marked(site: Site, tab: Tab) -> None:
     tab.open("topics/halfway/records?record=0:1")
     expect(tab.rows("records").locator(".badge")).to_have_text(["aborted"])
     tab.sees("Its transaction was aborted")
-    file = tab.export("json")
+    assert [record["value"] for record in json.loads(tab.export("json").read_text())] == ["kept"]
+    page = json.dumps(site.call("GET", "topics/halfway/records?isolation=read_uncommitted")).encode()
     tab.click("Import")
-    tab.fill({"A JSON export": file})
+    tab.dialog.get_by_label("A JSON export").set_input_files({"name": "b.json", "mimeType": "text/plain", "buffer": page})
     tab.click("Import")
     tab.sees("Left out 1 record")
     until(lambda: [found[1] for found in site.read("halfway")] == [b"kept"] * 2, "the commit")
