@@ -6,8 +6,10 @@ import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.runtime.tasks.ProcessingTimeService;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.types.RowKind;
 
 import strom.client.PartialRows;
+import strom.client.StromException;
 
 /**
  * Writes the rows of an INSERT whose table keeps the values of its other columns, at least once.
@@ -36,6 +38,13 @@ final class PartialInsertOperator extends AbstractStreamOperator<Void>
     /** Timers run on the task's own thread. */
     @Override
     public void processElement(StreamRecord<RowData> element) {
+        RowKind kind = element.getValue().getRowKind();
+        // The planner turns an update into a delete if it changes the table's key.
+        if (kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE) {
+            throw new StromException(
+                    "An INSERT that lacks columns cannot delete a row. Write all columns, or use a"
+                            + " table with 'strom.merge' = 'partial'.");
+        }
         if (rows.isEmpty()) {
             ProcessingTimeService clock = getProcessingTimeService();
             clock.registerTimer(clock.getCurrentProcessingTime() + LINGER_MS, time -> rows.flush());

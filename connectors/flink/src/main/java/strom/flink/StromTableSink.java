@@ -183,6 +183,8 @@ final class StromTableSink
             };
         }
         RowProducer.check(table, writesOnce(), opened.loader);
+        // In batch mode the planner does not ask for the changes.
+        mayDelete &= !context.isBounded();
         context.getTargetColumns().ifPresent(this::noteNamedColumns);
         return new DataStreamSinkProvider() {
             @Override
