@@ -4,11 +4,11 @@ import KafkaMessages
 
 /// Gives the topics from below ``ImpliedValues/clusterLevel`` the implied values and the marks that new ones get.
 ///
-/// Those topics store the values as if a user had set them. The controller converts them with the level. Only a topic's
+/// Those topics store the values as if a user had set them. The controller converts them with the level, or when it restores them. Only a topic's
 /// schemas tell whether it is a created table, so the leader of `_schemas` reports those afterwards.
 extension Draft {
     /// Converts the topics that the metadata describes fully, and asks for the created tables.
-    mutating func implyStoredValues() {
+    package mutating func implyStoredValues() {
         for topic in InternalTopic.all(configuration) {
             imply(
                 Dictionary(uniqueKeysWithValues: topic.values).compactMapValues { $0 },

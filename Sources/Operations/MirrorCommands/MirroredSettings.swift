@@ -109,7 +109,7 @@ struct MirroredSettings {
             TopicSettings.partitionerName, TopicSettings.protectionName,
             TopicSettings.definitionName, TopicSettings.createdName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
-            TopicSettings.rememberDeletesName,
+            TopicSettings.rememberDeletesName, TopicSettings.rowValidationName,
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.

@@ -1,5 +1,6 @@
 extension TopicSettings {
-    static let rowValidationName: String = "strom.rows.validation"
+    /// The setting that lets a created table take records which its readers cannot decode.
+    package static let rowValidationName: String = "strom.rows.validation"
 
     static let validation: [Setting] =
         ["key", "value"].flatMap(validation(of:)) + [

@@ -5,7 +5,7 @@ extension MetadataImage {
     /// The name of ``hasUnmarkedTables`` among the facts of the cluster.
     package static let unmarkedTablesKey: String = "strom.tables.unmarked"
 
-    /// Whether there may be created tables without a mark, after an upgrade or a migration.
+    /// Whether there may be created tables without a mark, after an upgrade, a restore or a migration.
     package var hasUnmarkedTables: Bool { overrides(of: .cluster)[Self.unmarkedTablesKey] != nil }
 
     /// Whether a topic is a created table that names no hash, and may get one; a mirror gets that of its original.

@@ -54,6 +54,9 @@ package struct ClusterRestorer {
             while draft.room > 0, let record = rest.popFirst() { draft.add(record) }
             return !rest.isEmpty
         }
+        if !stored.hasImpliedValues, broker.image.clusterVersion >= ImpliedValues.clusterLevel {
+            offset = try broker.controller.decide(now: now) { $0.implyStoredValues() }.offset
+        }
         if !stored.shareStarts.isEmpty {
             _ = try broker.topicCreator.createAutomatically(TopicName.shareGroupState, now: now)
         }
@@ -163,7 +166,7 @@ package struct ClusterRestorer {
                         ConfigRecord(
                             .topic(SchemasTopic.name),
                             name: ImpliedValues.name(
-                                for: "remote.storage.enable", at: stored.image.clusterVersion),
+                                for: "remote.storage.enable", at: broker.image.clusterVersion),
                             value: config.value)))
             case .accessControlEntry(var entry) where !broker.image.usesOwnRecords:
                 entry.isAwake = false
@@ -177,7 +180,7 @@ package struct ClusterRestorer {
         let kept = stored.keptRetention(beside: broker.configuration.layers.given)
         for topic in kept.keys.sorted() {
             for (name, value) in kept[topic, default: [:]].sorted(by: { $0.key < $1.key }) {
-                let implied: String = ImpliedValues.name(for: name, at: stored.image.clusterVersion)
+                let implied: String = ImpliedValues.name(for: name, at: broker.image.clusterVersion)
                 records.append(.config(ConfigRecord(.topic(topic), name: implied, value: value)))
             }
         }
@@ -272,6 +275,15 @@ package struct ClusterRestorer {
 }
 
 extension StoredCluster {
+    /// A backup has no feature levels, but from that of implied values on, each topic that needs them has them.
+    fileprivate var hasImpliedValues: Bool {
+        image.topics.all.contains { topic in
+            image.storedOverrides(of: .topic(topic.name)).keys.contains {
+                $0.hasPrefix(ImpliedValues.prefix)
+            }
+        }
+    }
+
     /// The features that its topics, tables and groups need; the metadata backup itself has none.
     fileprivate func usedFeatures(with layers: BrokerLayers) -> [(name: String, level: Int16)] {
         var levels: [String: Int16] = [:]

@@ -32,6 +32,13 @@ import Testing
             restoring: StoredCluster(name, in: old.store))
     }
 
+    @Test func `the tables of a backup without implied values are looked for again`() throws {
+        try old.world.create(SchemasTopic.name, configs: [("cleanup.policy", "compact")])
+        old.tick(6)
+        #expect(!old.world.broker.image.hasUnmarkedTables)
+        #expect(try restored().world.broker.image.hasUnmarkedTables)
+    }
+
     @Test func `records, settings and group offsets come back, and the rest is reported (TI6)`()
         throws
     {
