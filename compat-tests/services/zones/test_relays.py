@@ -268,7 +268,7 @@ class TestSecurity:
         commands.strom("cert", "create", "127.0.0.1", "--dir", str(home))
         with Nodes("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS",
                    "inter.broker.listener.name=PLAINTEXT", f"ssl.keystore.location={home}/broker.pem", ADMIN,
-                   "listener.name.sasl_ssl.connections.max.reauth.ms=1500") as cluster:
+                   "listener.name.sasl_ssl.connections.max.reauth.ms=1500", "strom.admin.metrics.open=true") as cluster:
             ports = free_range(2)
             for zone, own, port in zip("ab", (cluster.voter_port, 0), ports):
                 cluster.add(*relay_settings(zone), f"listeners=PLAINTEXT://127.0.0.1:{own},SASL_SSL://127.0.0.1:{port}")

@@ -3,8 +3,8 @@ package import Syscalls
 /// Detects that a lone broker has accidentally replaced a voter of another cluster.
 ///
 /// The first node of a cluster that has grown by `--join` knows no other address. With a new disk it founds a new
-/// cluster at the address that the old cluster's clients use. The only sign is that the old voters keep calling it by
-/// its id, and while they do, it serves no clients. A broker that has long had topics goes on serving, because then the
+/// cluster at the address that the old cluster's clients use. The only sign is that the old cluster's nodes keep
+/// calling it, and while they do, it serves no clients. A broker that has long had topics goes on serving, because then the
 /// callers have the wrong address.
 package struct FoundingDoubt: Sendable {
     /// Nil if an earlier process has founded the cluster.
@@ -18,7 +18,7 @@ package struct FoundingDoubt: Sendable {
         self.foundedAt = foundedAt
     }
 
-    /// Notes that another cluster has called this node as its voter.
+    /// Notes that another cluster has called this node, as one that belongs to it.
     ///
     /// - Returns: whether the broker must stop serving clients now.
     package mutating func noteCall(hasTopics: Bool, at now: Instant) -> Bool {

@@ -321,4 +321,4 @@ def test_the_api_the_commands_and_the_metrics_tell_the_same_progress(api: Api) -
     wanted = {("unread_records", n): count for n, count in enumerate(unread)} | {
         ("lag_records", 0): 1, ("unread_seconds", 0): 0, ("deleted_unread_records", 2): 2, ("beyond_end_records", 3): 11,
         ("uncommitted_records", 4): 6}
-    assert includes(found := group_metrics(api.broker.admin, "mixed"), wanted), found
+    assert includes(found := group_metrics(api, "mixed"), wanted), found

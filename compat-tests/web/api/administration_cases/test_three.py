@@ -136,7 +136,7 @@ def test_the_coordinator_has_metrics_of_partitions_that_others_lead(cluster: Clu
         fill(api, "measured", 2, partition, client=CLIENT)
     reset(api, "measured", "measured")
     wanted = {("unread_records", partition): 2 for partition in range(3)}
-    until(lambda: any(includes(group_metrics(node.admin, "measured"), wanted) for node in cluster.nodes), "the metrics")
+    until(lambda: any(includes(group_metrics(Api(node, "admin:secret"), "measured"), wanted) for node in cluster.nodes), "the metrics")
 
 
 def test_rights_are_shown_by_host_and_only_with_describe_on_the_cluster(cluster: Cluster) -> None:

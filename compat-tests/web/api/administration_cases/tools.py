@@ -4,11 +4,12 @@ import json
 import re
 import socket
 import struct
-import urllib.request
 
 from confluent_kafka import Producer
 from kafka.record.util import calc_crc32c
+from lib.api import Api
 from lib.commands import strom
+from lib.records import request
 
 
 def command(api, *words):
@@ -59,8 +60,8 @@ def write_batch(api, topic, timestamp, producer=-1):
     assert answer[18 + len(topic):][:2] == b"\0\0", answer
 
 
-def group_metrics(admin: str, group: str) -> dict[tuple[str, int], float]:
+def group_metrics(api: Api, group: str) -> dict[tuple[str, int], float]:
     """The metrics of a group with one topic, by the end of their name and the partition."""
-    with urllib.request.urlopen(f"http://{admin}/metrics", timeout=120) as page:
+    with request(api, "/metrics") as page:
         rows = re.findall(rf'strom_group_(\w+){{group="{group}",.*partition="(\d+)"}} (.*)', page.read().decode())
     return {(name, int(partition)): float(value) for name, partition, value in rows}

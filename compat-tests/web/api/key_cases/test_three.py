@@ -79,13 +79,13 @@ def test_any_broker_answers_readers_and_a_new_leader_needs_no_new_index(cluster)
     allow(api, "User:bob", "read topic t")
     for reader in readers:
         until(lambda: reader.get("/topics/t/keys"), "the rights and the leaders")
-    before = {reader: metric(reader, "records_total") for reader in readers}
+    before = {reader: metric(Api(reader.broker, "admin:secret"), "records_total") for reader in readers}
     write(api, "t", [{"key": key, "value": key} for key in keys], enable_idempotence=True, **CLIENT)
     for reader in readers:
         assert column(index_of(reader, "t").scan()) == keys
-        until(lambda: metric(reader, "records_total") == before[reader] + 600, "the index of the followers")
+        until(lambda: metric(Api(reader.broker, "admin:secret"), "records_total") == before[reader] + 600, "the index of the followers")
     leader = api.get("/topics/t")["partitions"][0]["leader"]
     readers.pop(leader - 1).broker.end(signal.SIGKILL)
     for reader in readers:
         assert column(index_of(reader, "t").get_many(keys)) == keys
-        assert (metric(reader, "records_total"), metric(reader, "rebuilds_total")) == (before[reader] + 600, 0)
+        assert (metric(Api(reader.broker, "admin:secret"), "records_total"), metric(Api(reader.broker, "admin:secret"), "rebuilds_total")) == (before[reader] + 600, 0)
