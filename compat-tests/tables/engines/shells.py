@@ -248,8 +248,8 @@ class Spark(Shell):
 
     def stream(self, table, columns, target, options, writing=None):
         """Copies what is new into a table or a folder, and returns the number of rows in each micro-batch."""
-        # In Spark 3.5, a stream has metadata columns only if they are declared.
-        if self.version < "4" and (named := [name for name in ("__change STRING", "__partition INT") if any(name.split()[0] in each for each in columns)]):
+        # Before Spark 4.2, a stream has metadata columns only if they are declared.
+        if self.version < "4.2" and (named := [name for name in ("__change STRING", "__partition INT") if any(name.split()[0] in each for each in columns)]):
             declared = ", ".join([f"{name} {kind}" for name, kind, _ in self.sql(f"DESCRIBE {table}") if name and name[0] != "#"] + named)
             options, columns = options | self.access | {"topic": table.removeprefix("strom."), "schema": declared}, [each for each in columns if each != "__change"]
         return self.ask(table=table, columns=columns, target=str(target), options=options, writing=writing or {}, checkpoint=str(self.checkpoint(target)))

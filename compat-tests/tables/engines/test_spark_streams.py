@@ -34,7 +34,7 @@ def test_a_stream_without_the_kind_of_change_fails_at_a_delete(spark):
 
 def test_another_metadata_column_does_not_hide_a_delete(spark):
     fill(keyed(spark.api, "placed")).write([{"id": 1, "deleted": True}])
-    if spark.version > "4":
+    if spark.version > "4.2":
         assert 'select("*", "__change")' in failure(spark.stream, "strom.placed", ["*", "__offset"], spark.home / "placed", {})
     assert spark.stream("strom.placed", ["id", "__partition", "__change = '-D' AS gone"], spark.home / "marked", {}) == [len(IDS) + 1]
 

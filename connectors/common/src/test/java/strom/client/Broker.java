@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** Stands in for the broker of one keyed topic, whose key and value both have the field id. */
+/**
+ * Stands in for the broker of one keyed topic, whose key and value both have the field id. It calls
+ * every transaction committed.
+ */
 final class Broker extends ExternalResource {
     /** A stream of Arrow with one row: __key_decoded.id is 1, n is 10, and __lookup is 0. */
     private static final String ROW =
@@ -46,6 +49,9 @@ final class Broker extends ExternalResource {
         server.createContext("/api/v1/topics/t/table", call -> answer(call, 200, description));
         server.createContext("/api/v1/topics/t/places", withKeys(this::place));
         server.createContext("/api/v1/topics/t/lookups", withKeys(this::lookUp));
+        server.createContext(
+                "/api/v1/transactions/-",
+                call -> answer(call, 200, "{\"state\": \"CompleteCommit\"}"));
         server.start();
     }
 
@@ -56,7 +62,7 @@ final class Broker extends ExternalResource {
 
     /** Describes the topic, with the column of the value that is the twin of its key, or null. */
     TopicTable table(String twin) {
-        description =
+        return described(
                 String.format(
                         "{\"topic\": \"t\", \"topicId\": \"x\", \"key\": [\"__key_decoded.id\"],"
                                 + " \"indexes\": [[\"__key_decoded.id\"]],"
@@ -64,7 +70,12 @@ final class Broker extends ExternalResource {
                                 + " \"value\"},{\"name\": \"__key_decoded\", \"type\": \"struct\","
                                 + " \"part\": \"key\",\"fields\": [{\"name\": \"id\", \"type\":"
                                 + " \"long\", \"twin\": %s}]}]}",
-                        new Json(twin));
+                        new Json(twin)));
+    }
+
+    /** Gives the topic any other description. */
+    TopicTable described(String json) {
+        description = json;
         String url = "127.0.0.1:" + server.getAddress().getPort();
         return TopicTable.find(new Connection(Map.of("url", url)), "t").orElseThrow();
     }
