@@ -153,7 +153,7 @@ def test_an_insert_of_some_columns_erases_no_other(engine):
         engine.batch(partial)
         assert rows(engine.api, "partly", "id", "a", "b")[0] == [(1, 5, 1), (2, 2, None), (3, 6, None)]
         source = Topic(engine.api, "partly_source", {"id": "int", "b": "int"})
-        with engine.start("INSERT INTO partly (id, b) SELECT id, b FROM partly_source", has_checkpoints=False):
+        with engine.start("INSERT INTO partly (id, b) SELECT CAST(id AS INT), CAST(b AS INT) FROM partly_source", has_checkpoints=False):
             source.write([{"id": 3, "b": 7}])
             until(lambda: (3, 6, 7) in rows(engine.api, "partly", "id", "a", "b")[0], "the stream's row", 120, pause=0.2)
         assert "lacks the columns [b]" in failure(engine.plan, "INSERT INTO partly (id, a) SELECT id, a FROM partly WHERE b > 0")

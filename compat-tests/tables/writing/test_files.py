@@ -87,7 +87,7 @@ def test_python_names_columns_as_the_command_does(api):
 
 def test_a_load_behind_an_open_transaction_says_so(api):
     load(api, "hidden", "n\n1\n")
-    with open_transaction(api, "hidden", [{"value": b"x"}]):
+    with open_transaction(api, "hidden", [{"value": consumed(api.broker, "hidden")[0].value()}]):
         assert "strom txn abort" in said(api.broker, "table", "load", "hidden", "-", text="n\n2\n")
     assert "warning" not in said(api.broker, "table", "load", "hidden", "-", text="n\n3\n")
 

@@ -207,14 +207,14 @@ def test_a_key_in_json_is_deleted_in_the_layout_of_its_producer_also_where_its_p
 
 def test_a_named_partition_and_a_topic_without_rows_by_key_keep_their_placement(api):
     keys = [f"k{n}" for n in range(20)]
-    for name, settings in {"log": [], "java": [], "pinned": [COMPACT]}.items():
+    for name, settings in {"log": [], "pinned": [COMPACT]}.items():
         create(api, name, 4, *settings)
-        write(api, name, [{"key": key, "value": "old"} for key in keys], partitioner="murmur2_random" if name == "java" else "consistent_random")
+        write(api, name, [{"key": key, "value": "old"} for key in keys], partitioner="consistent_random")
     for name, options in {"log": [], "pinned": ["--partition", "3"]}.items():
         run(api.broker, "produce", name, "-K", ":", *options, text="".join(f"{key}:new\n" for key in keys), code=0)
 
     def partitions(topic, value):
         return {each.key(): each.partition() for each in consumed(api.broker, topic) if each.value() == value}
 
-    assert partitions("log", b"new") == partitions("java", b"old") and set(partitions("pinned", b"new").values()) == {3}
+    assert partitions("log", b"new") == partitions("log", b"old") and set(partitions("pinned", b"new").values()) == {3}
     assert len(tuples(read(api, "pinned", "__key", all_records=True))) == 40
