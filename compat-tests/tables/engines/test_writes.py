@@ -180,6 +180,7 @@ def test_a_statement_waits_for_the_earlier_ones_behind_an_open_transaction(engin
         with open_transaction(engine.api, topic.name, others):
             topic.write({"id": n, "deleted": True} for n in range(1, 12))
             assert "open-behind" in engine.api.post(barrier, {})["waitsFor"]
+            assert engine.batch("SELECT id FROM behind") == [[0]]
             if isinstance(engine, Flink):
                 assert "the open transaction open-behind" in failure(engine.batch, "DELETE FROM behind", access={"retry.timeout.ms": 500})
             calls = requests_for_producers(engine)
