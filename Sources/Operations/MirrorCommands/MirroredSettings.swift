@@ -110,6 +110,7 @@ struct MirroredSettings {
             TopicSettings.definitionName, TopicSettings.createdName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
             TopicSettings.rememberDeletesName, TopicSettings.rowValidationName,
+            TopicSettings.staleReadsName,
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.
