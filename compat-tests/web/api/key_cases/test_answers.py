@@ -131,13 +131,17 @@ def test_fields_are_found_in_arrays_and_headers(api):
     index, long = indexed(api, "fields", 1, "key,value.items.sku,headers.trace.id"), "é" * 100
     put(api, "fields", {"a": {"items": [{"sku": long}, {"sku": 7}]}, "b": {"items": {"sku": "7"}}, "c": '{"items":'})
     put(api, "fields", {"d": {"items": {"sku": None}}}, headers={"trace.id": "7"})
+    with pytest.raises(LookupFailed, match="cannot be decoded"):
+        list(index.find("value.items.sku", 7))
+    index = index_of(api, "fields", partial=True)
     for value, keys in (7, "ab"), (long, "a"), (long + "x", ""), ("null", ""):
         assert list(table(index.find("value.items.sku", value))) == list(keys)
     assert list(table(index.find("headers.trace.id", 7))) == ["d"]
 
 
 def test_schemas_decode_values_and_fields_and_encode_keys(api):
-    index = indexed(api, "typed", 1, "key,value.after.id")
+    indexed(api, "typed", 1, "key,value.after.id")
+    index = index_of(api, "typed", partial=True)
     row = {"type": "record", "name": "Row", "fields": [{"name": "id", "type": ["null", "long"]}]}
     _, key = register(api, "typed-key", '"long"')
     _, avro = register(api, "typed-value", row | {"name": "Change", "fields": [{"name": "after", "type": ["null", row]}]})
