@@ -5,11 +5,13 @@ import pathlib
 import random
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from confluent_kafka import Producer
 from lib.api import Api, quoted
 from lib.cluster import until
 from lib.lookups import check_commits, command, index_of, indexed, put, table
 from lib.records import base64_of, column, create, register, write
+from strom import LookupFailed
 
 SETTINGS = ["strom.api.masked.fields=cards:value.card.number,secrets:key,wide:headers.*.pin,wide:value.*.pin",
             "log.retention.ms=-1", "transaction.state.log.num.partitions=1"]
