@@ -45,7 +45,7 @@ import Testing
         let token = try #require(TokenSamples.tokens[algorithm])
         #expect(try user(token, by: verifier) == "alice")
         for index in [0, 1, 2] {
-            var parts = token.split(separator: ".").map(Array.init)
+            var parts = token.split(separator: ".").map { Array($0) }
             let place = parts[index].count / 2
             parts[index][place] = parts[index][place] == "A" ? "B" : "A"
             let changed = parts.map { String($0) }.joined(separator: ".")
