@@ -25,17 +25,23 @@ struct DataMarker {
             configuration.diskless.isMetadataInTier
             || configuration.diskless.isDefault && !configuration.roles.isController
         let names: [String] = [configuration.metadataDirectory] + configuration.dataDirectories
-        directories = Set(names.map { FileSystem.absolutePath($0) }).sorted()
+        directories = Set(names.map { Self.key(of: $0) }).sorted()
         guard !path.isEmpty else { return }
         do throws(Errno) {
             let text = String(decoding: try FileSystem.contents(of: path), as: UTF8.self)
             for line in text.split(separator: "\n") {
                 let words = line.split(separator: " ", maxSplits: 1)
-                if words.count == 2 { ids[String(words[1])] = String(words[0]) }
+                if words.count == 2 { ids[Self.key(of: String(words[1]))] = String(words[0]) }
             }
         } catch {
             guard error == .noSuchFile else { throw failure(error) }
         }
+    }
+
+    /// The absolute path in one spelling, so that `/data/` and `/data` are the same directory.
+    private static func key(of path: String) -> String {
+        let names: [Substring] = FileSystem.absolutePath(path).split(separator: "/")
+        return "/" + names.filter { $0 != "." }.joined(separator: "/")
     }
 
     /// A failure for each data directory that is missing, or is another one than the file records.
@@ -73,7 +79,7 @@ struct DataMarker {
     func store(_ opened: [DataDirectory]) throws(Failure) {
         var present: [String: String] = ids
         for directory in opened {
-            present[directory.path] = directory.log.properties.directoryID.description
+            present[Self.key(of: directory.path)] = directory.log.properties.directoryID.description
         }
         if present != ids { try write(present) }
     }
