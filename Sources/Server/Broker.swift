@@ -60,6 +60,7 @@ package struct Broker {
         peers.logins = try startup.peerCredentials(log)
         let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
         node = try Self.started(directories, startup, listeners, peers, descriptors, watch)
+        try TakeoverCheck.remember(startup)
         let broker = node.broker
         for alert in OpenListeners.alerts(aboutControllers: startup.configuration) {
             broker.alerts.raise(alert)

@@ -25,7 +25,7 @@ struct FoundDirectory {
     var disk: any Disk { host.disk(at: path) }
 
     /// The names in it; none if it cannot be read, which is reported when it is opened.
-    private var entries: [String] { ((try? disk.list("")) ?? []).map(\.name) }
+    var entries: [String] { ((try? disk.list("")) ?? []).map(\.name) }
 
     /// Whether the directory has more files than an interrupted first start leaves in a directory without the metadata log.
     var isUsed: Bool { properties != nil && Self.showUse(entries) }

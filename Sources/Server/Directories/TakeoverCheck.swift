@@ -6,13 +6,16 @@ import Syscalls
 
 /// Refuses the data directories of an Apache Kafka that has other nodes or a newer format, or whose retention is not known.
 ///
-/// Kafka must find them as it left them, so nothing is written: no lock file, no mode, no index.
+/// Kafka must find them as it left them, so the checks write nothing: no lock file, no mode, no index.
 enum TakeoverCheck {
+    /// The file in a directory that was taken over without Kafka's settings.
+    private static let reminder: String = "needs-retention"
+
     /// To be called before the directories are opened.
     static func run(_ startup: Startup) throws(Failure) {
         let first = startup.metadataLocation.first
         guard let properties = first.properties, let kafka = startup.metadataLocation.usedByKafka
-        else { return }
+        else { return try checkRetention(startup.metadataLocation, startup.given) }
         var lock: AnyObject?
         defer { withExtendedLifetime(lock) {} }
         do {
@@ -49,7 +52,17 @@ enum TakeoverCheck {
         let signs: [String] = [
             "process.roles", "log.retention.ms", "log.retention.minutes", "log.retention.hours",
         ]
-        guard let kafka = location.usedByKafka, !signs.contains(where: given.names) else { return }
+        guard !signs.contains(where: given.names) else { return }
+        guard let kafka = location.usedByKafka else {
+            let path: String = "\(location.first.path)/\(reminder)"
+            guard location.first.entries.contains(reminder) else { return }
+            throw Failure(
+                "the data directory \(location.first.path) was taken over from Apache Kafka, and its retention is not known: "
+                    + "the default would delete all records that are older than seven days",
+                advice:
+                    "Set log.retention.hours as at the first start. -1 keeps all records. To accept the default, delete \(path)."
+            )
+        }
         throw Failure(
             "the data directory \(kafka.path) belongs to Apache Kafka, and its retention is not known: "
                 + "the default would delete all records that are older than seven days",
@@ -57,5 +70,17 @@ enum TakeoverCheck {
                 "Name Kafka's properties file with --config, or set log.retention.hours, for example by "
                 + "STROM_LOG_RETENTION_HOURS. -1 keeps all records. Give every later start the same settings."
         )
+    }
+
+    /// Makes later starts ask for a retention too, if this one takes over Kafka's directory without Kafka's settings.
+    static func remember(_ startup: Startup) throws(Failure) {
+        let location: MetadataLocation = startup.metadataLocation
+        guard location.usedByKafka != nil, !startup.given.names("process.roles") else { return }
+        let path: String = "\(location.first.path)/\(reminder)"
+        do {
+            try FileSystem.replace(path, with: [])
+        } catch {
+            throw Failure("\(path) cannot be written: \(error)")
+        }
     }
 }

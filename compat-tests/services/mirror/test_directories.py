@@ -50,6 +50,12 @@ def test_a_takeover_needs_a_retention(broker):
     assert "strom." not in Path(broker.data, "meta.properties").read_text()
     settings.write_text(f"log.dirs={broker.data}\nprocess.roles=broker,controller\nnode.id=1\n")
     assert "can start on it" in says("log", "check", "--config", settings)
+    broker.settings.append(KEEP_ALL)
+    broker.start().end()
+    assert "its retention is not known" in says("serve", "--port", "0", "--data-dir", broker.data), "the second start"
+    Path(broker.data, "needs-retention").unlink()
+    broker.settings.remove(KEEP_ALL)
+    broker.start()
 
 
 def test_directory_of_4_3():
