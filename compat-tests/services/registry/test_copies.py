@@ -69,3 +69,18 @@ def test_export_and_import() -> None:
         before, complaint = command(new, "export"), command(new, "import", str(path), code=1)
         assert "has given to another schema in version 1 of second" in complaint and "2 conflicts" in complaint, complaint
         assert command(new, "export") == before
+
+
+def test_an_import_fails_if_a_guid_differs() -> None:
+    """Records that name the GUID in a header could not be read."""
+    with Broker(SERVED) as old, Broker(SERVED) as new:
+        for broker, members in (old, '"a":"1","b":"2"'), (new, '"b":"2","a":"1"'):
+            done(broker, "POST", "/subjects/s/versions", {"schema": '{"type":"fixed","name":"F","size":1,' + members + "}"})
+        register(old, "other")
+        exported, path = json.loads(command(old, "export")), Path(new.home, "export.json")
+        path.write_text(json.dumps(exported))
+        assert "version 1 of s has the GUID" in command(new, "import", str(path), code=1)
+        for version in exported["schemas"]:
+            del version["guid"]
+        path.write_text(json.dumps(exported))
+        assert command(new, "import", str(path)) == "0 versions imported, 2 already there\n"

@@ -56,7 +56,8 @@ struct RegistryCopier {
         }
     }
 
-    func perform(_ step: ImportPlan.Step) throws {
+    /// - Returns: the GUID that the registry has given to an added version.
+    func perform(_ step: ImportPlan.Step) throws -> String? {
         switch step {
         case .add(let version):
             let answer = try ask(
@@ -66,11 +67,7 @@ struct RegistryCopier {
             else {
                 throw Failure("the registry has not kept the id or the number of \(version.key)")
             }
-            if let old = version.guid, let new = answer["guid"]?.string, old != new {
-                Notice.print(
-                    "\(version.key) has got the GUID \(new); records that name \(old) in a header cannot be read"
-                )
-            }
+            return answer["guid"]?.string
         case .delete(let key, let isPermanent):
             let path = Self.path("subjects", key.subject, "/versions/\(key.number)")
             try ask("DELETE", path + (isPermanent ? "&permanent=true" : ""))
@@ -84,9 +81,10 @@ struct RegistryCopier {
         case .setMode(let scope, nil):
             // Older registries cannot delete their outermost mode.
             if try optional({ try ask("DELETE", Self.path("mode", scope)) }) == nil, scope.isEmpty {
-                try perform(.setMode(scope, "READWRITE"))
+                return try perform(.setMode(scope, "READWRITE"))
             }
         }
+        return nil
     }
 
     private func versions(of subject: String, isAlias: Bool) throws -> [Version] {

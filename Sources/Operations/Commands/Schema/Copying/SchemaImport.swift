@@ -43,9 +43,12 @@ struct SchemaImport: ParsableCommand {
                     "Import into an empty registry, or take these entries out of the file. `strom schema config` changes a mode."
             )
         }
+        var guids: [RegistryContents.ID: String] = [:]
+        for version in target.versions { guids[version.id] = version.guid }
         for (index, step) in plan.steps.enumerated() where !dryRun {
             do {
-                try copier.perform(step)
+                let guid: String? = try copier.perform(step)
+                if case .add(let version) = step { guids[version.id] = guid }
             } catch let error as RegistryError {
                 let resuming =
                     "The registry may still have the mode IMPORT. The same command goes on from here."
@@ -58,6 +61,7 @@ struct SchemaImport: ParsableCommand {
             Notice.print(
                 "the export has a read-only mode; `strom schema config --mode readwrite` ends it")
         }
+        try requireSameGUIDs(of: source, guids)
         let steps = plan.steps.map(\.description)
         let presentCount = source.versions.count - plan.newCount
         guard options.json else {
@@ -70,5 +74,22 @@ struct SchemaImport: ParsableCommand {
                 ("new", JSON(plan.newCount)), ("present", JSON(presentCount)),
                 ("steps", .array(steps.map(JSON.string))),
             ]))
+    }
+
+    /// A GUID is the hash of a schema's text, so it differs if the registry has the schema in another spelling.
+    private func requireSameGUIDs(
+        of source: RegistryContents, _ guids: [RegistryContents.ID: String]
+    ) throws(Failure) {
+        let changes: [String] = source.versions.compactMap { version in
+            guard let old = version.guid, let new = guids[version.id], old != new else { return nil }
+            return "\(version.key) has the GUID \(old), but \(new) in the registry"
+        }
+        guard !changes.isEmpty else { return }
+        for change in changes { Notice.print(change) }
+        throw Failure(
+            "\(dryRun ? "all can be" : "all is") imported, but records that name such a GUID of the export in a header cannot be read",
+            advice:
+                "Import into an empty registry. If no record has such a header, take the members guid out of the file."
+        )
     }
 }
