@@ -105,6 +105,7 @@ def test_a_broker_without_the_disk_of_its_marker_does_not_start(home):
         os.rename(data, f"{home}/disk")
         os.mkdir(data)
         assert "is not the one that this node had before" in refusal(home)
+        assert "is not the one" in run("serve", "--port", "0", "--data-dir", f"{home}/./data/", "--override", f"strom.data.marker={marker}", seconds=30).stderr
         assert not os.listdir(data), "nothing is written to the mount point"
         Broker(["strom.data.marker="], keep=home).start().end()
         assert "is not the one that this node had before" in refusal(home)
@@ -142,3 +143,9 @@ def refusal(home):
     except NotReady as problem:
         return str(problem)
     raise AssertionError("it starts")
+
+
+def test_no_advice_turns_hours_into_milliseconds(home):
+    for unit in "hrs", "mins", "h", "secs":
+        done = run("doctor", "--settings", "--data-dir", home, "--override", f"log.retention.{unit}=168")
+        assert done.returncode == 1 and "did you mean log.retention.ms" not in done.stdout, done.stdout

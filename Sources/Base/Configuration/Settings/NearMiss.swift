@@ -6,7 +6,11 @@ package func nearest(to name: String, among names: [String]) -> String? {
     // No setting has so long a name, and comparing a client's very long one would block the event loop.
     guard wanted.count <= 100 else { return nil }
     let limit = max(1, wanted.count / 5)
-    let ranked = names.filter { abs($0.utf8.count - wanted.count) <= limit }
+    // Whoever gave the value of `retention.hrs` to `retention.ms` would delete all records.
+    let unit: Substring = name.split(separator: ".").last ?? ""
+    let stem: Substring = name.dropLast(unit.count)
+    let unsafeName: String = stem.hasSuffix("retention.") && unit != "ms" ? "\(stem)ms" : ""
+    let ranked = names.filter { abs($0.utf8.count - wanted.count) <= limit && $0 != unsafeName }
         .map { ($0, distance(wanted, Array($0.utf8))) }.filter { $0.1 <= limit }
     return ranked.min { $0.1 < $1.1 }?.0
 }

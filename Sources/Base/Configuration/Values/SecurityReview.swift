@@ -82,10 +82,10 @@ package struct SecurityReview {
         "strom.require.data", "strom.data.marker",
     ]
     /// Names that people give to a broker's retention, and that are near no setting of a broker.
-    private static let retentions: [String] = [
-        "log.retention", "log.retention.days", "log.retention.seconds", "retention.ms",
-        "retention.hours",
-    ]
+    private static let retentions: [String] =
+        ["log.retention", "retention.ms", "retention.hours"]
+        + ["days", "day", "d", "hr", "h", "min", "m", "seconds", "secs", "sec", "s", "msec"]
+        .map { "log.retention.\($0)" }
 
     /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
     private static let classes = [

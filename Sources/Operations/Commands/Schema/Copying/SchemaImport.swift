@@ -81,7 +81,9 @@ struct SchemaImport: ParsableCommand {
         of source: RegistryContents, _ guids: [RegistryContents.ID: String]
     ) throws(Failure) {
         let changes: [String] = source.versions.compactMap { version in
-            guard let old = version.guid, let new = guids[version.id], old != new else { return nil }
+            guard let old = version.guid, let new = guids[version.id], old != new else {
+                return nil
+            }
             return "\(version.key) has the GUID \(old), but \(new) in the registry"
         }
         guard !changes.isEmpty else { return }
