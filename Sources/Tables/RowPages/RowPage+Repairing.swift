@@ -25,20 +25,20 @@ extension RowPage {
         return numbers.filter { converted[$0] == nil }
     }
 
-    /// Fills the nulls of a key field from the value column that repeats it, and returns the rows in which the two differ.
-    package func fill(_ key: LeveledField, fromTwin column: LeveledField) -> [Int] {
-        guard column.children.isEmpty, !rows.hasEqualValues(key.leaf, column.leaf) else {
+    /// Fills the nulls of a field from its twin in the other part of the record, and returns the rows in which the two differ.
+    package func fill(_ field: LeveledField, fromTwin column: LeveledField) -> [Int] {
+        guard column.children.isEmpty, !rows.hasEqualValues(field.leaf, column.leaf) else {
             return []
         }
         var missing: [Int: Bound] = [:]
         var differing: [Int] = []
         for case (let row, (let own, let value?)) in zip(
-            rows.values(of: key.leaf), rows.values(of: column.leaf)
+            rows.values(of: field.leaf), rows.values(of: column.leaf)
         ).enumerated()
         where own != value {
             if own == nil { missing[row] = value } else { differing.append(row) }
         }
-        if !missing.isEmpty { rows.replaceValues(of: key.leaf, by: missing) }
+        if !missing.isEmpty { rows.replaceValues(of: field.leaf, by: missing) }
         return differing
     }
 

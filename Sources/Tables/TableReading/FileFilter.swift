@@ -20,6 +20,8 @@ struct FileFilter {
     /// The fields of each part whose statistics count.
     private let valueIDs: Set<Int>
     private let keyIDs: Set<Int>
+    /// The columns whose stored nulls a reader fills from the key.
+    private let omissibleIDs: [Int]
     /// All fields of the key; one that has a value in each key shows that all were decoded.
     private let allKeyIDs: [Int]
     /// Whether the values in rows of older schemas count.
@@ -51,6 +53,7 @@ struct FileFilter {
         keyIDs =
             try table.query.twins.isEmpty && keepsMeaning(.key)
             ? leafIDs(of: table.columns[.key].filter { !$0.parts.isEmpty }) : []
+        omissibleIDs = table.omissibleKeyFields.map(\.value.id)
         allKeyIDs = Array(leafIDs(of: table.columns[.key]))
         trustsOlderValues = try keepsMeaning(.value)
         newestSchemaID = try table.newestSchema(of: .value)?.registered.id.map {
@@ -76,7 +79,7 @@ struct FileFilter {
 
     /// Returns whether a field has any value in the file; nil if its records may now give it others than the file has.
     private func hasValues(_ id: Int, in file: any FileStatistics) -> Bool? {
-        guard let nullCount = file.nullCount(ofField: id) else { return nil }
+        guard let nullCount = file.nullCount(ofField: id), nullCount == 0 || !omissibleIDs.contains(id) else { return nil }
         let isSettled: Bool =
             valueIDs.contains(id)
             ? nullCount == 0 && trustsOlderValues || hasOnlyNewestSchema(file)

@@ -58,19 +58,34 @@ extension OpenTable {
         }
     }
 
+    /// The columns of a created table's primary key if its values are plain JSON, which may lack them.
+    var omissibleKeyFields: [(key: Column, value: Column)] {
+        configuration.definition.isCreatedTable && modes[.value] == .latest ? repeatedKeyFields : []
+    }
+
     /// Fills the key's field of each pair from the value's column, and returns a field in which a record has two values.
     func joinTwins(_ pairs: [(key: Column, value: Column)], in page: RowPage) -> String? {
+        let apart: [String] = placed(pairs).filter { !page.fill($0.key, fromTwin: $0.value).isEmpty }
+            .map(\.key.field.name)
+        if !apart.isEmpty { learn { $0.apartFields.formUnion(apart) } }
+        return apart.first
+    }
+
+    /// Fills the value's column of each pair from the key's field.
+    func fillFromKey(_ pairs: [(key: Column, value: Column)], in page: RowPage) {
+        for (key, value) in placed(pairs) { _ = page.fill(value, fromTwin: key) }
+    }
+
+    private func placed(_ pairs: [(key: Column, value: Column)]) -> [(key: LeveledField, value: LeveledField)] {
         let top: [LeveledField] = LeveledField.all(of: columns.fields)
         let fields: [LeveledField] =
             top + top.filter { $0.field.id == columns[.key].first?.id }.flatMap(\.children)
-        let apart: [String] = pairs.filter { key, value in
+        return pairs.compactMap { key, value in
             guard let own = fields.first(where: { $0.field.id == key.id }),
                 let twin = fields.first(where: { $0.field.id == value.id })
-            else { return false }
-            return !page.fill(own, fromTwin: twin).isEmpty
-        }.map(\.key.name)
-        if !apart.isEmpty { learn { $0.apartFields.formUnion(apart) } }
-        return apart.first
+            else { return nil }
+            return (own, twin)
+        }
     }
 
     /// Returns a warning if a key may have several rows.

@@ -19,6 +19,8 @@ final class SelectedColumns {
     private let hasMasks: Bool
     private let splits: SplitColumns
     private let twins: [(key: Column, value: Column)]
+    /// The columns of the primary key that a row takes from its key if its value lacks them.
+    private let omissible: [(key: Column, value: Column)]
     private let policy: RowQuery.BadRecords
     private var arrow: ArrowWriter
 
@@ -38,6 +40,10 @@ final class SelectedColumns {
             ids.contains($0.key.id) && !masked.contains($0.value.id)
                 && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
         }
+        let keyIDs: [Int] = table.columns[.key].map(\.id)
+        omissible = table.omissibleKeyFields.filter {
+            ids.contains($0.value.id) && masked.isDisjoint(with: keyIDs)
+        }
         // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
         policy =
             table.query.badRecords
@@ -46,7 +52,8 @@ final class SelectedColumns {
         // A star stands for the columns that the records turn out to have too.
         let isOpen: Bool =
             table.query.columns?.contains(where: \.isStar) == true && columns[.value].isEmpty
-        neededIDs = isOpen || !columns.splitFields.isEmpty ? nil : ids.union(twins.map(\.value.id))
+        let sources: [Int] = twins.map(\.value.id) + omissible.flatMap { keyIDs + [$0.key.id] }
+        neededIDs = isOpen || !columns.splitFields.isEmpty ? nil : ids.union(sources)
     }
 
     /// About its memory.
@@ -80,6 +87,7 @@ final class SelectedColumns {
                 "the key and the value of a record of \(table.topic.name) have different values in their fields \(name)",
                 advice: "Plan the query again; it then has a column for each.")
         }
+        if !omissible.isEmpty { table.fillFromKey(omissible, in: page) }
         var misfits: [Int: String] = try splits.fill(tested, in: page)
         let unshown: [Int: String] = try splits.fill(shown, in: page)
         if !unshown.isEmpty {

@@ -198,6 +198,8 @@ def test_exported_sums_fill_a_new_table_and_are_added_to_old_ones_only_on_reques
     write_rows(api.url, "totals", frame, add_to_sums=True)
     caught_up(api, "totals")
     assert rows(api, "totals", "id", "n") == [(1, 15)]
+    write_rows(api.url, "totals", [], delete=[{"id": 1}])
+    assert rows(api, "totals", "id", "n") == []
     create_with("peaks", "max", exported)
     load(api, "peaks", exported)
 

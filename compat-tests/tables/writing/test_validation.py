@@ -37,6 +37,13 @@ def test_plain_json_needs_no_id_and_may_have_further_members(api):
     assert tuples(read(api, "plain", "id", "price")) == [(1, 2), (2, None)]
 
 
+def test_a_value_that_lacks_the_primary_key_takes_it_from_the_key(api):
+    load(api, "terse", "--primary-key", "id", "--format", "plain-json", "--config", "strom.lake.key=latest")
+    strom(api.broker, "produce", "terse", "--key-separator", "\t", text='{"id":2}\t{"price":5}\n')
+    assert tuples(read(api, "terse", "id", "price")) == [(1, 2), (2, 5)]
+    assert strom(api.broker, "table", "read", "terse", "--columns", "price", "--where", "id > 1").split() == ["price", "5"]
+
+
 @pytest.mark.parametrize("merge", [[], ["--config", "strom.merge=last"]], ids=["keyed", "merged"])
 def test_a_key_must_be_readable_too(api, merge):
     name = f"keys_{len(merge)}"

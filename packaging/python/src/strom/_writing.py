@@ -56,7 +56,7 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     writer = _Import(access(url, user, password, profile, headers or {}), topic, timeout)
     try:
         writer.open_table(frames.get("insert"), key, {"partitions": partitions, "configs": configs and dict(configs)})
-        if rows is not None and not add_to_sums:
+        if rows is not None and frames["insert"].schema.names and not add_to_sums:
             writer.check_sums()
         count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
         writer.commit()

@@ -94,7 +94,7 @@ extension ImportTransaction {
                 < (try? ends[partition]?.get().upperBound) ?? .zero
         }
         return isHeldBack
-            ? "The records are committed, but another open transaction keeps readers from seeing them. `strom txn list` shows it, and `strom txn abort` ends it."
+            ? "The records are committed, but consumers and streams get them only after an earlier transaction has ended. `strom txn list` shows it. If a killed load has left it, end it with `strom txn abort`."
             : nil
     }
 
