@@ -79,7 +79,9 @@ struct FileFilter {
 
     /// Returns whether a field has any value in the file; nil if its records may now give it others than the file has.
     private func hasValues(_ id: Int, in file: any FileStatistics) -> Bool? {
-        guard let nullCount = file.nullCount(ofField: id), nullCount == 0 || !omissibleIDs.contains(id) else { return nil }
+        guard let nullCount = file.nullCount(ofField: id),
+            nullCount == 0 || !omissibleIDs.contains(id)
+        else { return nil }
         let isSettled: Bool =
             valueIDs.contains(id)
             ? nullCount == 0 && trustsOlderValues || hasOnlyNewestSchema(file)

@@ -65,8 +65,10 @@ extension OpenTable {
 
     /// Fills the key's field of each pair from the value's column, and returns a field in which a record has two values.
     func joinTwins(_ pairs: [(key: Column, value: Column)], in page: RowPage) -> String? {
-        let apart: [String] = placed(pairs).filter { !page.fill($0.key, fromTwin: $0.value).isEmpty }
-            .map(\.key.field.name)
+        let apart: [String] = placed(pairs).filter {
+            !page.fill($0.key, fromTwin: $0.value).isEmpty
+        }
+        .map(\.key.field.name)
         if !apart.isEmpty { learn { $0.apartFields.formUnion(apart) } }
         return apart.first
     }
@@ -76,7 +78,9 @@ extension OpenTable {
         for (key, value) in placed(pairs) { _ = page.fill(value, fromTwin: key) }
     }
 
-    private func placed(_ pairs: [(key: Column, value: Column)]) -> [(key: LeveledField, value: LeveledField)] {
+    private func placed(_ pairs: [(key: Column, value: Column)]) -> [(
+        key: LeveledField, value: LeveledField
+    )] {
         let top: [LeveledField] = LeveledField.all(of: columns.fields)
         let fields: [LeveledField] =
             top + top.filter { $0.field.id == columns[.key].first?.id }.flatMap(\.children)

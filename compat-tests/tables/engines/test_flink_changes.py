@@ -1,5 +1,6 @@
 """Flink's UPDATE and DELETE in tables with definitions, its streams of keyed rows, and types that change under a job."""
 
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
 import pytest
@@ -31,6 +32,12 @@ def test_a_table_with_computed_columns_is_changed_by_its_index(flink):
     flink.batch("UPDATE computed SET n = twice WHERE p = 0")
     flink.batch("DELETE FROM computed WHERE twice > 8")
     assert rows(flink.api, "computed") == [(0, 0), (1, 2), (2, 4), (3, 6), (4, 0)]
+    with ThreadPoolExecutor(1) as pool:
+        statement = pool.submit(failure, flink.batch, "UPDATE computed SET n = n + 1")
+        while not statement.done():
+            topic.write([{"id": 4, "n": 7, "partition": 1}])
+    assert "writer has changed" in statement.result()
+    assert rows(flink.api, "computed") == [(0, 0), (1, 2), (2, 4), (3, 6), (4, 7)]
 
 
 def test_an_update_keeps_a_field_that_the_table_lacks(flink):

@@ -50,11 +50,6 @@ public final class RowChanges implements AutoCloseable {
         spool(Map.of(verb(), values, "partition", partition, "offset", offset));
     }
 
-    /** The same for a row that the values of its key identify. */
-    public void add(Map<String, Object> values) {
-        spool(Map.of(verb(), values));
-    }
-
     private String verb() {
         return statement == Statement.UPDATE ? "update" : "delete";
     }

@@ -48,14 +48,15 @@ public enum Statement {
 
     /**
      * Waits until a scan of the table sees all writes that are acknowledged now. Otherwise the
-     * statement would write back rows that an earlier one has changed.
+     * statement would write back rows that an earlier one has changed. Returns the offset at which
+     * those writes end in each partition.
      */
-    public void awaitEarlierWrites(TopicTable table) {
-        awaitEarlierWrites(table, name());
+    public long[] awaitEarlierWrites(TopicTable table) {
+        return awaitEarlierWrites(table, name());
     }
 
     /** The same for any statement, which the error names. */
-    static void awaitEarlierWrites(TopicTable table, String statement) {
+    static long[] awaitEarlierWrites(TopicTable table, String statement) {
         String path = Api.topicPath(table.topic()) + "/barrier";
         Instant deadline = Instant.now().plus(table.connection().retryTimeout());
         Json barrier = table.api().call("POST", path, Map.of());
@@ -72,6 +73,7 @@ public enum Statement {
             LockSupport.parkNanos(50_000_000);
             barrier = table.api().call("POST", path, Map.of("ends", barrier.get("ends").value));
         }
+        return barrier.get("ends").items().stream().mapToLong(Json::number).toArray();
     }
 
     /** The error for an UPDATE of a field of the key. */

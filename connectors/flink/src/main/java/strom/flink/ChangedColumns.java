@@ -8,6 +8,7 @@ import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate.Ro
 import org.apache.flink.table.types.logical.LogicalType;
 
 import strom.client.RowChanges;
+import strom.client.RowFinder;
 import strom.client.Statement;
 import strom.client.TableField;
 import strom.client.TopicTable;
@@ -29,6 +30,8 @@ import java.util.stream.Collectors;
 final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
     private final TopicTable table;
     private final Statement statement;
+    private final boolean hasPositions;
+    private final int setCount;
     private final List<Column> columns = new ArrayList<>();
     private final List<TableField> fields = new ArrayList<>();
 
@@ -37,7 +40,7 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
         statement.check(table);
         this.table = table;
         this.statement = statement;
-        boolean hasPositions = schema.getColumns().stream().allMatch(Column::isPhysical);
+        hasPositions = schema.getColumns().stream().allMatch(Column::isPhysical);
         if (!hasPositions && table.indexes().isEmpty()) {
             throw new ValidationException(
                     statement
@@ -54,9 +57,13 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
             if (isSet && isOfKey) {
                 throw Statement.changedKey(table, column.getName());
             }
-            if (isSet || isOfKey && !hasPositions) {
+            if (isSet) {
                 columns.add(column);
             }
+        }
+        setCount = columns.size();
+        if (!hasPositions) {
+            key.forEach(name -> columns.add(schema.getColumn(name).orElseThrow()));
         }
         fields.addAll(
                 table.fields(columns.stream().map(Column::getName).collect(Collectors.toList())));
@@ -85,13 +92,18 @@ final class ChangedColumns implements RowLevelUpdateInfo, RowLevelDeleteInfo {
 
     /** Waits for the table's earlier writes, and returns the operator that writes the changes. */
     ChangeOperator prepare() {
-        statement.awaitEarlierWrites(table);
+        long[] ends = statement.awaitEarlierWrites(table);
         List<LogicalType> types =
                 columns.stream()
                         .map(each -> each.getDataType().getLogicalType())
                         .collect(Collectors.toList());
         // The fields of a struct that the table does not declare keep their values.
         List<TableField> declared = Converter.declared(types, fields);
-        return new ChangeOperator(table, statement, declared, Converter.ofRows(types, declared));
+        RowFinder finder =
+                hasPositions
+                        ? null
+                        : new RowFinder(table, fields.subList(setCount, fields.size()), ends);
+        return new ChangeOperator(
+                table, statement, declared, setCount, Converter.ofRows(types, declared), finder);
     }
 }
