@@ -272,7 +272,7 @@ package enum Metrics {
         | `/insyncz` | 200 while the broker is ready and all its replicas are in sync, otherwise 503; wait for 200 before you restart the next broker |
         | `/caughtupz` | like `/insyncz`, but one faulty broker does not make it fail on the others; use it as the [readiness probe](http.md#probes) for Kubernetes |
 
-        The listener needs the library libmicrohttpd (Debian: `libmicrohttpd12`). `HTTPS://` encrypts it, and
+        The listener needs the library libmicrohttpd (Debian: `libmicrohttpd12`). `HTTPS://` encrypts it.
         The metrics need [credentials](../how-to/security.md#metrics) if Kafka's clients do. The listener can also serve [the registry](http.md).
 
         The broker counts requests only if this listener is set. Histograms have two buckets for each power of two, from
