@@ -26,8 +26,12 @@ extension Acl {
     /// Refuses a new ACL for a name that no topic can have, and a DENY that would match nobody.
     package func requireEffect() throws {
         let isLiteral: Bool = pattern.kind == .literal
+        // A lake table also goes by `@` and its topic's id, and a subject by its name, which may be a path in a context.
+        let isOfService: Bool =
+            pattern.name.hasPrefix("@") || pattern.name.hasPrefix(":.")
+            || pattern.name.contains("/")
         let isImpossible: Bool =
-            isLiteral
+            isLiteral && !isOfService
             ? pattern.name != "*" && TopicName.validationError(about: pattern.name) != nil
             : pattern.name.contains("*")
         if pattern.type == .topic, isImpossible {

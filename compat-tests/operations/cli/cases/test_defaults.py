@@ -40,7 +40,8 @@ def test_an_acl_that_would_have_no_effect_is_refused(broker_with):
         assert "--topic shop. --pattern prefixed" in strom(broker, "acl", *deny, "shop.*", "--pattern", pattern, code=1)
     assert "matches nobody" in strom(broker, "acl", *deny, "orders", "--deny-host", "shop.example.org", code=1)
     assert json.loads(strom(broker, "acl", "list", "--json")) == []
-    strom(broker, "acl", *deny, "*")
+    for name in "*", "shop/money.proto", ":.staging:orders-value":
+        strom(broker, "acl", *deny, name)
     assert "matches no topic" in run(broker, "kafka-acls", "--add", *deny[1:], "shop.*", code=0).stderr
 
 

@@ -207,7 +207,7 @@ def test_a_new_version_renews_the_fields_of_older_records_only_if_it_changes_the
 def test_schemas_that_are_imported_later_count_at_once(api: Api) -> None:
     index, frame = indexed(api, "late", 1, "key,value.n"), b"\0\0\0\x10\0"
     put(api, "late", {frame + b"\x02": frame + b"\x0e"})
-    assert not list(index.find("value.n", 7)) and not index.get('{"n":1}')
+    assert not list(index_of(api, "late", partial=True).find("value.n", 7)) and not index.get('{"n":1}')
     registry(api, "PUT", "/mode/late-key", {"mode": "IMPORT"})
     text = json.dumps(record("Late", field("n", "int")))
     registry(api, "POST", "/subjects/late-key/versions", {"schema": text, "id": 0x1000, "version": 1})
