@@ -45,7 +45,6 @@ package struct Broker {
         defer { watch.end() }
         let marker = try DataMarker(for: startup.configuration)
         if let refusal = marker.refusals.first { throw refusal }
-        try marker.checkWritable()
         directories = try DataDirectories(startup, log)
         watch.wait(for: "the nodes of --join to say who belongs to their cluster")
         if startup.isJoining { try Self.checkIdentity(directories, startup) }

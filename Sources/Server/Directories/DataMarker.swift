@@ -44,9 +44,10 @@ struct DataMarker {
         return "/" + names.filter { $0 != "." }.joined(separator: "/")
     }
 
-    /// A failure for each data directory that is missing, or is another one than the file records.
+    /// A failure for each data directory that is missing, or is another one than the file records, or for the file itself.
     var refusals: [Failure] {
-        directories.filter(isReplaced).map {
+        guard !isStuck else { return [failure("its folder is not writable")] }
+        return directories.filter(isReplaced).map {
             Failure(
                 "the data directory \($0) is not the one that this node had before",
                 advice:
@@ -70,9 +71,12 @@ struct DataMarker {
         }
     }
 
-    /// Fails before the node serves if the file lacks a directory, and could not take it.
-    func checkWritable() throws(Failure) {
-        if directories.contains(where: { ids[$0] == nil }) { try write(ids) }
+    /// Whether the file lacks a directory, and could not take it.
+    private var isStuck: Bool {
+        guard !path.isEmpty, directories.contains(where: { ids[$0] == nil }) else { return false }
+        var folder: String = FileSystem.parent(of: FileSystem.absolutePath(path))
+        while !FileSystem.exists(folder) { folder = FileSystem.parent(of: folder) }
+        return !FileSystem.isWritable(folder)
     }
 
     /// Writes the file, if it lacks the id of a directory.
@@ -96,7 +100,7 @@ struct DataMarker {
         }
     }
 
-    private func failure(_ error: Errno) -> Failure {
+    private func failure(_ error: some CustomStringConvertible) -> Failure {
         Failure(
             "the file \(path) of strom.data.marker cannot be used: \(error)",
             advice:
