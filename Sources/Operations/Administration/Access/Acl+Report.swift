@@ -38,10 +38,15 @@ extension Acl {
             let prefix: String = String(pattern.name.prefix { $0 != "*" })
             throw Failure(
                 "no topic can \(isLiteral ? "have the name" : "begin with") \(pattern.name), so the ACL would have no effect",
-                advice: prefix.isEmpty
-                    ? "The literal name * stands for all topics."
+                advice: prefix.isEmpty || prefix == pattern.name
+                    ? "An ACL names one topic, or all topics by the literal name *."
                     : "For all names that begin with \(prefix), use --topic \(prefix.shellWord) --pattern prefixed."
             )
+        }
+        if permission == .deny, principal.contains("*"), !principal.hasSuffix(":*") {
+            throw Failure(
+                "the DENY for \(principal) would match nobody, because principals have no wildcards",
+                advice: "Add one for each user, or one for a group.")
         }
         if permission == .deny, let warning {
             throw Failure(

@@ -39,6 +39,7 @@ def test_an_acl_that_would_have_no_effect_is_refused(broker_with):
     for pattern in "literal", "prefixed":
         assert "--topic shop. --pattern prefixed" in strom(broker, "acl", *deny, "shop.*", "--pattern", pattern, code=1)
     assert "matches nobody" in strom(broker, "acl", *deny, "orders", "--deny-host", "shop.example.org", code=1)
+    assert "no wildcards" in strom(broker, "acl", "add", "--deny-principal", "User:shop*", "--topic", "orders", code=1)
     assert json.loads(strom(broker, "acl", "list", "--json")) == []
     for name in "*", "shop/money.proto", ":.staging:orders-value":
         strom(broker, "acl", *deny, name)
