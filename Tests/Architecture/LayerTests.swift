@@ -62,7 +62,8 @@ import Testing
             targets.filter { $0.imports.contains(module) }.map(\.name)
         }
         #expect(users("Logging") == ["Telemetry"])
-        #expect(users("ArgumentParser") == ["Commands", "AdminCommands", "MirrorCommands", "strom"])
+        #expect(
+            users("ArgumentParser") == ["Commands", "AdminCommands", "MirrorCommands", "strom"])
     }
 
     @Test func `threads start only in a thread group`() throws {

@@ -1,5 +1,5 @@
 # Unit tests of examples/monitoring/alerts.yaml for promtool: all alerts fire for a sick cluster, and none for a sound one.
-rule_files: [../../examples/monitoring/alerts.yaml]
+rule_files: [../../../examples/monitoring/alerts.yaml]
 evaluation_interval: 1m
 tests:
   - name: sick

@@ -46,7 +46,7 @@ def test_a_commit_and_the_newest_spelling_are_seen_at_any_leader(cluster: Cluste
     until(lambda: api.get("/topics/c/keys"), "the leaders")
     check_commits([api], "c", **CLIENT)
     write(api, "c", [{"key": '{"id":%s1}' % (" " * n), "value": '{"n":%d}' % n, "partition": n} for n in range(3)], **CLIENT)
-    assert [column(index_of(api, "c").find("value.n", n), "partition") for n in range(3)] == [[], [], [2]]
+    assert [column(index_of(api, "c", partial=True).find("value.n", n), "partition") for n in range(3)] == [[], [], [2]]
 
 
 def test_the_command_advises_a_key_format_if_it_may_not_read_the_setting(cluster: Cluster) -> None:
