@@ -3,8 +3,14 @@ import Testing
 
 struct TopicSettingsCheckingTests {
     @Test func `an unknown key is refused, with the one that was perhaps meant`() {
-        #expect(throws: SettingError.unknown("retention.mss", suggestion: "retention.ms")) {
-            try TopicSettings.check(["retention.mss": "1"])
+        #expect(throws: SettingError.unknown("retension.ms", suggestion: "retention.ms")) {
+            try TopicSettings.check(["retension.ms": "1"])
+        }
+    }
+
+    @Test func `a retention in another unit is not taken for one in milliseconds`() {
+        #expect(throws: SettingError.unknown("retention.hrs", suggestion: nil)) {
+            try TopicSettings.check(["retention.hrs": "168"])
         }
     }
 

@@ -95,7 +95,7 @@ def test_the_default_of_a_setting_is_its_value_after_a_reset(api):
     assert not (wrong := {key: rows[key]["default"] for key in before if rows[key]["default"] != before[key]}), wrong
     api.patch(path, {"configs": dict.fromkeys(before)})
     assert api.get("/topics/set")["configs"] == {}
-    assert "retention.ms" in api.patch(path, {"configs": {"retention.mss": None}}, status=400)["advice"]
+    assert "retention.ms" in api.patch(path, {"configs": {"retension.ms": None}}, status=400)["advice"]
     api.patch(path, {"configs": {"retention.ms": "long"}}, status=400)
     api.patch("/brokers/1/configs", {"configs": {"message.max.bytes": "3000000"}})
     wanted = {"key": "message.max.bytes", "value": "3000000", "default": "2000000"}
