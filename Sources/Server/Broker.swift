@@ -45,6 +45,8 @@ package struct Broker {
         defer { watch.end() }
         let marker = try DataMarker(for: startup.configuration)
         if let refusal = marker.refusals.first { throw refusal }
+        // A directory that Kafka has only formatted gets a metadata log below, and then looks used.
+        let isTakeover: Bool = startup.metadataLocation.usedByKafka != nil
         directories = try DataDirectories(startup, log)
         watch.wait(for: "the nodes of --join to say who belongs to their cluster")
         if startup.isJoining { try Self.checkIdentity(directories, startup) }
@@ -59,7 +61,7 @@ package struct Broker {
         peers.logins = try startup.peerCredentials(log)
         let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
         node = try Self.started(directories, startup, listeners, peers, descriptors, watch)
-        try TakeoverCheck.remember(startup)
+        if isTakeover { try TakeoverCheck.remember(startup) }
         let broker = node.broker
         for alert in OpenListeners.alerts(aboutControllers: startup.configuration) {
             broker.alerts.raise(alert)

@@ -72,11 +72,10 @@ enum TakeoverCheck {
         )
     }
 
-    /// Makes later starts ask for a retention too, if this one takes over Kafka's directory without Kafka's settings.
+    /// Makes later starts ask for a retention too, if this takeover lacks Kafka's settings.
     static func remember(_ startup: Startup) throws(Failure) {
-        let location: MetadataLocation = startup.metadataLocation
-        guard location.usedByKafka != nil, !startup.given.names("process.roles") else { return }
-        let path: String = "\(location.first.path)/\(reminder)"
+        guard !startup.given.names("process.roles") else { return }
+        let path: String = "\(startup.metadataLocation.first.path)/\(reminder)"
         do {
             try FileSystem.replace(path, with: [])
         } catch {
