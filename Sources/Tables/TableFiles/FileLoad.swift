@@ -18,6 +18,8 @@ package struct FileLoad {
     package private(set) var key: [String] = []
     /// The `columns` of POST /rows: those of the file, if the table has others that keep their values.
     package private(set) var partialColumns: [String]?
+    /// The columns that the table lacks or has too narrow, for `widen` of PATCH /table.
+    package private(set) var neededColumns: [FileColumn] = []
     package private(set) var rowCount: Int = 0
     /// What the user should know of how the file was understood.
     package private(set) var notes: [String] = []

@@ -26,6 +26,10 @@ package struct FileOptions {
     package var types: [(column: String, type: String)] = []
     /// Whether a new table has JSON Schema, which has neither decimals nor times without a zone.
     package var storesJSON: Bool = false
+    /// Whether a new table merges the rows of a key.
+    package var merges: Bool = false
+    /// Whether the table will get the columns that the file needs; see ``FileLoad/neededColumns``.
+    package var widens: Bool = false
 
     package init() {}
 }

@@ -57,61 +57,18 @@ struct TableLoad: ParsableCommand {
         help: ArgumentHelp("A setting of a new topic; can be repeated.", valueName: "key=value"))
     var config: [KeyValue] = []
 
-    @Option(
-        help: ArgumentHelp(
-            "The character between cells, such as ';' or '\\t'. (default: by the file)",
-            valueName: "character"))
-    var delimiter: String?
-
-    @Option(help: ArgumentHelp("The decimal mark. (default: by the file)", valueName: "mark"))
-    var decimal: FileOptions.DecimalMark?
-
-    @Option(
-        help: ArgumentHelp(
-            "Whether the day or the month comes first in a date such as 03/04/2026.",
-            valueName: "order"))
-    var dates: FileOptions.DateOrder?
-
-    @Option(help: "The encoding of a file without a byte-order mark, from `iconv --list`.")
-    var encoding: String = "utf-8"
-
-    @Option(
-        help: ArgumentHelp(
-            "How many lines precede the header. (default: those of a title)", valueName: "count"))
-    var skipLines: UInt16?
-
-    @Option(
-        help: ArgumentHelp(
-            "The names of the columns, with commas, for a file that has no header.",
-            valueName: "columns"))
-    var header: String?
-
-    @Flag(help: "Keep the blanks around cells that have no quotation marks.")
-    var keepBlanks: Bool = false
-
     @Flag(help: "Write without a transaction, so that a load that fails leaves its first rows.")
     var noTransaction: Bool = false
 
     @Flag(help: "Let a merged table that has rows add the file's values to its sums.")
     var addToSums: Bool = false
 
+    @OptionGroup(title: "Reading the file") var reading: FileReadingOptions
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
-    func validate() throws {
-        guard delimiter.map({ Escapes.bytes(of: $0).count == 1 }) ?? true else {
-            throw ValidationError("--delimiter takes one character of ASCII.")
-        }
-    }
-
     private var fileOptions: FileOptions {
-        var own: FileOptions = FileOptions()
-        own.delimiter = delimiter.flatMap { Escapes.bytes(of: $0).first }
-        own.skipLines = skipLines.map(Int.init)
-        own.header = header.map { CSV.fields(of: $0, separator: ",") } ?? []
-        own.keepsBlanks = keepBlanks
-        own.decimal = decimal
-        own.dates = dates
+        var own: FileOptions = reading.options
         own.key = primaryKey.map { CSV.fields(of: $0, separator: ",") } ?? []
         own.types = type.map { ($0.key, $0.value) }
         own.storesJSON = format != .avro
@@ -119,7 +76,7 @@ struct TableLoad: ParsableCommand {
     }
 
     func run() throws {
-        let source: TableFile = try TableFile(file, encoding: encoding)
+        let source: TableFile = try reading.open(file)
         try TableApi.with(topic, registry, options) { api in
             let table: TableColumnList?
             do {
@@ -243,5 +200,3 @@ struct TableLoad: ParsableCommand {
 }
 
 extension SchemaGenerator: ExpressibleByArgument {}
-extension FileOptions.DecimalMark: ExpressibleByArgument {}
-extension FileOptions.DateOrder: ExpressibleByArgument {}
