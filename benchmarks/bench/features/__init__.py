@@ -51,6 +51,7 @@ FEATURES = [
     feature("copies-fdatasync", "copies:fdatasync", "the disk with several writers", dict(seconds=4)),
     feature("copies-catch-up", "copies:catch_up", "a follower that catches up", dict(mebibytes=1024, samples=5), brokers=3),
     feature("copies-join", "copies:join", "a node that joins a cluster with 100 topics", dict(partitions=1000)),
+    feature("created", "created:measure", "the safeguards of a created table", dict(orders=100_000), 3, brokers=1, settings=SERVED),
     feature("derived-cost", "derived:cost", "CPU for a merged change, beside an indexed record", dict(records=500_000, keys=100_000), 3,
             brokers=1, settings=SERVED),
     feature("derived-latency", "derived:latency", "the time until a merged row can be looked up",
