@@ -34,6 +34,15 @@ def test_the_columns_that_a_file_or_a_frame_lacks_keep_their_values(api, format)
     assert rows(api, format, "id", "city", "email") == [(1, "Bern", "a@x"), (2, None, "b@x"), (3, "Ulm", "c@x"), (4, "Wels", None), (5, "Nice", None)]
 
 
+def test_a_write_with_deletes_erases_no_further_members_of_plain_json(api):
+    load(api, "extra", "id,n\n1,1\n2,1\n", "--primary-key", "id", "--format", "plain-json")
+    change(api, "extra", {"insert": {"id": 1, "n": 1, "__extra": '{"more":1}'}})
+    with pytest.raises(ValueError, match="lack the columns __extra"):
+        write_rows(api.url, "extra", [{"id": 1, "n": 2}], delete=[{"id": 2}])
+    write_rows(api.url, "extra", [{"id": 3, "n": 2, "__extra": None}], delete=[{"id": 2}])
+    assert rows(api, "extra", "id", "n", "__extra") == [(1, 1, '{"more":1}'), (3, 2, None)]
+
+
 def test_a_struct_that_a_file_has_is_replaced_whole(api):
     load(api, "nested", '{"id": 1, "n": 1, "ship": {"city": "Oslo", "zip": "x"}}', "--primary-key", "id")
     load(api, "nested", '{"id": 1, "ship": {"city": "Bern"}}')

@@ -170,7 +170,7 @@ class _Import:
         if not has_deletes:
             return [spelling for spelling, _ in found]
         # The calls of a transaction do not see each other, so a deleted row would give its values to the new one.
-        given = {column.get("name") for _, column in found} | {"__extra"}
+        given = {column.get("name") for _, column in found}
         if lacking := [column["name"] for column in self._table["columns"] if column["part"] == "value" and column["name"] not in given]:
             raise ValueError(f"the rows lack the columns {', '.join(lacking)}, so they cannot be written together with delete; "
                              "add those columns, or delete in a call of its own")
