@@ -1,15 +1,15 @@
 import ClusterBroker
 import ClusterMetadata
-import SchemaClient
+package import SchemaClient
 import SchemaFormats
-import SchemaRegistry
+package import SchemaRegistry
 import SchemaService
 
 /// Finds the created tables that are older than their mark: their subject has a live version named `strom.table.Value`.
 ///
 /// The leader of `_schemas` does that only while the controller asks for it. A deleted table leaves its subjects, so a
 /// later search would also find a topic that Kafka's protocol has created under the same name.
-enum UnmarkedTables {
+package enum UnmarkedTables {
     private static let recordName: String = "strom.table.Value"
     /// Each table takes a request, so a round reports only so many.
     private static let maxReports: Int = 200
@@ -35,7 +35,8 @@ enum UnmarkedTables {
         if count == 0 { broker.report(.allTablesMarked, of: SchemasTopic.name) }
     }
 
-    private static func hasGeneratedSchema(_ topic: String, in schemas: RecordSchemas)
+    /// Whether the subject of a topic shows that it is a created table.
+    package static func hasGeneratedSchema(_ topic: String, in schemas: RecordSchemas)
         throws(RegistryError) -> Bool
     {
         // A deleted version has no timestamp. The text is searched first, so that other schemas are not parsed.

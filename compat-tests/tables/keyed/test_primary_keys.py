@@ -105,6 +105,8 @@ def test_the_tables_of_the_last_release_get_their_marks_and_hashes_with_the_leve
         create(api, "plain", 4, "cleanup.policy=compact")
         create(api, "merged", 1, "strom.merge=last")
         strom(cluster, "topic", "delete", "dropped")
+        api.put("/topics/loaded/table", {"columns": COLUMNS, "key": ["id"]}, 201)
+        api.post("/topics/loaded/rows", {"rows": [{"insert": {"id": 1, "n": 1}}]})
         for node in cluster.nodes:
             node.program = None
             node.restart()
@@ -112,6 +114,9 @@ def test_the_tables_of_the_last_release_get_their_marks_and_hashes_with_the_leve
         api = Api(cluster.nodes[0])
         assert described(cluster, "hashed")["strom.table.created"].value == ""
         until(lambda: "strom.cluster.version" in strom(cluster, "cluster", "upgrade"), "the upgrade")
+        # This load usually comes before the table's mark.
+        strom(cluster, "table", "load", "loaded", "-", text="id\n1\n")
+        assert rows(api, "loaded", "n") == ([(1,)], "")
         until(lambda: [described(cluster, name)[HASH].value for name in ("hashed", "empty")] == ["crc32", "murmur2"], "the hashes")
         create(api, "dropped", 4, "cleanup.policy=compact")
         assert [own(cluster, name) for name in ("hashed", "merged", "merged__in", "plain")] == [PLAIN_KEYS, {"strom.merge": "last"}, {}, {"cleanup.policy": "compact"}]

@@ -154,7 +154,7 @@ private final class CallerTableSource: TableSource {
         return (try known ?? currentSchemas(), service?.revision ?? 0)
     }
 
-    private func currentSchemas() throws -> RecordSchemas {
+    func currentSchemas() throws -> RecordSchemas {
         if let known = call.broker.service(RegistryService.self)?.currentSchemas(on: call.broker) {
             return known
         }
@@ -232,12 +232,19 @@ extension TableReader {
         let lakeTable: LakeTable? = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
         }
+        let source: CallerTableSource = try CallerTableSource(of: topic, for: call)
+        var configuration: TopicConfiguration = call.broker.configuration(of: topic)
+        // A write that comes before the table's mark must keep the columns that it lacks too.
+        if image.hasUnmarkedTables, topic.mayBeUnmarkedTable, configuration.isKeyed {
+            configuration.definition.isCreatedTable = try UnmarkedTables.hasGeneratedSchema(
+                name, in: source.currentSchemas())
+        }
         try self.init(
             of: (
-                topic, overrides, call.broker.configuration(of: topic),
+                topic, overrides, configuration,
                 ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset
             ), query, topicID: call.query.text("topicId"), readsPartition: readsPartition,
-            from: CallerTableSource(of: topic, for: call))
+            from: source)
     }
 }
 
