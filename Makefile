@@ -19,10 +19,24 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = d503ab91
 
 .DEFAULT_GOAL := help
-.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-all test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-extra test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+
+# Each group has a title and its targets. A target's description follows `##` in its rule.
+HELP = \
+	"Every day: run check test release format" \
+	"Build and install: build program package install connectors arm dependencies clean" \
+	"Test suites: test-extra test-release test-long" \
+	"Parts of the suites: lint unit simulate sanitize microbench compat conformance fuzz" \
+	"Tests under load and faults: faults million churn bank diskless operator upgrade" \
+	"Tests on other systems: tier kernel-tls containers kubelet package-test test-arm" \
+	"Benchmarks: bench bench-full" \
+	"Generated code and the manual: generate docs site help"
 
 help: ## Lists the targets.
-	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
+	@for group in $(HELP); do \
+		printf '\n%s\n' "$${group%%:*}"; \
+		for target in $${group#*:}; do printf '  %-14s %s\n' $$target "$$(sed -n "s/^$$target:.*## //p" Makefile)"; done; \
+	done
 
 run: program ## Installs dependencies, builds, and starts a broker on 127.0.0.1:9092, with HTTP on port 9644 (ARGS="--port 9093").
 	.build/strom serve $(HTTP) $(ARGS)
@@ -56,7 +70,7 @@ check: all-dependencies ## Runs the quick checks of what differs from origin/mai
 test: suite-dependencies ## Runs the unit tests, and a case with real processes for every feature (ARGS=unit runs one part).
 	compat-tests/all --suite test $(ARGS)
 
-test-all: all-dependencies ## Runs lint, type checks, and the tests of the quick build that `make test` leaves out.
+test-extra: all-dependencies ## Runs lint, type checks, and the tests of the quick build that `make test` leaves out.
 	compat-tests/all --suite all $(ARGS)
 
 test-release: all-dependencies ## Tests the optimized build: real processes, packages, allocations, memory, time, and all seeds.
@@ -182,7 +196,7 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/gateway/fuzz/run
 	compat-tests/gateway/fuzz/values
 
-bench: release clients $(BEFORE) ## Measures the main workloads beside the last release in about twenty minutes (PAGE=benchmarks/report.md updates that page).
+bench: release clients $(BEFORE) ## Measures the main workloads beside the last release in about half an hour (PAGE=benchmarks/report.md updates that page).
 	benchmarks/run --strom strom=$(or $(STROM),.build/release/strom) --strom release=$(BEFORE) $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release clients ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
