@@ -7,8 +7,11 @@ from typing import Any
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 DOCS: Path = ROOT / "docs"
-# Most who search have a job to do, and few of them change Strom.
-SEARCH_WEIGHTS: dict[str, float] = {"how-to": 2, "internals": 0.1}
+# The site is for users. It leaves out this folder, and the end of the index, which lists the folder's pages.
+INTERNALS: Path = DOCS / "internals"
+INTERNALS_HEADING: str = "\n## Internals\n"
+# Most who search have a job to do.
+SEARCH_WEIGHTS: dict[str, float] = {"how-to": 2}
 
 Navigation = list[dict[str, Any]]
 
@@ -17,7 +20,7 @@ def on_config(config: Any) -> None:
     """Takes the navigation from the index: its headings, and the links in the first column of its tables."""
     navigation: Navigation = [{"Home": "README.md"}]
     part = section = navigation
-    for line in (DOCS / "README.md").read_text().partition("\n## Decisions")[0].splitlines():
+    for line in (DOCS / "README.md").read_text().partition(INTERNALS_HEADING)[0].splitlines():
         if line.startswith("## "):
             part = section = []
             navigation.append({line[3:]: part})
@@ -33,11 +36,14 @@ def on_config(config: Any) -> None:
 def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
     folder = (DOCS / page.file.src_uri).parent
     page.meta["search"] = {"boost": SEARCH_WEIGHTS.get(page.file.src_uri.partition("/")[0], 1)}
+    if page.is_homepage:
+        markdown = markdown.partition(INTERNALS_HEADING)[0]
 
     def relinked(link: re.Match[str]) -> str:
-        """As in the packages, a link out of docs becomes text that names its place in the source."""
+        """As in the packages, a link out of the site becomes text that names its place in the source."""
         target = Path(os.path.normpath(folder / link[2]))
-        if not target.exists() or target.is_relative_to(DOCS) and target.is_file():
+        is_on_site: bool = target.is_relative_to(DOCS) and not target.is_relative_to(INTERNALS) and target.is_file()
+        if is_on_site or not target.exists():
             return link[0]
         place = str(target.relative_to(ROOT))
         return f"`{place}` (in the source)" if link[1] == place else f"{link[1]} (`{place}` in the source)"

@@ -4,8 +4,9 @@ docs_dir: ../../docs
 site_dir: ../../.build-site/html
 strict: true
 hooks: [hooks.py]
-exclude_docs: strom.1
-not_in_nav: /internals/decisions/
+exclude_docs: |
+  strom.1
+  /internals/
 validation:
   omitted_files: warn
   absolute_links: warn
