@@ -30,11 +30,12 @@ def readme_block(heading, language):
     return block
 
 
-def test_the_demo_of_the_readme_can_be_pasted():
+@pytest.mark.parametrize("heading", ["In the place of Kafka", "A topic as a table"], ids=["kafka", "table"])
+def test_the_demo_of_the_readme_can_be_pasted(heading):
     with readers_shell() as shell:
         shell.run(Command("strom serve --http 9644 2> strom.log &", ["strom ready"]))
-        printed = shell.run(Command(readme_block("Try it", "sh")))
-        assert printed == readme_block("Try it", "text").splitlines(), "\n".join(printed)
+        printed = shell.run(Command(readme_block(heading, "sh")))
+        assert printed == readme_block(heading, "text").splitlines(), "\n".join(printed)
 
 
 def test_the_test_of_the_readme_passes():
@@ -42,7 +43,7 @@ def test_the_test_of_the_readme_passes():
         package = shutil.copytree(Path(ROOT, "packaging/python/src/strom"), Path(folder, "strom"), ignore=shutil.ignore_patterns("bin"))
         (package / "bin").mkdir()
         (package / "bin/strom").symlink_to(os.path.abspath(binary()))
-        Path(folder, "test_orders.py").write_text(readme_block("A broker for each test", "python"))
+        Path(folder, "test_orders.py").write_text(readme_block("As the broker of a test suite", "python"))
         done = subprocess.run([sys.executable, "-m", "pytest", "-q", "-p", "strom.plugin", "test_orders.py"], cwd=folder, text=True,
                               capture_output=True, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
         assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
