@@ -71,7 +71,7 @@ test: suite-dependencies ## Runs the unit tests, and a case with real processes 
 	compat-tests/all --suite test $(ARGS)
 
 test-extra: all-dependencies ## Runs lint, type checks, and the tests of the quick build that `make test` leaves out.
-	compat-tests/all --suite all $(ARGS)
+	compat-tests/all --suite extra $(ARGS)
 
 test-release: all-dependencies ## Tests the optimized build: real processes, packages, allocations, memory, time, and all seeds.
 	compat-tests/all --suite release $(ARGS)

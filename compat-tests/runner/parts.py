@@ -70,7 +70,7 @@ SIMULATIONS = build("simulations", "make simulate", "allocations")
 ALONE = pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE)
 
 TEST = [QUICK_BUILD, INSTALL_CLIENTS._replace(command="compat-tests/setup test"), TEST_BUILD, UNIT, outside("smoke", "smoke")]
-ALL = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", "not (smoke or release)")]
+EXTRA = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", "not (smoke or release)")]
 RELEASE = [RELEASE_BUILD, INSTALL_CLIENTS, ALLOCATIONS, SIMULATIONS, outside("shipped", "smoke or release"), ALONE]
 COMPAT = [outside("outside", "not long"), ALONE]
 
@@ -182,7 +182,7 @@ QUICK_PROGRAM: str = f".build-quick/{TRIPLE}/debug/strom"
 SUITES = {
     "check": Suite(CHECK, QUICK_PROGRAM),
     "test": Suite(TEST, QUICK_PROGRAM),
-    "all": Suite(ALL, QUICK_PROGRAM),
+    "extra": Suite(EXTRA, QUICK_PROGRAM),
     "release": Suite(RELEASE),
     "compat": Suite(COMPAT),
     "long": Suite([isolated(part) for part in LONG], is_long=True),
