@@ -48,8 +48,8 @@ def mirror(source, target, *words, user):
 
 
 def rights_of_the_manual():
-    """Yields the cluster, the resource and the operation of each right in the table of docs/how-to/migration.md."""
-    page = Path(ROOT, "docs/how-to/migration.md").read_text()
+    """Yields the cluster, the resource and the operation of each right in the table of docs/reference/mirror.md."""
+    page = Path(ROOT, "docs/reference/mirror.md").read_text()
     for resource, old, new in re.findall(r"^\| (topics|groups|cluster) \| ([A-Z_, ]+) \| ([A-Z_, ]+) \|$", page, re.MULTILINE):
         for side, operations in (("old", old), ("new", new)):
             yield from ((side, resource, operation) for operation in operations.split(", "))
