@@ -58,7 +58,7 @@ package enum Reference {
         allowed; the error names the file and line, the variable or the flag. If a meaning begins with "No
         effect", Strom accepts the setting so that Kafka's files work, and ignores the value. "No effect yet"
         means that Strom does not have the feature yet. A setting that should protect something and would
-        have no effect [stops the start](../how-to/tls.md#settings-that-would-have-no-effect).
+        have no effect [stops the start](security.md#settings-that-would-have-no-effect).
 
         """
 
