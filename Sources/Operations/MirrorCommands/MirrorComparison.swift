@@ -68,8 +68,10 @@ struct MirrorComparison {
             let originals = try source.topicsByName()
             var gaps: [String] = []
             for topic in topics where originals[topic]?.isMergeInput == false {
-                if let warning = originals[topic].flatMap(MirroredTopics.warning) {
-                    gaps.append(warning)
+                if let original = originals[topic] {
+                    gaps += [MirroredTopics.warning(aboutMovedKeysOf: original)].compactMap { $0 }
+                    gaps += try MirroredTable.gaps(
+                        of: original, in: source, to: target, hasCopy: true, copiesSchemas: true)
                 }
                 let changes = try MirroredSettings(of: topic, in: source, for: target) { _ in }
                     .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -15,9 +16,10 @@ struct MirroredTopics {
     private(set) var leftOut: [String] = []
     /// Those of them that have no copy because of a gap.
     private(set) var refused: [String] = []
-    /// A sentence for each topic whose copy has, or would have, outdated records.
+    /// A sentence for each topic whose copy has, or would have, outdated records or too few rows.
     private(set) var outdated: [String] = []
     private var differences: [String: [String]] = [:]
+    private var tableGaps: [String: [String]] = [:]
     /// When the settings of a topic were compared last.
     private var compared: [String: Instant] = [:]
 
@@ -68,11 +70,18 @@ struct MirroredTopics {
                     leftOut.append(name)
                     continue
                 }
-                let movedKeys: String? = Self.warning(aboutMovedKeysOf: topic)
-                if let movedKeys { outdated.append(movedKeys) }
+                if present[name] == nil || isDue(name), !topic.isMergeInput {
+                    tableGaps[name] = try MirroredTable.gaps(
+                        of: topic, in: source, to: target, hasCopy: present[name] != nil,
+                        copiesSchemas: options.includes(SchemasTopic.name))
+                }
+                let own: [String] =
+                    [Self.warning(aboutMovedKeysOf: topic)].compactMap { $0 }
+                    + tableGaps[name, default: []]
+                outdated += own
                 if let copy = present[name] {
                     entry.topicId = copy.topicId
-                } else if !options.acceptGaps, movedKeys != nil || !risks(name, isFirst).isEmpty {
+                } else if !options.acceptGaps, !own.isEmpty || !risks(name, isFirst).isEmpty {
                     refused.append(name)
                     leftOut.append(name)
                     continue
@@ -175,11 +184,16 @@ struct MirroredTopics {
         }
     }
 
+    /// Whether it is time to compare the settings of a topic.
+    private func isDue(_ name: String) -> Bool {
+        compared[name].map { Instant.now().milliseconds(since: $0) >= Self.compareMs } ?? true
+    }
+
     private mutating func followSettings(of name: String, _ notify: (String) -> Void)
         throws(ClientError)
     {
         let now = Instant.now()
-        if let last = compared[name], now.milliseconds(since: last) < Self.compareMs { return }
+        guard isDue(name) else { return }
         let settings = try MirroredSettings(of: name, in: source, for: target, notify)
         // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
         differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {

@@ -4,7 +4,7 @@ import json
 
 from lib.commands import said, strom
 from lib.keyed import rows
-from lib.mirror.steps import copy, finish
+from lib.mirror.steps import catch_up, copy, finish
 from lib.records import served, write
 from lib.tables import change, consumed
 
@@ -26,3 +26,15 @@ def test_a_table_is_read_written_and_protected_as_its_original_is():
         assert rows(target, "stock", "id", "n") == ([(0, 0), (1, 1), (2, 0), (3, 0)], "")
         assert all(json.loads(each.value()) for each in consumed(target.broker, "stock"))
         assert "protect" in said(target.broker, "topic", "delete", "stock", succeeds=False)
+
+
+def test_a_table_gets_no_copy_that_would_lack_its_columns_or_its_oldest_rows():
+    with served() as source, served() as target:
+        for name, options in ("whole", ()), ("trimmed", ("--config", "strom.lake=iceberg")):
+            strom(source.broker, "table", "load", name, "-", *options, text="id\n1\n2\n")
+        strom(source.broker, "topic", "delete-records", "trimmed", "--before", "end")
+        assert "unless _schemas is copied too" in catch_up(source.broker.bootstrap, target.broker.bootstrap, "whole", succeeds=False)
+        assert "only its lake table has" in catch_up(source.broker.bootstrap, target.broker.bootstrap, succeeds=False)
+        assert "trimmed" not in strom(target.broker, "topic", "list")
+        finish(source.broker, target.broker, "whole")
+        assert rows(target, "whole", "id") == ([(1,), (2,)], "")
