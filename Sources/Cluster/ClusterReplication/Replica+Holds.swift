@@ -32,6 +32,11 @@ extension Replica {
     /// Whether the topic's settings ask for a reader that must get every record.
     package var holdsRecords: Bool { state.withLock { $0.holdsRecords } }
 
+    /// Whether that reader lacks some of the records before an offset.
+    package func hasUnreadRecords(before offset: Offset) -> Bool {
+        state.withLock { max($0.unreadStart, $0.startOffset) < min(offset, $0.endOffset) }
+    }
+
     /// Replaces the hold of the same kind.
     package func hold(_ hold: RetentionHold) {
         state.withLock { state in

@@ -1,6 +1,9 @@
 """The rows that retention has deleted from the log, and that the lake table still has."""
 
 import pytest
+from confluent_kafka import KafkaException, TopicPartition
+from confluent_kafka.admin import AdminClient
+from lib.cluster import until
 from lib.commands import run
 from lib.keyed import rows, trim
 from lib.records import request, served
@@ -59,6 +62,20 @@ def test_deleting_records_flushes_an_append_table_first(api):
     topic.write([{"id": 5, "n": 5}])
     api.post("/topics/freed/delete-records", {"before": "end"})
     assert rows(api, "freed", "id") == ([(n,) for n in range(6)], "")
+
+
+def test_kafkas_clients_delete_no_records_that_a_created_table_would_lose(api):
+    def delete():
+        return admin.delete_records([TopicPartition("loaded", 0, 2)]).popitem()[1].result(30).low_watermark
+
+    admin = AdminClient({"bootstrap.servers": api.broker.bootstrap})
+    lake = [word for setting in UPSERT[::2] for word in ("--config", setting)]
+    run(api.broker, "table", "load", "loaded", "-", "--partitions", "1", *lake, text="id\n1\n2\n", code=0)
+    with pytest.raises(KafkaException, match="POLICY_VIOLATION"):
+        delete()
+    run(api.broker, "lake", "flush", "loaded", code=0)
+    assert until(delete, "the deletion") == 2
+    assert rows(api, "loaded", "id") == ([(1,), (2,)], "")
 
 
 def with_gap(api, name, settings):

@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
@@ -145,7 +146,17 @@ package enum DeleteRecords: Api {
     ) -> Route {
         guard topic?.isInternal != true else { return .refused(.invalidTopicException) }
         let route = context.loop.route(topic, asked.partitionIndex)
-        guard case .here = route, asked.offset < -1 else { return route }
-        return .refused(.offsetOutOfRange)
+        guard case .here(let replica) = route, let topic else { return route }
+        guard asked.offset >= -1 else { return .refused(.offsetOutOfRange) }
+        // Strom's own clients have flushed the lake table, unless their user gives the rows up.
+        guard topic.definition.isCreatedTable, !context.connection.isFromStrom,
+            replica.hasUnreadRecords(
+                before: Offset(rawValue: asked.offset == -1 ? .max : asked.offset))
+        else { return route }
+        context.loop.warnings.warn(
+            about: "unflushed \(topic.name)", now: context.loop.now,
+            "records are not deleted, because their lake table lacks them; `strom topic delete-records` flushes it first",
+            ["topic": topic.name])
+        return .refused(.policyViolation)
     }
 }
