@@ -96,7 +96,7 @@ package final class IndexService: Service {
         _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
     ) {
         let led: [Int32: WrittenRecords] = (0..<Int32(topic.partitions.count)).reduce(into: [:]) {
-            $0[$1] = broker.replica(of: topic.id, $1)?.leadingRecords?.written
+            $0[$1] = broker.writtenRecords(in: $1, of: topic)
         }
         guard
             broker.image.awaitedInput(of: topic) != nil

@@ -1,18 +1,25 @@
+package import ClusterMetadata
 package import Syscalls
 
 /// Notices when the whole process stood still for so long that the controller may have given its partitions to others.
 ///
 /// Until the controller answers a heartbeat, this broker must not answer for a partition: a producer that sent its
 /// records to a paused leader would hear that they are stored, and the new leader does not have them. A broker that
-/// only cannot reach the controller goes on.
+/// only cannot reach the controller goes on, but may not know whether it still has the newest records.
 package final class PauseDetector: Sendable {
     private let limitMs: Int64
     private let state = Lock(State())
+
+    /// A follower that still follows this broker fetches several times in this time.
+    private static let followerSilenceMs: Int64 = 2000
 
     private struct State {
         var last: Instant?
         /// When the broker went on after a pause; nil once the controller has confirmed it.
         var resumedAt: Instant?
+        /// When the last heartbeat was sent that the controller has answered.
+        var confirmedAt: Instant?
+        var fetchedAt: [Int32: Instant] = [:]
         var lacksMetadata = false
         var isInDoubt = false
 
@@ -49,7 +56,27 @@ package final class PauseDetector: Sendable {
     /// Notes that the controller has answered a heartbeat that was sent at that time.
     func confirm(heartbeatSentAt time: Instant) {
         state.withLock { state in
+            state.confirmedAt = time
             if let resumedAt = state.resumedAt, time >= resumedAt { state.resumedAt = nil }
+        }
+    }
+
+    /// Notes that a broker follows this one.
+    package func note(fetchBy follower: Int32, at now: Instant) {
+        state.withLock { $0.fetchedAt[follower] = now }
+    }
+
+    /// Whether a follower may have succeeded this broker as a leader: its session may have ended, and the follower is silent.
+    ///
+    /// After a pause, a fetch proves nothing, because it may have waited in its socket.
+    func mayBeSucceeded(by follower: Int32, at now: Instant) -> Bool {
+        state.withLock { state in
+            func isRecent(_ time: Instant?, within limitMs: Int64) -> Bool {
+                time.map { now.milliseconds(since: $0) <= limitMs } == true
+            }
+            return !isRecent(state.confirmedAt, within: limitMs)
+                && (state.resumedAt != nil
+                    || !isRecent(state.fetchedAt[follower], within: Self.followerSilenceMs))
         }
     }
 }
@@ -58,5 +85,14 @@ extension PauseDetector {
     /// Checks in every round, so that a broker without requests does not take silence for a pause.
     static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [PeriodicTask { round in _ = broker.pauseDetector.check(at: round.now) }]
+    }
+}
+
+extension BrokerCore {
+    /// Whether another broker may lead a partition in this one's place, and acknowledge writes that this one never gets.
+    package func mayBeSucceeded(in partition: Int32, of topic: TopicImage) -> Bool {
+        topic.partition(partition)?.isr.contains {
+            $0 != nodeID && pauseDetector.mayBeSucceeded(by: $0, at: clock())
+        } == true
     }
 }

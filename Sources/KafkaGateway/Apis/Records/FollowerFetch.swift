@@ -46,6 +46,7 @@ struct FollowerFetch: Waiting {
     static func begin(
         _ request: FetchRequest, by follower: Follower, in context: RequestContext
     ) -> Outcome {
+        context.broker.pauseDetector.note(fetchBy: follower.id, at: context.loop.now)
         let copied: CopiedPartitions
         if request.sessionEpoch <= 0 {
             copied = CopiedPartitions(beside: ProducerActivity(context.broker.produced))

@@ -239,7 +239,8 @@ struct Lookup {
             guard let replica = broker.replica(of: topic.id, partition),
                 let log = replica.stableRecords(
                     since: mark?.anchor ?? PartitionCheckpoint.noAnchor),
-                log.isLeading
+                log.isLeading,
+                request.asksForChanges || !broker.mayBeSucceeded(in: partition, of: topic)
             else {
                 throw .refused(
                     .notLeaderOrFollower, "the leader of partition \(partition) is changing")

@@ -73,7 +73,7 @@ final class MarkerWait: Sendable {
         }
         try await waitForMarkers(in: partitions, of: topic, during: time)
         return partitions.reduce(into: [:]) {
-            $0[$1] = runner.broker.replica(of: topic.id, $1)?.leadingRecords?.written
+            $0[$1] = runner.broker.writtenRecords(in: $1, of: topic)
         }
     }
 
@@ -203,6 +203,14 @@ extension Replica {
     /// Nil unless it leads, and knows all that earlier leaders have committed.
     var leadingRecords: StableRecords? {
         stableRecords(since: PartitionCheckpoint.noAnchor).flatMap { $0.isLeading ? $0 : nil }
+    }
+}
+
+extension BrokerCore {
+    /// The acknowledged writes of a partition; nil unless this broker is sure to lead it.
+    func writtenRecords(in partition: Int32, of topic: TopicImage) -> WrittenRecords? {
+        mayBeSucceeded(in: partition, of: topic)
+            ? nil : replica(of: topic.id, partition)?.leadingRecords?.written
     }
 }
 

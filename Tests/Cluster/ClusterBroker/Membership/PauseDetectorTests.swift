@@ -21,6 +21,20 @@ import Testing
         #expect(pauseDetector.check(at: instant(18_004)))
     }
 
+    @Test func `without a session only a follower that still fetches is no successor`() {
+        let pauseDetector = PauseDetector(limitMs: 9000)
+        pauseDetector.confirm(heartbeatSentAt: instant(0))
+        #expect(!pauseDetector.mayBeSucceeded(by: 2, at: instant(9000)))
+        pauseDetector.note(fetchBy: 3, at: instant(9000))
+        #expect(pauseDetector.mayBeSucceeded(by: 2, at: instant(9001)))
+        #expect(!pauseDetector.mayBeSucceeded(by: 3, at: instant(11_000)))
+        #expect(pauseDetector.mayBeSucceeded(by: 3, at: instant(11_001)))
+        #expect(pauseDetector.check(at: instant(11_001)))
+        #expect(!pauseDetector.check(at: instant(30_000)))
+        pauseDetector.note(fetchBy: 3, at: instant(30_000))
+        #expect(pauseDetector.mayBeSucceeded(by: 3, at: instant(30_001)))
+    }
+
     @Test func `a loop with an older time does not end the pause for the others`() {
         let pauseDetector = PauseDetector(limitMs: 100)
         #expect(pauseDetector.check(at: instant(1000)))
