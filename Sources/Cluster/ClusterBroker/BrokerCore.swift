@@ -32,7 +32,7 @@ package final class BrokerCore: Sendable {
     /// Removes the moved keys of rescalings from the batches that consumers fetch.
     package let siftingQueue: WorkQueue
     let storage: NodeStorage
-    let services: [any Service]
+    package let services: [any Service]
     let coordinators: Coordinators
     let fetchers: ReplicaFetchers
     let undecided: Lock<UndecidedPartitions>

@@ -55,7 +55,7 @@ package final class LakeService: Service {
 
     deinit { running.withLock { $0 }?.runner.cancelTasks() }
 
-    private func lake(on broker: BrokerCore) throws(LakeError) -> Lake {
+    func lake(on broker: BrokerCore) throws(LakeError) -> Lake {
         if let lake = running.withLock({ $0 }) { return lake }
         guard !broker.image.awaitsUpgrade else { throw .transient(MetadataImage.awaitedUpgrade) }
         let store =

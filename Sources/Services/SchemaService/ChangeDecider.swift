@@ -77,6 +77,9 @@ final class ChangeDecider: Sendable {
         {
             return .answered(RegistryResponse(error: 409, objection))
         }
+        if let objection = try await decision.objection(to: change.request, in: copy, on: runner) {
+            return .answered(RegistryResponse(error: 409, objection))
+        }
         if let topicProblem = log.topicProblem { throw topicProblem }
         try checkRoom(for: change)
         if replica.status.endOffset == end {

@@ -31,12 +31,7 @@ extension OpenTable {
 
     /// The fields of the key for which the value has a column of the same name and type.
     var repeatedKeyFields: [(key: Column, value: Column)] {
-        guard isKeyed, columns[.key].first?.kind == .record else { return [] }
-        return keyColumns.compactMap { _, key in
-            columns[.value].first { $0.name == key.name && [$0].outline == [key].outline }.map {
-                (key, $0)
-            }
-        }
+        isKeyed ? columns.repeatedKeyFields : []
     }
 
     /// The pairs of those that engines may show as one column: every version of the key has had the field, and no record

@@ -139,16 +139,26 @@ extension OpenTable {
     {
         try requireServable(snapshot)
         try memory.need(RowGroup.fullByteCount, for: .fetched)
-        var rows: RowGroup = RowGroup(fields: columns.fields)
+        let stored: TableColumns = columns.withFormer
+        var rows: RowGroup = RowGroup(fields: stored.fields)
         try read(&rows)
         call.charge(read: rows.byteCount)
-        try snapshot.fillDefaults(of: &rows, as: columns, supplier)
+        try snapshot.fillDefaults(of: &rows, as: stored, supplier)
         for part in RecordPart.allCases where try isPlainJSON(part) {
             guard let newest = try newestSchema(of: part), let id = newest.registered.id else {
                 continue
             }
-            snapshot.fillColumns(of: &rows, as: columns, part: part, by: newest.schema, id: id)
+            snapshot.fillColumns(of: &rows, as: stored, part: part, by: newest.schema, id: id)
         }
-        return rows
+        guard stored != columns else { return rows }
+        var joined: RowGroup = RowGroup(fields: columns.fields)
+        do throws(JoinError) { try joined.append(rows, joining: columns.formerLeaves) } catch {
+            throw TableReadError(
+                .badData,
+                "a row that only the lake table of \(topic.name) has does not fit the new type of \(error.column)",
+                advice:
+                    "Begin at a later time, or at the logStartOffset of the table's description.")
+        }
+        return joined
     }
 }

@@ -202,6 +202,8 @@ final class OpenTable {
         guard known == nil else { return try reserveColumns() }
         columns.placeholder = settings.placeholder
         columns.numericScale = settings.numericScale
+        // ``SelectedColumns`` does that for readers, since it knows which columns are masked.
+        columns.fillsFromKey = false
         columns.free(takenNames)
         // No file may have a column with the id of one that only readers know.
         columns.skipIDs(upTo: 1 << 28)
@@ -213,12 +215,21 @@ final class OpenTable {
                 widens: widens)
         }
         for use in learned.schemas {
-            try columns.evolve(
-                for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
+            try addColumns(for: use)
         }
+        for part in RecordPart.allCases { try joinNumbers(of: part) }
         isLoaded = true
         learn { if $0.lacksSchemas { $0.ends = [:] } }
         try reserveColumns()
+    }
+
+    private func addColumns(for use: SchemaUse) throws {
+        try columns.evolve(for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
+        try joinNumbers(of: use.part)
+    }
+
+    private func joinNumbers(of part: RecordPart) throws {
+        if try columns.unwraps || !isPlainJSON(part) { columns.joinNumbers(of: part) }
     }
 
     /// Takes a matching plan from the pool, or begins a new one.
@@ -271,9 +282,7 @@ final class OpenTable {
                 return page
             } catch let missing as MissingColumns {
                 let before: TableColumns = columns
-                try columns.evolve(
-                    for: missing.use, by: supplier(of: missing.use.part), taken: takenNames,
-                    widens: widens)
+                try addColumns(for: missing.use)
                 // With the same columns, the next attempt would stop at the same record.
                 guard columns != before, !call.isAbandoned else {
                     throw TableReadError(

@@ -1,4 +1,5 @@
 import Avro
+import Parquet
 import SchemaCore
 
 /// Decodes one Avro payload directly into the columns of a row, by following the steps of a `Plan`.
@@ -80,8 +81,8 @@ struct AvroColumnDecoder: ~Escapable {
             let byte = try reader.fixed(UInt8.self)
             guard byte <= 1 else { throw .bad("a boolean is neither 0 nor 1") }
             cells.put(byte == 1, leaf, repetition)
-        case .int: cells.put(try reader.int(), leaf, repetition)
-        case .long: cells.put(try reader.long(), leaf, repetition)
+        case .int: try cells.put(long: reader.int(), steps[index], repetition)
+        case .long: try cells.put(long: reader.long(), steps[index], repetition)
         case .date: cells.put(Int32(try reader.int()), leaf, repetition)
         case .milliseconds:
             let count = try reader.long()
@@ -248,7 +249,7 @@ struct AvroColumnDecoder: ~Escapable {
             guard let number = Int128(twosComplement: bytes),
                 number.magnitude < .ten(toThe: digits.precision)
             else { throw .bad("the decimal has more digits than its precision") }
-            return cells.put(decimal: number, leaf, repetition)
+            return try cells.put(decimal: number, steps[index], repetition)
         case _ where leaf == Step.skipped: return
         case .unscaled:
             return try cells.decimal(unscaled: bytes, scale: digits.scale, steps[index], repetition)

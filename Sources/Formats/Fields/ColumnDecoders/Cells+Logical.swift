@@ -1,5 +1,6 @@
 import Avro
 import Encoding
+import Parquet
 import SchemaCore
 
 // The dates, times and decimals of Connect, Debezium and JSON Schema. Their serializers do not check
@@ -77,7 +78,7 @@ extension Cells {
     {
         guard step.leaf != Step.skipped else { return }
         guard step.kind == .string else {
-            return decimal(Int128(twosComplement: bytes), scale: scale, step, repetition)
+            return try decimal(Int128(twosComplement: bytes), scale: scale, step, repetition)
         }
         json.removeAll()
         DecimalNumber.write(bytes, precision: .max, scale: scale, to: &json)
@@ -86,7 +87,9 @@ extension Cells {
     }
 
     /// Brings a number to the scale of the step, if no digit is lost.
-    mutating func decimal(_ unscaled: Int128?, scale: Int, _ step: Step, _ repetition: Int) {
+    mutating func decimal(_ unscaled: Int128?, scale: Int, _ step: Step, _ repetition: Int)
+        throws(DataError)
+    {
         let shift = unscaled == 0 ? 0 : step.digits.scale - scale
         guard let unscaled, abs(shift) <= 38 else { return unfit(step, repetition) }
         let factor = Int128(UInt128.ten(toThe: abs(shift)))
@@ -97,7 +100,7 @@ extension Cells {
         guard !isInexact, number.magnitude < .ten(toThe: step.digits.precision) else {
             return unfit(step, repetition)
         }
-        put(decimal: number, step.leaf, repetition)
+        try put(decimal: number, step, repetition)
     }
 }
 

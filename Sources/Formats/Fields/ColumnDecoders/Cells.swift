@@ -154,7 +154,32 @@ extension Cells {
         rows.append(value, to: step.leaf, repetition: repetition)
     }
 
-    mutating func put(decimal: Int128, _ leaf: Int, _ repetition: Int) {
+    @inline(__always) mutating func put(long value: Int64, _ step: Step, _ repetition: Int)
+        throws(DataError)
+    {
+        guard let wider = step.wider else { return put(value, step.leaf, repetition) }
+        try put(Int128(value), scale: 0, as: wider, step.leaf, repetition)
+    }
+
+    /// Puts the digits of a decimal with the step's scale.
+    @inline(__always) mutating func put(decimal: Int128, _ step: Step, _ repetition: Int)
+        throws(DataError)
+    {
+        guard let wider = step.wider else { return put(decimal: decimal, step.leaf, repetition) }
+        try put(decimal, scale: step.digits.scale, as: wider, step.leaf, repetition)
+    }
+
+    @inline(never) private mutating func put(
+        _ digits: Int128, scale: Int, as wider: WiderNumber, _ leaf: Int, _ repetition: Int
+    ) throws(DataError) {
+        switch wider.value(of: digits, scale: scale) {
+        case .floating(let number)?: put(number, leaf, repetition)
+        case .integer(let digits)?: put(decimal: digits, leaf, repetition)
+        default: throw .bad("the number has more digits than the type of its column keeps")
+        }
+    }
+
+    private mutating func put(decimal: Int128, _ leaf: Int, _ repetition: Int) {
         if leaf >= 0 { return rows.append(decimal: decimal, to: leaf, repetition: repetition) }
         guard leaf == Step.noted else { return }
         tape.bytes.append(decimal)

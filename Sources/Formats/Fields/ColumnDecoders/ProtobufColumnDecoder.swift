@@ -229,12 +229,12 @@ struct ProtobufColumnDecoder: ~Escapable {
         let bits = value.bits
         switch steps[index].action {
         case .boolean: cells.put(bits != 0, leaf, repetition)
-        case .long: cells.put(Int64(bitPattern: bits), leaf, repetition)
+        case .long: try cells.put(long: Int64(bitPattern: bits), steps[index], repetition)
         case .int where leaf == Step.skipped: break
         case .int:
             let number = Int64(truncatingIfNeeded: steps[index].fieldType.integer(of: bits))
-            cells.put(number, leaf, repetition)
-        case .decimal: cells.put(decimal: Int128(bits), leaf, repetition)
+            try cells.put(long: number, steps[index], repetition)
+        case .decimal: try cells.put(decimal: Int128(bits), steps[index], repetition)
         case .float:
             let number = Float(bitPattern: UInt32(truncatingIfNeeded: bits))
             cells.put(float: number, steps[index], repetition)

@@ -1,3 +1,4 @@
+import Parquet
 import Protobuf
 
 /// What a column decoder does for one value, and which cells it fills.
@@ -44,8 +45,10 @@ struct Step {
     static var rest: Int { -2 }
 
     var action: Action
-    /// The kind of its column, which may be wider than that of its field.
+    /// The kind of its field, except that a float has that of its column.
     var kind: Column.Kind = .record
+    /// Of a long or a decimal: the type of its column, if that is another or has another scale.
+    var wider: WiderNumber?
     /// Whether it is the record that becomes the row, inside a change event.
     var isRow: Bool = false
     /// The first of its leaves in the row, or `skipped` or `noted`; in these cases `leaves` only counts.

@@ -1,3 +1,5 @@
+import Parquet
+
 /// Compiles fields into the steps of a `Plan`.
 ///
 /// A table has the columns of all its schemas, and each leaf needs an entry in every row. So the step of a record has
@@ -68,11 +70,16 @@ struct StepList {
         }
         step.leaves = firstLeaf..<firstLeaf + (column?.leafCount ?? field.leafCount)
         if column != nil { step.leaf = firstLeaf }
-        step.kind = column?.kind ?? field.kind
+        step.kind = field.kind == .float ? column?.kind ?? .float : field.kind
+        if let column, field.kind == .long || field.kind == .decimal,
+            !column.shape.holds(field.shape)
+        {
+            step.wider = WiderNumber(column.field.type)
+        }
         step.definition = level.definition
         step.isInDefault = level.isInDefault
         step.isPlain =
-            step.leaf != Step.noted
+            step.leaf != Step.noted && step.wider == nil
             && [.long, .int, .milliseconds, .double, .boolean, .string, .symbol].contains(
                 step.action)
         step.name = add(Array(field.name.utf8))

@@ -36,6 +36,14 @@ package struct Column: Equatable, Sendable {
     package var isWidened: Bool = false
     /// The id of the column that its field would have taken, had their types fitted.
     var origin: Int?
+    /// The columns that it has replaced in a join, the newest first.
+    package internal(set) var former: [Column] = []
+    /// Whether it has the common type of several types of numbers, and takes them all.
+    var convertsNumbers: Bool = false
+    /// Whether its field stays split, because a join would change a stored value.
+    var isApart: Bool = false
+    /// Whether it is a former column that is only there for reading old files; this is not stored.
+    package internal(set) var isFormer: Bool = false
 
     /// The number of columns that a file has for it.
     package var leafCount: Int { kind.isNested ? parts.leafCount : kind == .variant ? 2 : 1 }
@@ -98,7 +106,8 @@ extension Column {
     package init?(_ json: JSON) {
         guard let id = json["id"]?.integer.flatMap(Int32.init(exactly:)),
             let kind = json["kind"]?.string.flatMap(Kind.init),
-            let parts = [Column](json["parts"] ?? .array([]))
+            let parts = [Column](json["parts"] ?? .array([])),
+            let former = [Column](json["former"] ?? .array([]))
         else { return nil }
         let name = json["name"]?.string ?? ""
         self.init(id: Int(id), name: name, kind: kind, parts: parts)
@@ -107,6 +116,9 @@ extension Column {
         keys = (json["keys"]?.items?.compactMap(\.string) ?? [name]).map { Array($0.utf8) }
         isWidened = json["widened"]?.boolean ?? false
         origin = json["origin"]?.integer.map { Int($0) }
+        self.former = former
+        convertsNumbers = json["converts"]?.boolean ?? false
+        isApart = json["apart"]?.boolean ?? false
         let counts: ClosedRange<Int> =
             kind.hasFields ? 1...Int.max : kind == .list ? 1...1 : kind == .map ? 2...2 : 0...0
         let precisions: ClosedRange<Int> = kind == .decimal ? 1...38 : 0...0
@@ -128,6 +140,9 @@ extension Column {
         }
         if isWidened { members.append(("widened", .bool(true))) }
         if let origin { members.append(("origin", JSON(origin))) }
+        if !former.isEmpty { members.append(("former", former.json)) }
+        if convertsNumbers { members.append(("converts", .bool(true))) }
+        if isApart { members.append(("apart", .bool(true))) }
         if !parts.isEmpty { members.append(("parts", parts.json)) }
         return .object(members)
     }

@@ -47,7 +47,7 @@ package struct ColumnBudget {
 
     /// Counts columns with all that is inside them.
     package mutating func spend(on columns: [Column]) throws(SchemaError) {
-        for column in columns {
+        for column in columns where !column.isFormer {
             try spend(names: column.keys)
             try column.kind.isNested ? spend(on: column.parts) : spend(leaves: column.leafCount)
         }

@@ -24,17 +24,56 @@ struct ColumnShape: Equatable {
             && zip(parts, other.parts).allSatisfy { $0.holds($1) }
     }
 
-    /// Whether one of the two holds the other.
-    func canShare(_ other: ColumnShape) -> Bool { holds(other) || other.holds(self) }
+    /// The type that takes the numbers of both; nil if they have none.
+    ///
+    /// Exact numbers give a decimal, unless its 38 digits leave no room for their whole digits or for those of a long.
+    func joined(with other: ColumnShape) -> ColumnShape? {
+        if let last = parts.last, let theirs = other.parts.last {
+            guard kind == other.kind, parts.dropLast() == other.parts.dropLast() else { return nil }
+            return last.joined(with: theirs).map {
+                ColumnShape(kind, digits, parts.dropLast() + [$0])
+            }
+        }
+        let both: [ColumnShape] = [self, other]
+        guard both.allSatisfy({ [.long, .decimal, .float, .double].contains($0.kind) }) else {
+            return nil
+        }
+        guard self != other else { return self }
+        let scale: Int = max(digits.scale, other.digits.scale)
+        let whole: Int = max(wholeDigits, other.wholeDigits)
+        guard both.allSatisfy({ $0.kind == .long || $0.kind == .decimal }),
+            scale + min(whole, Self.longDigits) <= 38
+        else { return ColumnShape(.double, Column.Digits(), []) }
+        return ColumnShape(
+            .decimal, Column.Digits(precision: min(38, whole + scale), scale: scale), [])
+    }
+
+    private static let longDigits: Int = 19
+
+    private var wholeDigits: Int {
+        kind == .long ? Self.longDigits : digits.precision - digits.scale
+    }
+
+    /// Gives its type to a column with the same lists and maps.
+    func apply(to column: inout Column) {
+        column.kind = kind
+        column.digits = digits
+        for index in parts.indices { parts[index].apply(to: &column.parts[index]) }
+    }
 }
 
 extension Column {
     var shape: ColumnShape { ColumnShape(kind, digits, parts.map(\.shape)) }
+
+    /// Whether it is a joined column whose type takes the numbers of another.
+    func converts(_ other: ColumnShape) -> Bool {
+        convertsNumbers && shape.joined(with: other) == shape
+    }
 }
 
 extension SourceField {
     var shape: ColumnShape { ColumnShape(kind, digits, parts.map(\.shape)) }
 
     /// Whether the column as it is can hold its values, apart from the fields of structs.
-    func canFill(_ column: Column) -> Bool { column.shape.holds(shape) }
+    func canFill(_ column: Column) -> Bool { column.shape.holds(shape) || column.converts(shape) }
 }

@@ -3,9 +3,10 @@ import Encoding
 /// Matches the fields of a schema with the columns of a table, and adds the missing columns.
 ///
 /// One table holds records of many schemas, and its old files must stay valid when a schema changes.
-/// So evolution never changes a column's id or name, and at most widens its type. Each column remembers the
+/// So placing a field never changes a column's id or name, and at most widens its type. Each column remembers the
 /// *keys* (names and Protobuf numbers) of the fields that have used it, by which a renamed field finds
-/// it again. A field whose type no longer fits gets a new column, with a suffix such as `__2`.
+/// it again. A field whose type no longer fits gets a new column, with a suffix such as `__2`, until a join
+/// replaces both.
 ///
 /// A second run with the same schema changes nothing.
 package struct Evolution {
@@ -26,7 +27,7 @@ package struct Evolution {
     /// The maximum length of a column's name in Unicode scalars, not counting a suffix such as `__2`.
     private static let maxNameLength: Int = 200
 
-    package private(set) var lastID: Int
+    package internal(set) var lastID: Int
     private let fit: Fit
 
     package init(lastID: Int, fit: Fit) {
@@ -65,7 +66,9 @@ package struct Evolution {
     }
 
     private func fits(_ field: SourceField, _ column: Column, among columns: [Column]) -> Bool {
-        guard fit != .exact else { return field.shape == column.shape }
+        guard fit != .exact else {
+            return field.shape == column.shape || column.converts(field.shape)
+        }
         guard fit == .widening, !field.canFill(column) else { return field.canFill(column) }
         // A column is not widened if the field has another one that holds it already.
         return field.shape.holds(column.shape)
@@ -73,10 +76,12 @@ package struct Evolution {
     }
 
     private mutating func place(
-        partsOf field: inout SourceField, in column: inout Column, reserved: Set<String> = []
+        partsOf field: inout SourceField, in column: inout Column, reserved: Set<String> = [],
+        isConverted: Bool = false
     ) {
+        let isConverted: Bool = isConverted || column.converts(field.shape)
         guard field.kind.isNested else {
-            guard !field.canFill(column) else { return }
+            guard !isConverted, !field.canFill(column) else { return }
             column.kind = field.kind
             column.digits = field.digits
             column.isWidened = true
@@ -91,7 +96,7 @@ package struct Evolution {
                 column.parts.append(newColumn(for: field.parts[index], named: ""))
             }
             field.parts[index].column = index
-            place(partsOf: &field.parts[index], in: &column.parts[index])
+            place(partsOf: &field.parts[index], in: &column.parts[index], isConverted: isConverted)
         }
     }
 
@@ -135,37 +140,6 @@ package struct Evolution {
             }
         }
         return found
-    }
-
-    /// Leaves each placed field only its own column, which takes the name and the position of the field's first column.
-    ///
-    /// That is right if these fields read all records, because the columns of their earlier types are then always null.
-    /// Columns with an id up to `storedID` stay, since a lake table has rows in them.
-    package static func join(
-        _ columns: inout [Column], for fields: [SourceField], keepingUpTo storedID: Int
-    ) {
-        var unused: Set<Int> = []
-        let filled: Set<Int> = Set(fields.map(\.column))
-        let byKey: [[UInt8]?: [Int]] = Dictionary(grouping: columns.indices) {
-            columns[$0].keys.first
-        }
-        for field in fields {
-            let own: Int = field.column
-            if field.kind.isNested {
-                join(&columns[own].parts, for: field.parts, keepingUpTo: storedID)
-            }
-            let others: [Int] = (byKey[field.key] ?? []).filter {
-                !filled.contains($0) && columns[$0].id > storedID
-            }
-            unused.formUnion(others)
-            guard let first = others.first, first < own else { continue }
-            columns[own].name = columns[first].name
-            columns[own].origin = columns[first].origin
-            columns.swapAt(first, own)
-            unused.remove(first)
-            unused.insert(own)
-        }
-        columns = columns.indices.filter { !unused.contains($0) }.map { columns[$0] }
     }
 
     /// Gives a suffix to each column that has one of the `taken` names; `others` are the names of the columns beside them.

@@ -2,8 +2,6 @@
 package struct SplitField: Equatable, Sendable {
     /// The names of the columns, the oldest first, with dots for the fields of structs.
     package let columns: [String]
-    /// Whether one column could have been widened to hold them all.
-    package let isWidening: Bool
 
     /// Returns the SQL that gives the values of a field with these columns.
     package static func expression(joining columns: [String]) -> String {
@@ -12,27 +10,33 @@ package struct SplitField: Equatable, Sendable {
 
     /// The split fields among these columns, at any depth.
     package static func all(in columns: [Column], under prefix: String = "") -> [SplitField] {
-        var groups: [[Column]] = []
-        var keys: Set<[UInt8]> = []
-        for column in columns where !column.name.isEmpty {
-            let maySplit: Bool =
-                column.origin != nil || column.keys.prefix(1).contains(where: keys.contains)
-            keys.formUnion(column.keys)
-            let index: Int =
-                (maySplit ? groups.firstIndex { $0.contains(where: column.isSplit) } : nil)
-                ?? groups.count
-            if index == groups.count { groups.append([]) }
-            groups[index].append(column)
-        }
-        let own: [SplitField] = groups.filter { $0.count > 1 }.map { group in
-            SplitField(
-                columns: group.map { prefix + $0.name },
-                isWidening: group.allSatisfy { $0.shape.canShare(group[0].shape) })
+        let own: [SplitField] = columns.splitGroups.map { group in
+            SplitField(columns: group.map { prefix + columns[$0].name })
         }
         return own
             + columns.flatMap {
                 all(in: $0.parts, under: $0.name.isEmpty ? prefix : "\(prefix)\($0.name).")
             }
+    }
+}
+
+extension [Column] {
+    /// The positions of the columns of each split field among these.
+    var splitGroups: [[Int]] {
+        var groups: [[Int]] = []
+        var keys: Set<[UInt8]> = []
+        for (position, column) in enumerated() where !column.name.isEmpty {
+            let maySplit: Bool =
+                column.origin != nil || column.keys.prefix(1).contains(where: keys.contains)
+            keys.formUnion(column.keys)
+            let index: Int =
+                (maySplit
+                    ? groups.firstIndex { $0.contains { column.isSplit(from: self[$0]) } } : nil)
+                ?? groups.count
+            if index == groups.count { groups.append([]) }
+            groups[index].append(position)
+        }
+        return groups.filter { $0.count > 1 }
     }
 }
 

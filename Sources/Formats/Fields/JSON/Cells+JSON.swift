@@ -16,7 +16,8 @@ extension Cells {
             guard step.kind == .decimal else { return put(value, step.leaf, repetition) }
             let number = try JSONNumber(&scanner)
             let digits = number.isNegative ? -Int128(number.digits) : Int128(number.digits)
-            return decimal(number.isCut ? nil : digits, scale: -number.exponent, step, repetition)
+            return try decimal(
+                number.isCut ? nil : digits, scale: -number.exponent, step, repetition)
         case (.timeText, "\""), (.unscaled, "\""), (.base64, "\""):
             let text = value.extracting(scanner.string())
             return try convert(text, scale: step.digits.scale, step, repetition)

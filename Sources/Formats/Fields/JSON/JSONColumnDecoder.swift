@@ -60,7 +60,7 @@ struct JSONColumnDecoder: ~Escapable {
             guard let number = try JSONNumber(&scanner).integer else {
                 throw .bad("the number is no integer of 64 bits")
             }
-            cells.put(number, leaf, repetition)
+            try cells.put(long: number, steps[index], repetition)
         case .double where isNumber:
             let number = try JSONNumber(&scanner).double(in: scanner.bytes, isLossy: &cells.isLossy)
             cells.put(number, leaf, repetition)

@@ -1,4 +1,5 @@
 import Encoding
+import Parquet
 import SchemaCore
 
 /// A number of a JSON text: its first 38 digits, times a power of ten.
@@ -101,15 +102,6 @@ struct JSONNumber {
 
     @inline(never) private func slow(_ text: RawSpan) -> Double {
         Double(text.extracting(range).string)?.magnitude ?? .infinity
-    }
-}
-
-extension UInt128 {
-    /// The power must be at most 38.
-    @inline(__always) static func ten(toThe power: Int) -> UInt128 {
-        var result: UInt128 = 1
-        for _ in 0..<power { result &*= 10 }
-        return result
     }
 }
 

@@ -19,10 +19,13 @@ extension RowValue {
         return Array((json.string ?? json.text).utf8)
     }
 
-    /// The fields of a struct that are not null.
+    /// The fields of a struct that are not null; a former column counts only if no other has its field.
     package func members(in columns: [Column]) -> [(String, JSON)] {
-        zip(parts, columns).flatMap { value, column -> [(String, JSON)] in
-            guard value != .null else { return [] }
+        var keys: Set<[UInt8]?> = []
+        return zip(parts, columns).flatMap { value, column -> [(String, JSON)] in
+            guard value != .null, keys.insert(column.keys.first).inserted || !column.isFormer else {
+                return []
+            }
             guard column.kind != .extra else {
                 return (try? JSON.read(value.bytes ?? [], numbers: .exact))?.members ?? []
             }

@@ -1,5 +1,6 @@
 import Encoding
 import Bytes
+import Parquet
 import SchemaCore
 
 /// Turns JSON into the two parts of a Variant (Parquet's Variant binary encoding).

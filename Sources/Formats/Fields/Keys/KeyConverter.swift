@@ -1,5 +1,6 @@
 import Avro
 package import Encoding
+import Parquet
 package import SchemaCore
 
 /// Rewrites the dates, times and decimals of a key as Connect's converters store them, or as what they mean.

@@ -57,6 +57,10 @@ package final class JSONValueDecoder: StoredRowDecoder {
             $0.hasPrefix("key: ") || $0.hasPrefix("headers: ")
         }
         do { unfit = try decode(text) } catch {
+            // The former columns are about to go, so the row must keep its value as bytes.
+            if stored[columns.count] == .null, hasFormerValue(stored) {
+                RowValue.replace(.value, by: text, replace)
+            }
             return storedError.replaceReasons(by: reasons + ["value: \(error)"], replace)
         }
         describe(text, reasons: reasons + (unfit.map { [cells.rows.leaves[$0].unfitReason] } ?? []))
@@ -80,14 +84,21 @@ package final class JSONValueDecoder: StoredRowDecoder {
             stored[columns.count].bytes, stored[columns.count + 1].integer,
             stored[columns.count + 2]
         )
-        guard id != Int64(schemaID) || error != .null else { return nil }
+        let isMoved: Bool = hasFormerValue(stored)
+        guard id != Int64(schemaID) || error != .null || isMoved else { return nil }
         if let kept { return Array(kept.dropFirst(kept.first == 0 ? 5 : 0)) }
         // The modes string, json and variant have put the whole value into one column.
         guard id != nil else {
             return zip(stored, columns).first { $0.0 != .null }.map { $0.text(in: $1) }
         }
-        guard zip(stored, columns).contains(where: { $0.hasExtra(in: $1) }) else { return nil }
+        guard isMoved || RowValue.group(stored).has(among: columns, { $0.kind == .extra }) else {
+            return nil
+        }
         return Array(JSON.object(RowValue.group(stored).members(in: columns)).text.utf8)
+    }
+
+    private func hasFormerValue(_ stored: [RowValue]) -> Bool {
+        RowValue.group(stored).has(among: columns, \.isFormer)
     }
 
     /// Fills the columns of the value, and returns a leaf whose member does not fit.
@@ -130,24 +141,35 @@ extension RowValue {
     ) {
         let text: [UInt8] = Array(others.joined(separator: "; ").utf8)
         guard text != bytes ?? [] else { return }
-        var error: RowGroup = RowGroup(fields: [RecordColumn.error.field])
-        if text.isEmpty {
-            error.appendNull(to: 0..<1)
-        } else {
-            unsafe error.append(text.span.bytes, to: 0)
-        }
-        error.endRow()
-        replace(0..<1, error, RowStarts(of: error))
+        Self.replace(.error, by: text.isEmpty ? nil : text, replace)
     }
 
-    /// Whether it has members that its schema did not declare, at any depth.
-    fileprivate func hasExtra(in column: Column) -> Bool {
-        column.kind == .extra
-            ? self != .null
-            : !column.parts.isEmpty
-                && parts.enumerated().contains {
-                    $1.hasExtra(in: column.parts[$0 % column.parts.count])
-                }
+    /// Gives a stored row another value in one of the record's columns.
+    fileprivate static func replace(
+        _ column: RecordColumn, by bytes: [UInt8]?,
+        _ replace: (Range<Int>, borrowing RowGroup, RowStarts) -> Void
+    ) {
+        var row: RowGroup = RowGroup(fields: [column.field])
+        if let bytes {
+            unsafe row.append(bytes.span.bytes, to: 0)
+        } else {
+            row.appendNull(to: 0..<1)
+        }
+        row.endRow()
+        replace(0..<1, row, RowStarts(of: row))
+    }
+
+    /// Whether a group has a value in a column that passes a test, at any depth; the columns of a list repeat.
+    fileprivate func has(among columns: [Column], repeating: Bool = false, _ test: (Column) -> Bool)
+        -> Bool
+    {
+        guard !columns.isEmpty else { return false }
+        return parts.prefix(repeating ? .max : columns.count).enumerated().contains {
+            index, value in
+            let column: Column = columns[index % columns.count]
+            return value != .null
+                && (test(column) || value.has(among: column.parts, repeating: true, test))
+        }
     }
 }
 

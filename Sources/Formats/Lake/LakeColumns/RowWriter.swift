@@ -66,6 +66,8 @@ package struct RowWriter: ~Copyable {
     private var reasons: [String] = []
     /// The leaves outside lists and maps, by the ids of their fields.
     private var leavesByID: [Int: Int] = [:]
+    /// The leaves of the value that take the key's field if they are null.
+    private var omissible: [(value: Int, key: Int)] = []
 
     /// Creates a writer for columns that have already evolved for `modes`.
     ///
@@ -90,6 +92,12 @@ package struct RowWriter: ~Copyable {
         cells = Cells(fields: columns.fields)
         for (index, leaf) in cells.rows.leaves.enumerated() where leaf.repetition == 0 {
             leavesByID[leaf.id] = index
+        }
+        for pair in columns.fillsFromKey && !isNarrow ? columns.repeatedKeyFields : [] {
+            guard pair.value.leafCount == 1, let own = leavesByID[pair.value.id],
+                let twin = leavesByID[pair.key.id]
+            else { continue }
+            omissible.append((own, twin))
         }
     }
 
@@ -176,6 +184,7 @@ package struct RowWriter: ~Copyable {
         if let bytes = record.key {
             if fills(.key) { cells.rows.append(bytes, to: leaf(.key)) }
             if decodesKey { note(key.fill(bytes, &cells), of: .key) }
+            if !omissible.isEmpty, record.value != nil { fillFromKey() }
         } else {
             null(.key)
             if decodesKey { cells.rows.appendNull(to: key.leaves) }
@@ -193,6 +202,12 @@ package struct RowWriter: ~Copyable {
         unsafe cells.rows.append(text.span.bytes, to: leaf(.error))
         reasons = []
         return false
+    }
+
+    private mutating func fillFromKey() {
+        for index in omissible.indices {
+            cells.rows.replaceOpenNull(of: omissible[index].value, by: omissible[index].key)
+        }
     }
 
     @inline(__always) private mutating func fill(valueOf record: borrowing Record) {

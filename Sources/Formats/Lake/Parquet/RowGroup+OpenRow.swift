@@ -1,6 +1,16 @@
 import Bytes
 
 extension RowGroup {
+    /// Replaces a null in the unfinished row by the value of another leaf of its type; both lie outside lists and maps.
+    package mutating func replaceOpenNull(of leaf: Int, by other: Int) {
+        let start: Mark = self[other].rowStart
+        let end: Mark = (self[other].levels.count, self[other].values.count)
+        guard self[leaf].rowStart.values == self[leaf].values.count, start.values < end.values
+        else { return }
+        self[leaf].removeLastRow()
+        unsafe address(of: leaf).pointee.append(rowOf: self[other], from: start, to: end)
+    }
+
     /// Returns the value of a leaf outside lists and maps in the unfinished row; nil for null and for NaN.
     package func openValue(of leaf: Int) -> Bound? {
         precondition(self[leaf].rowCount > rowCount, "the leaf was given nothing")

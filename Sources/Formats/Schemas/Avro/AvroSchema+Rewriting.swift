@@ -1,3 +1,4 @@
+import Encoding
 package import SchemaCore
 
 /// Takes payloads apart, and writes their parts in the types of another version of the schema.
@@ -64,7 +65,8 @@ extension AvroSchema {
 
     /// Appends a value of a `writer`'s type, which ``skip(_:in:depth:)`` has accepted, as one of this schema's.
     ///
-    /// It promotes as Avro's schema resolution does, but fails where that would drop a field that is not null.
+    /// It promotes as Avro's schema resolution does, and rescales decimals. It fails where that would round a number, or
+    /// drop a field that is not null.
     package func rewrite(
         _ reader: inout PayloadReader, from given: Int, of writer: AvroSchema, as wanted: Int,
         into payload: inout [UInt8]
@@ -80,6 +82,8 @@ extension AvroSchema {
         if types[wanted].kind == .union { payload.append(long: position) }
         let target: Int = choices[position]
         switch (from.kind, types[target].kind) {
+        case _ where from.isDecimal || types[target].isDecimal:
+            try types[target].append(number: &reader, of: from, to: &payload)
         case (.record, _): try rewrite(&reader, record: source, of: writer, as: target, &payload)
         case (.array, _), (.map, _):
             while case let count = try Self.block(in: &reader), count > 0 {
@@ -106,9 +110,11 @@ extension AvroSchema {
             guard !overflows else { throw DataError("it is out of range") }
             payload.append(long: number)
         case (.int, .float), (.long, .float):
-            payload.append(littleEndian: UInt64(Float(try reader.long()).bitPattern), count: 4)
+            guard let number = Float(exactly: try reader.long()) else { throw .rounded }
+            payload.append(littleEndian: UInt64(number.bitPattern), count: 4)
         case (.int, .double), (.long, .double):
-            payload.append(littleEndian: Double(try reader.long()).bitPattern, count: 8)
+            guard let number = Double(exactly: try reader.long()) else { throw .rounded }
+            payload.append(littleEndian: number.bitPattern, count: 8)
         case (.float, .double):
             let number: Float = Float(bitPattern: try reader.fixed(UInt32.self))
             payload.append(littleEndian: Double(number).bitPattern, count: 8)
@@ -181,7 +187,42 @@ extension AvroSchema {
     }
 }
 
+extension DecimalNumber {
+    /// Its digits without the zeros at their end.
+    fileprivate var significant: [UInt8] { digits.reversed().drop { $0 == 0 }.reversed() }
+}
+
+extension DataError {
+    fileprivate static var rounded: DataError {
+        DataError("its value has more digits than the new type keeps")
+    }
+}
+
 extension AvroType {
+    fileprivate var isDecimal: Bool { if case .decimal? = logical { true } else { false } }
+
+    /// Appends a whole number or a decimal of another type as one of this type, which is a decimal or a double.
+    fileprivate func append(
+        number reader: inout PayloadReader, of other: AvroType, to payload: inout [UInt8]
+    ) throws(DataError) {
+        var writer: JSONWriter = JSONWriter()
+        if case .decimal(_, let scale)? = other.logical {
+            let count: Int = other.kind == .fixed ? other.size : Int(try reader.long())
+            DecimalNumber.write(
+                try reader.take(count), precision: .max, scale: Int(scale), to: &writer)
+        }
+        let text: String = other.isDecimal ? writer.text : "\(try reader.long())"
+        if kind == .double, let number = Double(text),
+            DecimalNumber("\(number)")?.significant == DecimalNumber(text)?.significant
+        {
+            return payload.append(littleEndian: number.bitPattern, count: 8)
+        }
+        guard isDecimal, let bytes = DecimalNumber.bytes(of: .decimal(text), as: self) else {
+            throw .rounded
+        }
+        if kind == .fixed { payload += bytes } else { payload.append(counted: bytes) }
+    }
+
     /// How many of its units one unit of another time has; nil unless it is the same kind of time, and at least as fine.
     fileprivate func factor(from other: AvroType) -> Int? {
         guard case .time(let own)? = logical, case .time(let given)? = other.logical else {
@@ -194,7 +235,11 @@ extension AvroType {
     fileprivate func takes(_ other: AvroType) -> Bool {
         switch (logical, other.logical) {
         case (.decimal(let precision, let scale)?, .decimal(let otherPrecision, let otherScale)?):
-            guard scale == otherScale, precision >= otherPrecision else { return false }
+            // No table has more than 38 digits, so there a greater scale takes some of the whole ones.
+            return scale >= otherScale
+                && precision >= min(otherPrecision + scale - otherScale, max(otherPrecision, 38))
+        case (.decimal?, nil): return other.kind == .int || other.kind == .long
+        case (nil, .decimal?): return kind == .double
         default: guard logical == other.logical || factor(from: other) != nil else { return false }
         }
         return switch (other.kind, kind) {

@@ -132,7 +132,7 @@ extension TableStatus {
                     of: metadata, columns, partitionCount: nextOffsets.count)
                 status.maySplitKeys = metadata.isUpsert && divergence?.maySplitKeys == true
                 status.splitFields = columns.splitFields.map {
-                    SplitFields($0, mapping: columns.mapping)
+                    SplitFields($0, because: metadata.splitReason)
                 }
             }
             do throws(TableError) {
@@ -149,16 +149,13 @@ extension TableStatus {
 }
 
 extension TableStatus.SplitFields {
-    fileprivate init(_ field: SplitField, mapping: Int) {
+    fileprivate init(_ field: SplitField, because obstacle: String?) {
         self.init()
         columns = field.columns
-        reason =
-            switch (field.isWidening, mapping) {
-            case (false, _):
-                "it has had types that cannot share a column; read \(SplitField.expression(joining: columns))"
-            case (true, 1): "a table with version 1 of the mapping widens no column"
-            case (true, _): "it grew wider while the table was also Delta, Hudi or Paimon"
-            }
+        let cause: String =
+            obstacle.map { $0.isEmpty ? "it has had types that cannot share a column" : $0 }
+            ?? "its columns are joined only at feature level 5"
+        reason = "\(cause); read \(SplitField.expression(joining: columns))"
     }
 }
 

@@ -9,7 +9,7 @@ import SchemaFormats
 /// Why a table may not show what was written to its topic, although it has all records that the log has.
 struct Divergence: Sendable {
     let reason: String
-    /// How many events have caused it; this only grows.
+    /// How many events have caused it; only a join of columns lowers this.
     let count: Int64
     /// The offsets that the table has missed, as far as they count as events.
     let missedOffsets: Int64
@@ -25,6 +25,7 @@ struct Divergence: Sendable {
             columns.altered.names.filter { !layouts.names.contains($0) } + layouts.names
         missedOffsets = metadata[metadata.isUpsert ? .lostOffsets : .compactedOffsets]
         maySplitKeys = moving > 0 || metadata[.addedPartitions] > 0
+        let splits: [SplitField] = metadata.splitReason == nil ? [] : columns.splitFields
         let reasons: [(count: Int64, text: String)] = [
             (
                 unapplied,
@@ -61,6 +62,12 @@ struct Divergence: Sendable {
             (
                 metadata[.replacedSpecs],
                 "another writer has changed its partitions, and strom.lake.partition.by has replaced that"
+            ),
+            (
+                Int64(splits.reduce(0) { $0 + $1.columns.count - 1 }),
+                "a field whose type has changed lies in several columns, so queries must read "
+                    + splits.prefix(5).map { SplitField.expression(joining: $0.columns) }.joined(
+                        separator: " and ")
             ),
         ]
         count = reasons.reduce(0) { $0 &+ $1.count }

@@ -116,6 +116,9 @@ struct TableDraft {
             }
             self.columns.placeholder = led.settings.placeholder
             self.columns.numericScale = led.settings.numericScale
+            self.columns.fillsFromKey =
+                lake.broker.image.clusterVersion >= 5 && led.topic.definition.isCreatedTable
+                && modes.value == .latest && lake.broker.configuration(of: led.topic).isKeyed
             let vectors: String = led.settings.vectors.joined(separator: ",")
             metadata.properties["strom.vectors"] = vectors.isEmpty ? nil : vectors
         }
@@ -153,6 +156,9 @@ struct TableDraft {
                 problems.first.map { "strom.lake.partition.by is not followed: \($0)" } ?? pinning
         }
     }
+
+    /// Whether all leaders can write joined columns.
+    var joinsColumns: Bool { lake.broker.image.clusterVersion >= 5 }
 
     /// The URL of the folder for new files.
     var dataLocation: String {
@@ -336,8 +342,10 @@ struct TableDraft {
         let divergence = divergence
         let warning = columnWarning(on: lake.broker)
         let isAlone: Bool = external == nil
+        let splitFields = columns.splitFields
         notes.withLock { [led] in
             $0.version = version
+            $0.splitFields = splitFields
             $0.lacksDefaults = lacksDefaults
             $0.fillsDefaults = lacksDefaults && isAlone && led.settings.isMaintained
             $0.settings = led.settings

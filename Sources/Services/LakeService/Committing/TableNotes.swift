@@ -1,6 +1,7 @@
 import Bytes
 import ClusterMetadata
 import Configuration
+import Fields
 import Syscalls
 
 /// What a committer remembers of its table between rounds.
@@ -35,6 +36,11 @@ struct TableNotes: Sendable {
     var lacksDefaults: Bool = false
     /// Whether maintenance is sure to fill them in, which it does not for the files of other writers.
     var fillsDefaults: Bool = false
+    /// The split fields of ``version``, and those that the last ``ColumnJoin`` has left.
+    var splitFields: [SplitField] = []
+    var unjoinedFields: [SplitField] = []
+    /// Why the files could not be rewritten for a join, until a commit has noted that.
+    var joinFailure: LakeError?
     /// A random number that distinguishes this committer's snapshots from those of a backup or a copy.
     var mark: UInt64
 

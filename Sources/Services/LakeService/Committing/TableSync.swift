@@ -45,6 +45,8 @@ final class TableSync {
     private var bounds: [PartitionReport] = []
     private var firstSchemas = FirstSchemas()
     private var result = Result()
+    /// The schemas that split a field, whose columns the next round adds and joins in one commit.
+    private var splittingUses: [SchemaUse] = []
     /// How many partitions have failed a round of their leader.
     private var culpritCount: Int = 0
 
@@ -133,6 +135,7 @@ final class TableSync {
             known.version == led.table?.pointer.version && known.settings == led.settings
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
+            && (known.splitFields == known.unjoinedFields || lake.broker.image.clusterVersion < 5)
             && !(isUrgent && !led.partsOfNewestSchema.isEmpty)
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
@@ -173,10 +176,16 @@ final class TableSync {
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
         if !goals.isEmpty { try checkRoom(for: draft) }
+        if !splittingUses.isEmpty { try await addColumns(for: splittingUses, to: &draft) }
+        var plainJSON: [RecordPart: SubjectVersion] = [:]
         for part in draft.led.partsOfNewestSchema {
-            try await addColumnsOfPlainJSON(in: part, to: &draft)
+            plainJSON[part] = try await addColumnsOfPlainJSON(in: part, to: &draft)
         }
         if draft.external != nil { try lake.store.markShared(draft.dataLocation) }
+        if draft.joinsColumns, draft.columns.splitFields != notes.withLock({ $0.unjoinedFields }) {
+            return try await join(draft, plainJSON)
+        }
+        splittingUses = []
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
             abandon(answers, of: draft)
@@ -189,16 +198,63 @@ final class TableSync {
         goals.removeAll { round.ended.contains($0.index) }
         note(round.fault)
         if !round.neededSchemas.isEmpty {
-            try await addColumns(for: round.neededSchemas, to: &draft)
+            var evolved: TableDraft = draft
+            try await addColumns(for: round.neededSchemas, to: &evolved)
+            if draft.joinsColumns, evolved.columns.splitFields != draft.columns.splitFields {
+                splittingUses = round.neededSchemas
+            } else {
+                draft = evolved
+            }
         }
         guard round.hasMoved || !round.change.added.isEmpty || draft.hasChanged else {
             draft.keep()
+            guard splittingUses.isEmpty else { return .round }
             note(goals.first.map { .transient("partition \($0.index) does not advance") })
             return .end
         }
         if !round.change.added.isEmpty, !draft.led.shape.isUpsert { noteScattering(round, draft) }
         draft.count(round, after: pointer)
         return try await commit(round.change, to: draft, at: round.positions, round.counts)
+    }
+
+    /// Commits a ``ColumnJoin``, or why there is none; `plainJSON` has the schemas that read all records of a part.
+    private func join(_ split: TableDraft, _ plainJSON: [RecordPart: SubjectVersion]) async throws
+        -> Next
+    {
+        var draft: TableDraft = split
+        let join: ColumnJoin = try ColumnJoin(
+            draft.columns, schemas: plainJSON.mapValues(\.schema), of: draft.metadata,
+            in: draft.folder, after: notes.withLock { $0.joinFailure })
+        let files: [MergeJob.Piece] = try draft.take(join)
+        var outcome: TableDraft.Outcome = TableDraft.Outcome(hasCommitted: true)
+        if join.isNeeded {
+            try checkRoom(for: draft)
+            // Decoding plain JSON again is what fills its joined columns.
+            for (part, version) in plainJSON {
+                try draft.noteColumns(of: part, byJSONSchema: version.id)
+            }
+            do {
+                outcome = try await MergeJob(of: draft, in: lake) { false }.join(files)
+            } catch let error as LakeError where error.isInexact || error.isForeignForm {
+                notes.withLock { $0.joinFailure = error }
+                return .round
+            }
+        } else if draft.hasChanged {
+            outcome = try await draft.commit(TableChange())
+        } else {
+            draft.keep()
+        }
+        if outcome.hasCommitted {
+            result.counts.commits += draft.hasChanged ? 1 : 0
+            notes.withLock { [columns = draft.columns] in
+                $0.unjoinedFields = columns.splitFields
+                $0.joinFailure = nil
+                $0.settledEvents = 0
+            }
+        }
+        if let fault = outcome.fault { throw fault }
+        splittingUses = []
+        return .round
     }
 
     /// Stops a table in the data directory before it takes the room that the logs need.
@@ -274,7 +330,10 @@ final class TableSync {
     }
 
     /// Adds the columns of the newest JSON Schema at once, since it also describes the rows that the table has already.
+    ///
+    /// It returns that schema, or nil if the part is no plain JSON.
     private func addColumnsOfPlainJSON(in part: RecordPart, to draft: inout TableDraft) async throws
+        -> SubjectVersion?
     {
         let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
         let newest: SubjectVersion? = try await schemas.use {
@@ -282,18 +341,18 @@ final class TableSync {
                 return nil
             }
         }
-        guard let newest, draft.modes[part].isPlainJSON(newest: newest.schema),
-            newest.id != draft.jsonSchemaID(of: part)
-        else { return }
+        guard let newest, draft.modes[part].isPlainJSON(newest: newest.schema) else { return nil }
+        guard newest.id != draft.jsonSchemaID(of: part) else { return newest }
         try await addColumns(for: [SchemaUse(part, .id(newest.id))], to: &draft)
         guard
             ColumnFiller(
                 of: draft.metadata, draft.columns, part: part, by: newest.schema, id: newest.id)
                 != nil
         else {
-            return
+            return newest
         }
         try draft.noteColumns(of: part, byJSONSchema: newest.id)
+        return newest
     }
 
     /// Adds the columns of schemas at which leaders have stopped, so that the next round can go on there.
@@ -312,6 +371,7 @@ final class TableSync {
                 columns.follow(
                     lineage.versions, of: use.part, beginningWith: lineage.own, taken: taken,
                     widens: draft.formats.isEmpty)
+                if draft.joinsColumns { columns.joinNumbers(of: use.part) }
             }
             try columns.evolve(
                 for: use, by: schemas.supplier(of: use.part), taken: taken,

@@ -1,9 +1,11 @@
 import Bytes
 import ClusterMetadata
 import Configuration
+import Fields
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
+import LakeColumns
 import ServiceToolkit
 import Syscalls
 
@@ -25,6 +27,8 @@ struct Erasure: Sendable {
     private var reports: [Report] = []
     private var unknownFields: Set<String>?
     private var epoch: LeaderEpoch?
+    /// The joined columns at the last listing; a join replaces all files.
+    private var joinedIDs: [Int] = []
     /// Whether the table has no more rows that an update could copy into a history.
     private var isTableClean: Bool = false
 
@@ -85,8 +89,10 @@ struct Erasure: Sendable {
         let names = Set(files.map(Self.name))
         let open: Set<String> = unsearched.union(hits.keys)
         // Upserts remove a file whose rows are all replaced. Otherwise another writer has moved the rows.
+        let joined: [Int] = draft.columns.joinedColumns.map(\.column.id)
         let hasMoved: Bool =
-            !names.isSuperset(of: open) && (!draft.led.shape.isUpsert || draft.led.isResting)
+            exchange(&joinedIDs, with: joined) != joined
+            || !names.isSuperset(of: open) && (!draft.led.shape.isUpsert || draft.led.isResting)
         for file in files
         where epoch == nil || hasMoved || open.isEmpty && !isTableClean && file.history != nil {
             if known.insert(Self.name(of: file)).inserted { unsearched.insert(Self.name(of: file)) }

@@ -26,6 +26,10 @@ final class MergeJob {
     private(set) var finishedCount: Int = 0
     private let omission: Omission?
     private var draft: TableDraft
+    /// The columns in which it reads the files; for a ``ColumnJoin`` they include the former ones.
+    private var stored: TableColumns
+    /// Nil unless it carries out a join.
+    private var formerLeaves: [Int: [Int]]?
     private let lake: Lake
     private let mustYield: () -> Bool
     /// The file that the present merge writes.
@@ -54,6 +58,7 @@ final class MergeJob {
     ) {
         self.omission = omission
         self.draft = draft
+        stored = draft.columns
         self.lake = lake
         self.mustYield = mustYield
     }
@@ -71,21 +76,47 @@ final class MergeJob {
         return try await draft.commit(change)
     }
 
+    /// Rewrites all files for the columns of a ``ColumnJoin``, however long that takes.
+    func join(_ files: [Piece]) async throws -> TableDraft.Outcome {
+        stored = draft.columns.withFormer
+        formerLeaves = draft.columns.formerLeaves
+        do {
+            while finishedCount < files.count {
+                try await lake.jobs.withPermit { try await write(files[finishedCount...]) }
+            }
+        } catch let error as LakeError {
+            draft.discard(change.added)
+            throw error
+        }
+        // The copies have all defaults, and the property may name a former column.
+        for member in draft.members { draft[member].properties[MissingDefaults.propertyName] = nil }
+        return try await draft.commit(change)
+    }
+
     private func write(_ merges: ArraySlice<Piece>) async throws {
         var left = merges
         var minEnd: Instant?
-        let schemas = TableSchemas(of: draft.led.topic.id, for: draft.columns, in: lake)
+        let firstFile: Int = change.added.count
+        let schemas = TableSchemas(of: draft.led.topic.id, for: stored, in: lake)
         while let piece = left.popFirst() {
             if keyVersions == nil {
                 keyVersions = try await schemas.keyVersions(for: draft[piece.history])
             }
             columnFillers = try await schemas.columnFillers(for: draft[piece.history])
+            if formerLeaves != nil,
+                (try? MissingDefaults(of: draft[piece.history]))?.jsonSchemaIDs.count
+                    != columnFillers.count
+            {
+                throw LakeError.transient("the schema of its plain JSON is changing")
+            }
             while try !copyRows(of: piece) { try await lake.runner.yield() }
             try finish(piece)
             let end = minEnd ?? lake.runner.next(Self.minRunMs).upperBound
             minEnd = end
-            let isEnough = change.added.reduce(0) { $0 + $1.byteCount } >= Self.maxBytes
-            let mayYield = lake.now >= end && 3 * finishedCount >= left.count
+            let isEnough =
+                change.added[firstFile...].reduce(0) { $0 + $1.byteCount } >= Self.maxBytes
+            let mayYield =
+                lake.now >= end && (formerLeaves != nil || 3 * finishedCount >= left.count)
             if isEnough || mayYield && (mustYield() || lake.jobs.hasWaiters) { left = [] }
             try await lake.runner.yield()
         }
@@ -113,8 +144,7 @@ final class MergeJob {
             }
             // Three copies are in memory at once: the new rows, their stored chunk, and a page of that chunk.
             destination.memory.byteCount += 3 * byteCount
-            try copy(chosen, of: input, in: piece, to: file)
-            defaults.fill(&file.rows)
+            try copy(chosen, of: input, in: piece, to: file, defaults)
             destination.memory.byteCount = file.rows.memoryByteCount
             copied = chosen.count < left.count ? copied + chosen.count : 0
             if copied == 0 { input.advance() }
@@ -124,17 +154,31 @@ final class MergeJob {
         return false
     }
 
-    private func copy(_ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter)
-        throws(LakeError)
-    {
-        guard !omittedFields.isEmpty || !columnFillers.isEmpty else {
-            return try input.copy(chosen, into: &file.rows)
+    private func copy(
+        _ chosen: [Int], of input: LiveRows, in piece: Piece, to file: FileWriter,
+        _ defaults: DefaultFiller
+    ) throws(LakeError) {
+        guard !omittedFields.isEmpty || !columnFillers.isEmpty || formerLeaves != nil else {
+            try input.copy(chosen, into: &file.rows)
+            return defaults.fill(&file.rows)
         }
-        let held = HeldRows(fields: fields(of: piece))
+        let fields: [Field] = fields(of: piece, stored)
+        let held = HeldRows(fields: fields)
         try input.copy(chosen, into: &held.rows)
-        for filler in columnFillers { filler.fill(&held.rows, of: fields(of: piece)) }
-        for (number, row) in chosen.enumerated() {
-            file.rows.append((held, number), without: omittedFields[row] ?? [])
+        for filler in columnFillers { filler.fill(&held.rows, of: fields) }
+        guard let formerLeaves else {
+            for (number, row) in chosen.enumerated() {
+                file.rows.append((held, number), without: omittedFields[row] ?? [])
+            }
+            return defaults.fill(&file.rows)
+        }
+        defaults.fill(&held.rows)
+        var leaves: [Int: [Int]] = [:]
+        for copy in FieldNumbering.all(in: draft[piece.history]) {
+            for (id, others) in formerLeaves { leaves[copy.id(id)] = others.map(copy.id) }
+        }
+        do throws(JoinError) { try file.rows.append(held.rows, joining: leaves) } catch {
+            throw .inexact(error.column)
         }
     }
 
@@ -171,8 +215,8 @@ final class MergeJob {
         piece.history.map { draft.histories[$0].history }
     }
 
-    private func fields(of piece: Piece) -> [Field] {
-        history(of: piece)?.fields(for: draft.columns.fields) ?? draft.columns.fields
+    private func fields(of piece: Piece, _ columns: TableColumns) -> [Field] {
+        history(of: piece)?.fields(for: columns.fields) ?? columns.fields
     }
 
     private func open(_ piece: Piece) throws(LakeError) -> Output {
@@ -180,8 +224,8 @@ final class MergeJob {
         let destination = try NewFiles(
             at: draft.dataLocation, instant: draft.instant, in: lake)
         let defaults = try DefaultFiller(
-            of: draft[piece.history], fields: draft.columns.fields, keys: keyVersions)
-        return (destination, destination.newFile(fields(of: piece)), defaults)
+            of: draft[piece.history], fields: stored.fields, keys: keyVersions)
+        return (destination, destination.newFile(fields(of: piece, draft.columns)), defaults)
     }
 
     private func upload(_ piece: Piece) throws(LakeError) {

@@ -105,7 +105,7 @@ struct EvolutionTests {
         }
         let isSplit: Bool = outline.contains("a__2")
         #expect(columns.outline == outline + ", __schema_name string")
-        #expect(columns.splitFields.map(\.isWidening) == (isSplit ? [fixed > 0] : []))
+        #expect(columns.splitFields.count == (isSplit ? 1 : 0))
         #expect(columns.widenedColumn == (isSplit || fixed > 0 ? nil : "a"))
         #expect(TableColumns(columns.json) == columns)
     }

@@ -35,6 +35,8 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
             raise ValueError("strom.sql runs only a SELECT; strom.write changes a table")
         nodes = list(_nodes(tree))
         named = {name.lower() for node in nodes for name in node.get("column_names", ())}
+        if any(node.get("class") == "STAR" for node in nodes):
+            named.add("*")
         topics = {node["table_name"] for node in nodes if node.get("type") == "BASE_TABLE" and not node["schema_name"]}
         # Such a name may be that of a file or of a WITH clause.
         refusals: Dict[str, ApiError] = {}
@@ -67,8 +69,12 @@ def _nodes(tree: Any) -> Iterator[Dict[str, Any]]:
 
 
 def _columns(table: Mapping[str, Any], named: Set[str]) -> List[str]:
-    """The columns of the value, the key unless the value repeats it, and those that the query names."""
-    columns = [column for column in table["columns"] if not column["masked"]]
+    """The columns of the value, the key unless the value repeats it, and those that the query names.
+
+    The later columns of a split field come only by their names or a star. Without them, the broker converts their values or refuses.
+    """
+    columns = [column for column in table["columns"] if not column["masked"]
+               and (not column.get("splitFrom") or not named.isdisjoint({"*", column["name"].lower()}))]
     wanted = named | set(table["key"])
     if not any(column["part"] == "value" for column in table["columns"]):
         wanted |= {"__key", "__value"}

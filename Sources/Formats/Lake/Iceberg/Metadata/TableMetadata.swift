@@ -79,6 +79,11 @@ package struct TableMetadata: Equatable, Sendable {
         specs.flatMap { $0["fields"]?.items ?? [] }.compactMap { $0["name"]?.string }
     }
 
+    /// The ids of the columns that any spec names.
+    package var partitionSourceIds: [Int] {
+        specs.flatMap { $0["fields"]?.items ?? [] }.compactMap { $0["source-id"]?.smallInteger }
+    }
+
     var schema: JSON { schemas.last { $0["schema-id"]?.smallInteger == schemaId } ?? .null }
 
     /// Whether the table has exactly these columns, ignoring the names of list elements and of map keys and values.
@@ -128,7 +133,7 @@ extension TableMetadata {
 
     /// Makes these the table's columns, and the partitions of its new files.
     ///
-    /// The fields must include all that the table has. A term is left out while the table has no fitting column.
+    /// A field that the table has may be missing only if the commit rewrites all files. A term is left out while the table has no fitting column.
     ///
     /// - Returns: why terms were left out.
     @discardableResult package mutating func evolve(

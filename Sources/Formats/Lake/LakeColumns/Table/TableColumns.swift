@@ -7,7 +7,7 @@ package import SchemaFormats
 
 /// The columns of a topic's table, and what their evolution must remember.
 ///
-/// Evolution only adds optional fields and widens types. Only the committer evolves the columns, so only it gives ids to fields.
+/// Evolution adds optional fields, widens types and joins split fields. Only the committer evolves the columns, so only it gives ids to fields.
 package struct TableColumns: Equatable, Sendable {
     /// The version of the rules by which fields become columns, 1 or 2; it never changes.
     package let mapping: Int
@@ -18,6 +18,8 @@ package struct TableColumns: Equatable, Sendable {
     /// The variants of that placeholder in Parquet's PLAIN encoding.
     package var placeholders: [[UInt8]] { DebeziumPlaceholder(placeholder).inParquet }
     package var numericScale: Int?
+    /// Whether a row takes its ``repeatedKeyFields`` from its key if its value lacks them.
+    package var fillsFromKey: Bool = false
     /// Empty unless it unwraps.
     package private(set) var altered: AlteredColumns = AlteredColumns()
     /// Nil unless it is an upsert table with mapping 2.
@@ -52,6 +54,7 @@ package struct TableColumns: Equatable, Sendable {
         unwraps = json["unwrap"]?.string == "debezium"
         placeholder = json["placeholder"]?.string
         numericScale = json["numericScale"]?.integer.flatMap { 0...38 ~= $0 ? Int($0) : nil }
+        fillsFromKey = json["fillsFromKey"]?.boolean ?? false
         altered = AlteredColumns(json["altered"])
         keySchemas = json["keySchemas"]?.items?.compactMap { KeySchema($0) }
         usedSchemas = json["schemas"]?.items?.compactMap { UsedSchema($0) } ?? []
@@ -65,6 +68,7 @@ package struct TableColumns: Equatable, Sendable {
         if unwraps { members += [("unwrap", .string("debezium")), ("altered", altered.json)] }
         if let placeholder { members.append(("placeholder", .string(placeholder))) }
         if let numericScale { members.append(("numericScale", JSON(numericScale))) }
+        if fillsFromKey { members.append(("fillsFromKey", .bool(true))) }
         if let keySchemas { members.append(("keySchemas", .array(keySchemas.map(\.json)))) }
         if !usedSchemas.isEmpty { members.append(("schemas", .array(usedSchemas.map(\.json)))) }
         return .object(members)
@@ -159,7 +163,7 @@ package struct TableColumns: Equatable, Sendable {
 
     /// Adds the columns of all versions of a part's subject, except Protobuf schemas with several messages.
     ///
-    /// In plain JSON, the newest version decides the type of each column that the table did not have before.
+    /// In plain JSON, the newest version decides the type of each column. Otherwise numbers get their common type.
     package mutating func evolve(
         forVersionsOf part: RecordPart, in mode: ColumnMode, by supplier: any TableSupplier,
         taken: [String], widens: Bool
@@ -167,17 +171,14 @@ package struct TableColumns: Equatable, Sendable {
         let storedID: Int = lastFieldID
         let versions: [SubjectVersion]
         do { versions = try supplier.versions() } catch is SchemaError { return }
+        let isPlainJSON: Bool = !unwraps && mode.isPlainJSON(newest: versions.last?.schema)
         for version in versions where Self.hasOneRoot(version.schema) {
             try evolve(
                 for: SchemaUse(part, .id(version.id)), by: supplier, taken: taken, widens: widens)
+            if !isPlainJSON { joinNumbers(of: part) }
         }
-        guard let newest = versions.last?.schema, mode.isPlainJSON(newest: newest),
-            var source = try? source(newest, for: SchemaUse(part, nil), lineage: nil),
-            (try? placing(&source.root, of: part)) == self
-        else { return }
-        var joined: [Column] = self[part]
-        Evolution.join(&joined, for: source.root.parts, keepingUpTo: storedID)
-        if part == .key { key = joined } else { value = joined }
+        guard isPlainJSON, let newest = versions.last?.schema else { return }
+        join(part, byJSONSchema: newest, storedUpTo: storedID)
     }
 
     /// Creates the first columns of the key or value as readers of rows have seen them, if version `first` would give others.
@@ -301,6 +302,21 @@ package struct TableColumns: Equatable, Sendable {
 
     /// The columns of the decoded key or value.
     package subscript(part: RecordPart) -> [Column] { part == .key ? key : value }
+
+    /// Lets a join change the columns of a part, and take new ids.
+    mutating func change(_ part: RecordPart, by body: (inout Evolution, inout [Column]) -> Void) {
+        var evolution: Evolution = Evolution(lastID: lastFieldID, fit: .exact)
+        if part == .key { body(&evolution, &key) } else { body(&evolution, &value) }
+        lastFieldID = evolution.lastID
+    }
+
+    /// The fields of the decoded key for which the value has a column of the same name and type.
+    package var repeatedKeyFields: [(key: Column, value: Column)] {
+        guard key.count == 1, key[0].kind == .record else { return [] }
+        return key[0].parts.filter { $0.kind != .extra }.compactMap { own in
+            value.first { $0.name == own.name && [$0].outline == [own].outline }.map { (own, $0) }
+        }
+    }
 
     /// The same table without the columns of the value.
     var withoutValue: TableColumns {
