@@ -9,61 +9,39 @@ struct ColumnGuess {
         static let boolean: Kinds = Kinds(rawValue: 1)
         static let number: Kinds = Kinds(rawValue: 2)
         static let date: Kinds = Kinds(rawValue: 4)
-        /// A date such as 03/04/2026, whose order the user has not named.
-        static let doubtfulDate: Kinds = Kinds(rawValue: 8)
-        static let text: Kinds = Kinds(rawValue: 16)
-        static let list: Kinds = Kinds(rawValue: 32)
-        static let object: Kinds = Kinds(rawValue: 64)
-    }
-
-    /// The numbers of a column, if it has one decimal mark.
-    private struct Digits {
-        var whole: Int = 0
-        var scale: Int = 0
-        var fitsLong: Bool = true
-        var fitsDouble: Bool = true
-        var isFloating: Bool = false
-
-        mutating func add(_ number: NumberText) {
-            whole = max(whole, number.wholeDigits)
-            scale = max(scale, number.scale)
-            fitsLong = fitsLong && (number.wholeDigits < 19 || Int64(number.plain) != nil)
-            fitsDouble = fitsDouble && number.fitsDouble
-            isFloating = isFloating || number.hasExponent
-        }
+        static let text: Kinds = Kinds(rawValue: 8)
+        static let list: Kinds = Kinds(rawValue: 16)
+        static let object: Kinds = Kinds(rawValue: 32)
     }
 
     private var kinds: Kinds = []
-    /// Nil once a value is no number with that mark.
-    private var point: Digits? = Digits()
-    private var comma: Digits? = Digits()
-    private var hasPoint: Bool = false
-    private var hasComma: Bool = false
-    private var times: (hasTime: Bool, hasZone: Bool, hasNanoseconds: Bool) = (false, false, false)
+    private(set) var numbers: NumberGuess = NumberGuess()
+    private(set) var dates: DateGuess = DateGuess()
+    /// The few texts of a column of CSV that would otherwise have another type.
+    private var strays: StrayCells = StrayCells()
     /// The members of objects, or the one guess for the items of arrays.
-    private var parts: [(name: String, guess: ColumnGuess)] = []
+    private(set) var parts: [(name: String, guess: ColumnGuess)] = []
     private var positions: [String: Int] = [:]
     /// How many of its values are sure not to be null.
-    private var valueCount: Int = 0
-    /// The first number that has a point or a comma, for a message.
-    private(set) var example: String?
+    private(set) var valueCount: Int = 0
 
     /// An object with more names than this, in all rows together, has data in its names, and stays JSON text.
     private static let maxMembers: Int = 200
-    /// Amounts have at most so many digits behind the point; numbers with more are measurements.
-    private static let maxAmountScale: Int = 4
 
     /// Takes a cell of CSV.
-    mutating func add(cell: JSON, _ options: FileOptions) {
+    mutating func add(cell: JSON, at line: Int, _ options: FileOptions) {
         guard let text = cell.string, !FileColumn.isNull(text) else { return }
+        guard !FileColumn.isNaN(text) else { return numbers.hasNaN = true }
         valueCount += 1
         guard !kinds.contains(.text) else { return }
-        if FileColumn.notFinite(text) != nil {
-            point?.isFloating = true
-            comma?.isFloating = true
+        if numbers.add(text, at: line) {
             kinds.insert(.number)
-        } else if !add(number: text) {
-            FileColumn.boolean(text) == nil ? add(text: text, options) : kinds.formUnion(.boolean)
+        } else if FileColumn.boolean(text) != nil {
+            kinds.insert(.boolean)
+        } else if dates.add(text, options.dates) {
+            kinds.insert(.date)
+        } else if !strays.add(Cell(text: text, line: line)) {
+            kinds.insert(.text)
         }
     }
 
@@ -75,10 +53,12 @@ struct ColumnGuess {
         switch value {
         case .null: break
         case .bool: kinds.insert(.boolean)
-        case .string(let text): add(text: text, options)
-        case .int, .double, .decimal:
-            comma = nil
-            if !add(number: value.text) { kinds.insert(.text) }
+        // JSON has no number for these, so `strom table read` prints them as strings.
+        case .string(let text) where FileColumn.notFinite(text) == text:
+            numbers.addNotFinite()
+            kinds.insert(.number)
+        case .string(let text): kinds.insert(dates.add(text, options.dates) ? .date : .text)
+        case .int, .double, .decimal: kinds.insert(numbers.add(value.text, at: 0) ? .number : .text)
         case .array(let items):
             kinds.insert(.list)
             for item in items { add(item, as: "", options) }
@@ -99,98 +79,71 @@ struct ColumnGuess {
         parts[position].guess.add(part, options)
     }
 
-    private mutating func add(number text: String) -> Bool {
-        let (withPoint, withComma): (NumberText?, NumberText?) = (
-            NumberText(text, .point), NumberText(text, .comma)
-        )
-        guard withPoint != nil || withComma != nil else { return false }
-        if let withPoint { point?.add(withPoint) } else { point = nil }
-        if let withComma { comma?.add(withComma) } else { comma = nil }
-        hasPoint = hasPoint || text.utf8.contains(UInt8(ascii: "."))
-        hasComma = hasComma || text.utf8.contains(UInt8(ascii: ","))
-        if example == nil, hasPoint || hasComma { example = text }
-        kinds.insert(.number)
-        return true
+    /// Whether its values are numbers, apart from a few strays.
+    var hasNumbers: Bool { kinds == .number }
+
+    /// Whether its values are dates, apart from a few strays.
+    var hasDates: Bool { kinds == .date }
+
+    /// Whether it has a text that is more than a placeholder or a spreadsheet's error.
+    var hasWords: Bool { kinds.contains(.text) || strays.hasWords }
+
+    /// A cell that would turn a column of another type into text, although it is probably no value at all.
+    var stray: Cell? {
+        guard [.number, .date, .boolean].contains(kinds) else { return nil }
+        return strays.suspect(among: valueCount, withFractions: numbers.hasFractions)
     }
 
-    private mutating func add(text: String, _ options: FileOptions) {
-        guard let date = DateText(text, order: options.dates) else {
-            let isDate: Bool =
-                options.dates == nil
-                && FileOptions.DateOrder.allCases.contains { DateText(text, order: $0) != nil }
-            return kinds.formUnion(isDate ? .doubtfulDate : .text)
-        }
-        kinds.insert(.date)
-        times = (
-            times.hasTime || date.hasTime, times.hasZone || date.hasZone,
-            times.hasNanoseconds || date.hasNanoseconds
-        )
-    }
+    /// The guesses for its dates, and for those inside it.
+    var allDates: [DateGuess] { hasDates ? [dates] : parts.flatMap(\.guess.allDates) }
 
-    /// Whether one of so many rows may have null in this column.
-    func mayLackValues(of rowCount: Int) -> Bool { valueCount < rowCount }
-
-    /// Whether its values are dates whose order is not known.
-    var hasDoubtfulDates: Bool { kinds.subtracting(.date) == .doubtfulDate }
-
-    /// The decimal marks with which all its values are numbers; both if its values leave a doubt, or if they have no marks.
-    ///
-    /// A point alone groups thousands only where semicolons separate the cells, as they do beside decimal commas.
-    func marks(withSemicolons: Bool) -> [FileOptions.DecimalMark] {
-        guard kinds == .number else { return [] }
-        return (point == nil ? [] : [.point])
-            + (comma != nil && (hasComma || withSemicolons || !hasPoint) ? [.comma] : [])
-    }
-
-    /// Returns the column of a new table; `mark` is nil if its values are no numbers.
-    func column(named name: String, _ mark: FileOptions.DecimalMark?, _ options: FileOptions)
-        -> FileColumn
-    {
-        func column(_ kind: FileColumn.Kind) -> FileColumn { FileColumn(name: name, kind: kind) }
+    /// Returns the column of a new table; `options` have the decimal mark and the order of dates of the file.
+    func column(named name: String, _ options: FileOptions) -> FileColumn {
+        let text: FileColumn = FileColumn(name: name, kind: .string)
+        guard strays.isEmpty else { return text }
         switch kinds {
-        case .boolean: return column(.boolean)
-        case .number:
-            guard let digits = mark.flatMap({ $0 == .point ? point : comma }) else {
-                return column(.string)
-            }
-            if digits.scale == 0, !digits.isFloating {
-                return column(digits.fitsLong ? .long : .string)
-            }
-            let isMeasured: Bool =
-                digits.isFloating || digits.scale > Self.maxAmountScale || options.storesJSON
-            if isMeasured, digits.fitsDouble { return column(.double) }
-            // A later file may have cents where this one has none.
-            let scale: Int = max(digits.scale, 2)
-            guard !digits.isFloating, !options.storesJSON, digits.whole + scale <= 38 else {
-                return column(.string)
-            }
-            return FileColumn(
-                name: name, kind: .decimal, precision: digits.whole + scale <= 14 ? 18 : 38,
-                scale: scale)
-        case .date:
-            guard times.hasTime else { return column(.date) }
-            guard !options.storesJSON else {
-                return column(times.hasNanoseconds || !times.hasZone ? .string : .timestamptz)
-            }
-            return column(
-                times.hasNanoseconds
-                    ? times.hasZone ? .timestampNanos : .localNanos
-                    : times.hasZone ? .timestamptz : .timestamp)
+        case .boolean: return FileColumn(name: name, kind: .boolean)
+        case .number: return numbers.column(named: name, options)
+        case [] where numbers.hasNaN: return FileColumn(name: name, kind: .double)
+        case .date: return FileColumn(name: name, kind: dates.kind(options))
         case .list:
+            let element: ColumnGuess = parts.first?.guess ?? ColumnGuess()
             return FileColumn(
-                name: name, kind: .list,
-                fields: [
-                    (parts.first?.guess ?? ColumnGuess()).column(named: "element", .point, options)
-                ])
+                name: name, kind: .list, fields: [element.column(named: "element", options)])
         case .object where !parts.isEmpty:
-            let fields: [FileColumn] = parts.map {
-                $0.guess.column(named: $0.name, .point, options)
-            }
+            let fields: [FileColumn] = parts.map { $0.guess.column(named: $0.name, options) }
             let named: [FileColumn]? =
                 options.storesJSON ? fields : try? FileColumn.withPlainNames(fields)
-            return named.map { FileColumn(name: name, kind: .record, fields: $0) }
-                ?? column(.string)
-        default: return column(.string)
+            return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? text
+        default: return text
         }
+    }
+
+    /// Returns a table's column with the wider numbers and the further fields that these values need.
+    func widening(_ column: FileColumn, _ options: FileOptions) -> FileColumn {
+        var wider: FileColumn = column
+        switch column.kind {
+        case .long, .decimal: return numbers.widening(column, options)
+        case .list, .map:
+            for part in parts {
+                wider.fields[column.fields.count - 1] = part.guess.widening(
+                    wider.fields[column.fields.count - 1], options)
+            }
+        case .record:
+            for (name, guess) in parts {
+                if let index = FileColumn.find(name, among: wider.fields) {
+                    wider.fields[index] = guess.widening(wider.fields[index], options)
+                } else if guess.valueCount > 0, !column.isOpen {
+                    wider.fields.append(guess.added(named: name, options))
+                }
+            }
+        default: break
+        }
+        return wider
+    }
+
+    /// Returns the column that a table gets for a name that it lacks.
+    func added(named name: String, _ options: FileOptions) -> FileColumn {
+        column(named: options.storesJSON ? name : FileColumn.plainName(name), options)
     }
 }

@@ -1,14 +1,21 @@
 import Encoding
 import Fields
+import SchemaCore
 
 /// Turns what a file has into the value that POST /rows takes for the column.
 extension FileColumn {
     /// Whether a cell of CSV stands for null in a column that is no string.
     static func isNull(_ cell: String) -> Bool {
         guard let first = cell.utf8.first else { return true }
-        return "Nn#\\".utf8.contains(first)
-            && ["NULL", "null", "NA", "N/A", "n/a", "#N/A", "None", "\\N"].contains(cell)
+        return "Nn#\\<".utf8.contains(first) && nulls.contains(cell)
     }
+
+    private static let nulls: Set<String> = [
+        "NULL", "null", "NA", "N/A", "n/a", "#N/A", "None", "\\N", "NaT", "<NA>",
+    ]
+
+    /// pandas and NumPy write NaN for a missing value of any type, so it is null in a column that cannot hold it.
+    static func isNaN(_ cell: String) -> Bool { cell.utf8.count == 3 && notFinite(cell) == "NaN" }
 
     /// Returns the spelling of POST /rows for an infinity or NaN; nil for any other cell.
     static func notFinite(_ cell: String) -> String? {
@@ -30,6 +37,7 @@ extension FileColumn {
         guard let text = cell.string else { return .null }
         guard kind != .string, kind != .binary else { return .string(CSV.original(of: text)) }
         guard !Self.isNull(text) else { return .null }
+        if Self.isNaN(text), kind != .float, kind != .double, !isJSON { return .null }
         switch kind {
         case .boolean:
             let words: [String: Bool] = [
@@ -51,6 +59,7 @@ extension FileColumn {
         case (_, .null), (.string, .string), (.boolean, .bool), (.binary, .string), (.variant, _),
             (.union, _):
             return json
+        case (.boolean, .string(let text)): return Self.boolean(text).map(JSON.bool)
         case (.timeMillis, .string), (.timeMicros, .string), (.timeNanos, .string): return json
         case (.string, _), (.json, _), (.extra, _): return .string(json.text(escaping: .minimal))
         case (.long, _), (.decimal, _), (.float, _), (.double, _):
@@ -69,9 +78,8 @@ extension FileColumn {
             return values.count == items.count ? .array(values) : nil
         case (.map, .object(let members)), (.record, .object(let members)):
             let values: [(String, JSON)] = members.compactMap { name, member in
-                // The broker knows whether a struct takes a member that it does not declare.
                 guard let index = kind == .map ? 1 : Self.find(name, among: fields) else {
-                    return (name, member)
+                    return member == .null || isOpen ? (name, member) : nil
                 }
                 return fields[index].value(of: member, options).map {
                     (kind == .map ? name : fields[index].name, $0)
@@ -82,23 +90,39 @@ extension FileColumn {
         }
     }
 
+    /// Returns the one spelling of a value that ``value(of:_:)`` has given, so that equal keys have equal texts.
+    func meaning(of value: JSON) -> String {
+        switch (kind, value) {
+        case (.decimal, .decimal(let text)): NumberText(text, .point)?.shortest ?? text
+        case (.double, .decimal(let text)): "\(Double(text) ?? 0)"
+        case (.float, .decimal(let text)): "\(Float(text) ?? 0)"
+        case (.timeMillis, .string(let text)), (.timeMicros, .string(let text)),
+            (.timeNanos, .string(let text)):
+            (unsafe TimeText.timeOfDay(Array(text.utf8).span.bytes)).map { "\($0)" } ?? text
+        default: value.string ?? value.text
+        }
+    }
+
     private func value(ofNumber text: String, _ mark: FileOptions.DecimalMark) -> JSON? {
         guard let number = NumberText(text, mark) else {
             return kind == .float || kind == .double ? Self.notFinite(text).map(JSON.string) : nil
         }
         switch kind {
         case .long:
-            guard let whole = number.plain(withScale: 0).flatMap({ Int64($0) }),
-                !isSmall || Int32(exactly: whole) != nil
-            else { return nil }
+            guard let whole = number.long, !isSmall || Int32(exactly: whole) != nil else {
+                return nil
+            }
             return .int(whole)
         case .decimal:
-            let wholeDigits: Int =
-                number.plain.utf8.first { $0 != UInt8(ascii: "-") } == 0x30 ? 0 : number.wholeDigits
-            return wholeDigits <= precision - scale
-                ? number.plain(withScale: scale).map(JSON.decimal) : nil
+            guard number.needed.whole <= precision - scale, number.needed.scale <= scale else {
+                return nil
+            }
+            return .decimal(
+                number.hasExponent || number.scale > scale ? number.shortest : number.plain)
         default:
-            guard let near = Double(number.plain), near.isFinite else { return nil }
+            guard let near = Double(number.plain), near.isFinite,
+                kind == .double || Float(near).isFinite
+            else { return nil }
             // A fraction may be rounded, but an id or an amount must keep its whole part.
             let isRounded: Bool =
                 !number.fitsDouble && !number.hasExponent

@@ -4,11 +4,11 @@ import Syscalls
 import TableWriting
 
 /// A column of the table into which a file is loaded, or a part of one.
-package struct FileColumn {
+package struct FileColumn: Equatable {
     typealias Kind = Column.Kind
 
     package var name: String
-    let kind: Kind
+    var kind: Kind
     var precision: Int = 0
     var scale: Int = 0
     var fields: [FileColumn] = []
@@ -69,7 +69,10 @@ extension FileColumn {
     package var declaration: JSON {
         var members: [(String, JSON)] = [("name", .string(name)), ("type", .string(typeWord))]
         if kind == .decimal { members += [("precision", JSON(precision)), ("scale", JSON(scale))] }
-        if !fields.isEmpty { members.append(("fields", .array(fields.map(\.declaration)))) }
+        if !fields.isEmpty {
+            members.append(
+                ("fields", .array(fields.filter { $0.kind != .extra }.map(\.declaration))))
+        }
         return .object(members)
     }
 
@@ -87,6 +90,11 @@ extension FileColumn {
 
     /// Whether a value can be any JSON, so that a cell of CSV has its JSON text.
     package var isJSON: Bool { [.json, .extra, .variant].contains(kind) }
+
+    /// Whether a struct takes members that it does not declare.
+    var isOpen: Bool { fields.contains { $0.kind == .extra } }
+
+    var isNumber: Bool { [.long, .decimal, .float, .double].contains(kind) }
 
     // MARK: Names
 
@@ -113,12 +121,14 @@ extension FileColumn {
             }
             throw Failure(
                 "the columns \(other) and \(column.name) would both be named \(named.name)",
-                advice: "Rename one. For CSV, --skip-lines 1 with --header replaces the names.")
+                advice:
+                    "Rename one. For CSV, --header replaces the names, if --skip-lines passes over their line."
+            )
         }
     }
 
     /// `Größe (cm)` becomes `Groesse_cm`.
-    private static func plainName(_ name: String) -> String {
+    static func plainName(_ name: String) -> String {
         let isKept: (Character) -> Bool = { $0.isLetter || $0.isNumber || $0 == "_" }
         guard !name.allSatisfy({ $0.isASCII && isKept($0) }) || name.isEmpty || name.hasPrefix("__")
         else {

@@ -14,6 +14,13 @@ package struct FileOptions {
     package var delimiter: UInt8?
     /// How many lines precede the header; nil lets the reader recognize a title.
     package var skipLines: Int?
+    /// How many rows below the header, and at the end, are no data; nil refuses what looks like units or totals.
+    package var skipFirstRows: Int?
+    package var skipLastRows: Int?
+    /// Whether quotation marks enclose cells; nil takes them so, but refuses a file in which they may hide rows.
+    package var quotes: Bool?
+    /// The cells of CSV that stand for null in every column.
+    package var nulls: [String] = []
     /// The names of the columns of a CSV file that has no header.
     package var header: [String] = []
     /// Whether a cell without quotation marks keeps the blanks around it.
@@ -26,6 +33,8 @@ package struct FileOptions {
     package var types: [(column: String, type: String)] = []
     /// Whether a new table has JSON Schema, which has neither decimals nor times without a zone.
     package var storesJSON: Bool = false
+    /// Whether a row may replace an earlier row of the file that has its key.
+    package var lastRowWins: Bool = false
     /// Whether a new table merges the rows of a key.
     package var merges: Bool = false
     /// Whether the table will get the columns that the file needs; see ``FileLoad/neededColumns``.

@@ -5,6 +5,8 @@ struct FileRow {
     var values: [JSON]
     /// The line on which it begins, from 1.
     let line: Int
+    /// Whether one of its cells has lost the blanks around it.
+    var isTrimmed: Bool = false
 }
 
 /// One pass through the rows of a file in CSV or JSON; its content tells the format.
@@ -20,7 +22,7 @@ struct FileRows {
         if json == nil { csv = try CSVRows(text, options) }
     }
 
-    var names: [String] { csv?.names ?? json?.names ?? [] }
+    var names: [String] { csv?.header.names ?? json?.names ?? [] }
 
     mutating func next() throws -> FileRow? { try csv?.next() ?? json?.next() }
 }

@@ -24,7 +24,7 @@ struct FileText {
         guard bytes.count - position <= Self.maxRowBytes else {
             throw Failure(
                 "line \(line): the row has more than \(Self.maxRowBytes >> 20) MiB",
-                advice: "Check that each quotation mark is closed.")
+                advice: CSV.unclosedAdvice)
         }
         bytes.removeFirst(exchange(&position, with: 0))
         if let piece = try read() { bytes += piece } else { isAtEnd = true }
@@ -46,14 +46,24 @@ struct FileText {
             ),
             ([0x50, 0x4b, 3, 4], "a spreadsheet or a ZIP archive", "Save its table as CSV."),
             ([0xd0, 0xcf, 0x11, 0xe0], "a spreadsheet", "Save its table as CSV."),
+            (
+                Array("```".utf8), "inside a Markdown fence",
+                "Remove its first and its last line, which begin with ```."
+            ),
         ]
-        if let kind = kinds.first(where: { bytes.starts(with: $0.front) }) {
+        let front: ArraySlice<UInt8> = bytes[position...].drop { $0 == 0x0a || $0 == 0x0d }
+        if let kind = kinds.first(where: { front.starts(with: $0.front) }) {
             throw Failure("the file is \(kind.name)", advice: kind.advice)
         }
         guard bytes.prefix(1024).contains(0) else { return }
         throw Failure(
             "the file has zero bytes, so it is no text",
             advice: "Save it as UTF-8, or as UTF-16 with a byte-order mark. Only gzip is unpacked.")
+    }
+
+    /// Whether a line begins like a comment.
+    static func isComment(_ line: some Sequence<UInt8>) -> Bool {
+        line.starts(with: "#".utf8) || line.starts(with: "//".utf8)
     }
 
     static func notUTF8(at line: Int) -> Failure {

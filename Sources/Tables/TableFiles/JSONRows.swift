@@ -15,7 +15,9 @@ struct JSONRows {
 
     /// Nil if the text does not begin like JSON.
     init?(_ text: FileText) {
-        let front: [UInt8] = Array(text.bytes[text.position...].lazy.filter { $0 > 0x20 }.prefix(2))
+        var rest: ArraySlice<UInt8> = text.bytes[text.position...]
+        while FileText.isComment(rest) { rest = rest.drop { $0 != 0x0a }.drop { $0 <= 0x20 } }
+        let front: [UInt8] = Array(rest.lazy.filter { $0 > 0x20 }.prefix(2))
         guard front.count == 2,
             front[0] == UInt8(ascii: "{")
                 || front[0] == UInt8(ascii: "[") && "{[]\"-0123456789".utf8.contains(front[1])
@@ -45,6 +47,10 @@ struct JSONRows {
             case "[" where !array.isOpen: array.isOpen = true
             case "]" where array.isOpen: array = (false, false)
             case "," where array.needsComma: array.needsComma = false
+            case _ where FileText.isComment(text.bytes[text.position...]):
+                throw Failure(
+                    "line \(text.line) is a comment, which JSON does not have", advice: "Remove it."
+                )
             default:
                 throw Failure(
                     "line \(text.line): \(array.needsComma ? "a comma is missing" : "this is not the beginning of a JSON object")",
@@ -85,8 +91,10 @@ struct JSONRows {
                 throw FileText.notUTF8(at: line)
             }
             throw Failure(
-                "line \(line): the row is not valid JSON, at its character \(error.column) in that line"
-            )
+                "line \(line): the row is not valid JSON, at its character \(error.column) in that line",
+                advice: String(decoding: lines[error.line - 1], as: UTF8.self).split {
+                    ":,[]} \r".contains($0)
+                }.contains("NaN") ? #"JSON has no NaN. Write null or "NaN"."# : nil)
         }
         var row: FileRow = FileRow(values: names.map { _ in .null }, line: text.line)
         for (name, value) in object.members ?? [] {

@@ -1,5 +1,6 @@
 package import Encoding
 import Fields
+import TableWriting
 
 /// The columns of an existing table that a row can have, from the table's description.
 package struct TableColumnList {
@@ -12,12 +13,20 @@ package struct TableColumnList {
     let isEmpty: Bool
     /// Whether the columns that a file lacks keep their values.
     let keepsColumns: Bool
+    let topic: String
+    /// Whether it combines the rows of a key.
+    let merges: Bool
+    /// How it stores its rows; nil if its columns come from its producers, so that a load cannot widen them.
+    let format: SchemaGenerator?
 
     package init(_ description: JSON) {
         let all: [JSON] = description["columns"]?.items ?? []
         let values: [JSON] = all.filter { $0["part"]?.string == "value" }
         hasSchema = !values.isEmpty
         keepsColumns = description["keepsColumns"]?.boolean == true
+        topic = description["topic"]?.string ?? ""
+        merges = description["merge"]?.string?.isEmpty == false
+        format = description["format"]?.string.flatMap(SchemaGenerator.init(rawValue:))
         isEmpty = (description["partitions"]?.items ?? []).allSatisfy {
             $0["startOffset"]?.integer == $0["endOffset"]?.integer
         }
@@ -40,5 +49,10 @@ package struct TableColumnList {
         }
         columns +=
             hasSchema ? values.map(FileColumn.init) : [FileColumn(name: "__value", kind: .binary)]
+    }
+
+    /// Returns the column that a name in a file means.
+    func column(named name: String) -> FileColumn? {
+        FileColumn.find(name, among: columns).map { columns[$0] }
     }
 }

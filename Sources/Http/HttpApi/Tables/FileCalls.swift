@@ -21,6 +21,8 @@ enum FileCalls {
         let json: JSON = try call.body()
         let body: BodyValue = try BodyValue(json).object([
             "text", "key", "types", "delimiter", "decimal", "dates", "skipLines", "header",
+            "skipFirstRows", "skipLastRows", "nulls", "quotes", "keepBlanks", "lastRowWins",
+            "widen",
         ])
         guard let text = json["text"]?.string, text.utf8.count <= maxBytes else {
             throw ApiError(
@@ -56,6 +58,7 @@ enum FileCalls {
             ("exists", .bool(!load.isNew)), ("columns", .array(load.columns.map(\.declaration))),
             ("key", .array(load.key.map(JSON.string))),
             ("partialColumns", load.partialColumns.map { .array($0.map(JSON.string)) } ?? .null),
+            ("widen", .array(load.neededColumns.map(\.declaration))),
             ("notes", .array(load.notes.map(JSON.string))),
             ("rowCount", JSON(load.rowCount)), ("rows", .array(rows.map(JSON.decimal))),
             ("lines", .array(lines)),
@@ -66,6 +69,9 @@ enum FileCalls {
         func names(_ member: String) throws -> [String] {
             json[member]?.items?.isEmpty == true
                 ? [] : try body[member].given?.items().map { try $0.text() } ?? []
+        }
+        func count(_ member: String) throws -> Int? {
+            try (body[member].given?.integer(from: 0, to: 1000)).map { Int($0) }
         }
         var options: FileOptions = FileOptions()
         options.key = try names("key")
@@ -78,9 +84,14 @@ enum FileCalls {
             of: FileOptions.DecimalMark.allCases, \.rawValue)
         options.dates = try body["dates"].given?.choice(
             of: FileOptions.DateOrder.allCases, \.rawValue)
-        options.skipLines = try (body["skipLines"].given?.integer(from: 0, to: 1000)).map {
-            Int($0)
-        }
+        options.skipLines = try count("skipLines")
+        options.skipFirstRows = try count("skipFirstRows")
+        options.skipLastRows = try count("skipLastRows")
+        options.nulls = try names("nulls")
+        options.quotes = try body["quotes"].given?.flag()
+        options.keepsBlanks = try body["keepBlanks"].given?.flag() ?? false
+        options.lastRowWins = try body["lastRowWins"].given?.flag() ?? false
+        options.widens = try body["widen"].given?.flag() ?? false
         return options
     }
 }
