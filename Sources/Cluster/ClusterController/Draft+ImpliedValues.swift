@@ -67,6 +67,13 @@ extension Draft {
         )
     }
 
+    /// Stores the form of a table's keys, unless the table has one that this does not extend.
+    package mutating func note(keyForm text: String, of topic: TopicImage) {
+        guard topic.definition.keyForm.map({ text.hasPrefix($0 + " ") }) ?? image.lacksKeyForm(topic)
+        else { return }
+        set([(TopicSettings.keyFormName, text)], of: .topic(topic.name))
+    }
+
     /// Makes these the implied values of the settings that a topic has as its own; only a different value stays its own.
     private mutating func imply(_ values: [String: String], of topic: String) {
         let own: [String: String] = image.storedOverrides(of: .topic(topic))

@@ -9,7 +9,7 @@ extension Draft {
     private static let ownSettings: [String] =
         [
             TopicSettings.mergeName, TopicSettings.lakeName, TopicSettings.changesName,
-            TopicSettings.definitionName, IndexedField.setting, "cleanup.policy",
+            TopicSettings.definitionName, TopicSettings.keyFormName, IndexedField.setting, "cleanup.policy",
         ] + separateSettings
 
     /// A mirror is finished, and a move is throttled, topic by topic.

@@ -107,7 +107,7 @@ struct MirroredSettings {
         .map { "\(TopicSettings.lakeName).\($0)" } + [
             IndexedField.setting, TopicSettings.changesName, TopicSettings.deletesName,
             TopicSettings.partitionerName, TopicSettings.protectionName,
-            TopicSettings.definitionName, TopicSettings.createdName,
+            TopicSettings.definitionName, TopicSettings.createdName, TopicSettings.keyFormName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
             TopicSettings.rememberDeletesName, TopicSettings.rowValidationName,
             TopicSettings.staleReadsName,

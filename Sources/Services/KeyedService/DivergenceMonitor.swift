@@ -17,6 +17,7 @@ import Telemetry
 /// leader of partition 0 then raises the alert, and repeats the audit until the keys are repaired.
 ///
 /// A created table also needs one hash that fits all its keys, because the next write of a misplaced key would double its row.
+/// A created or a merged table without a stored form of its keys gets the one that an audit finds.
 package final class DivergenceMonitor: Sendable {
     /// Somebody who may read a topic.
     package typealias Reader = (principal: Principal, address: IPAddress)
@@ -105,6 +106,9 @@ package final class DivergenceMonitor: Sendable {
         let configuration: TopicConfiguration = broker.configuration(of: topic)
         let diverged: DivergedKeys = known.diverged(configuration)
         let command: String = "strom topic repair-keys \(topic.name)"
+        guard diverged.isEmpty || !topic.definition.isMerged else {
+            return "\(diverged.problem(of: topic.name)), which are merged apart. \(topic.adviceOnDivergence)"
+        }
         guard diverged.isEmpty else {
             return
                 "\(diverged.problem(of: topic.name)), so old rows may show; `\(command)` removes them"
@@ -151,6 +155,12 @@ package final class DivergenceMonitor: Sendable {
                 }
                 continue
             }
+            if broker.image.lacksKeyForm(topic), topic.partition(0)?.leader == broker.nodeID,
+                broker.configuration(of: topic).isKeyed,
+                known.keyAudit?.forms.isUniform(ignoringPartitions: true) != false
+            {
+                begin(topic, on: broker, forReader: false)
+            }
             if !known.forms.isUniform() || known.keyAudit?.diverged.isEmpty == false
                 || !topic.definition.state.divergedKeys.isEmpty,
                 let alert = proceed(topic, known, on: broker)
@@ -187,9 +197,7 @@ package final class DivergenceMonitor: Sendable {
         return NodeAlert(
             .divergedTable, subject: "keys of \(topic.name)",
             problem: diverged.problem(of: topic.name),
-            advice:
-                "Give its producers one partitioner and one serializer, and name that partitioner in \(TopicSettings.partitionerName). "
-                + "Then stop them, and run `strom topic repair-keys \(topic.name)`.")
+            advice: topic.adviceOnDivergence)
     }
 
     /// Gives a created table without a hash the one that fits its keys, and returns an alert if some keys are misplaced.
@@ -244,6 +252,11 @@ package final class DivergenceMonitor: Sendable {
                         ["topic": topic.name, "reason": "\(error)"])
                 }
             }
+            if let form = result.flatMap({ StoredKeyForm(audited: $0.forms) }),
+                broker.image.topics[topic.id].map(broker.image.lacksKeyForm) == true
+            {
+                broker.report(.keyForm(form.text), of: topic.name)
+            }
             update(topic.id) { $0.end(with: result, now: .now()) }
             state.wakeAll()
         }
@@ -252,5 +265,18 @@ package final class DivergenceMonitor: Sendable {
     func stop() {
         state.withLock { $0.isStopping = true }
         queue.stop(waitingMs: 250)
+    }
+}
+
+extension TopicImage {
+    /// A repair keeps only the newest row of a key, so it would lose what a merged table has in the others.
+    fileprivate var adviceOnDivergence: String {
+        guard !definition.isMerged else {
+            return
+                "Give its producers one serializer, and copy its changes from \(name)\(MergeInput.suffix) into a new merged table, which takes keys in only one encoding."
+        }
+        return
+            "Give its producers one partitioner and one serializer, and name that partitioner in \(TopicSettings.partitionerName). "
+            + "Then stop them, and run `strom topic repair-keys \(name)`."
     }
 }

@@ -106,6 +106,7 @@ package final class KeySerializer {
             if let likely, !meanings.contains(likely) {
                 keys.append(WantedKey(bytes, identity: likely))
             }
+            if likely != nil, !hasSchemas { keys += spellings(ofPlain: json) }
             // A decimal in Base64 does not fit its own JSON Schema, so `encode` cannot write it.
             for version in hasSchemas ? try schemas().versions : [] where version.type == .json {
                 guard let id = version.registered.id else { continue }
@@ -124,6 +125,25 @@ package final class KeySerializer {
         return hasSchemas ? try keys + keysWithSchema(text) : keys
     }
 
+    /// The index has no meaning of a key in plain JSON, so the times that its JSON Schema declares are tried in each spelling.
+    private func spellings(ofPlain key: JSON) -> [WantedKey] {
+        guard let newest = try? schemas().versions.first, newest.type == .json,
+            case let converter = KeyConverter(newest.schema),
+            let meaning = converter.meaning(of: Self.identity(of: key))
+        else { return [] }
+        return KeySpelling.all.compactMap { spelling in
+            let other: JSON = .object(
+                (key.members ?? []).map { name, member in
+                    let own: JSON = .object([(name, member)])
+                    let isTime: Bool = converter.meaning(of: Self.identity(of: own)) != nil
+                    return (name, isTime ? member.spelled(as: nil, spelling) : member)
+                })
+            let identity: [UInt8] = Self.identity(of: other)
+            return converter.meaning(of: identity) == meaning
+                ? WantedKey(Array(other.text.utf8), identity: identity) : nil
+        }
+    }
+
     /// The identity of Connect's JSON with this payload.
     private static func identity(of payload: JSON) -> [UInt8] {
         let bytes = Array(payload.text.utf8)
@@ -139,7 +159,11 @@ package final class KeySerializer {
         let bytes = try notation.bytes(of: text)
         let isTyped = ![.base64, .plain(.hex)].contains(notation)
         if !isTyped, let identity = try schemas().keys.identity(of: bytes), bytes.first == 0 {
-            return [WantedKey(bytes, identity: identity)]
+            let keys: TopicKeys = try schemas().keys
+            let meaning: [UInt8]? =
+                keys.form.isJSON && keys.converter?.hasTimeText == true
+                ? keys.converter?.meaning(of: identity) : nil
+            return [identity, meaning].compactMap { $0.map { WantedKey(bytes, identity: $0) } }
         }
         let given = isTyped ? Array(text.utf8) : bytes
         let json = try? JSON.read(given, numbers: .exact)

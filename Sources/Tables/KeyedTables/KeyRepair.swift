@@ -89,8 +89,9 @@ package final class KeyRepair {
     private func home(of place: KeyLocation) throws -> CanonicalKeyForm? {
         guard mayMove, place.isLive, !keyAudit.isRetired(place) else { return nil }
         if homes == nil {
+            let stored: StoredKeyForm? = StoredKeyForm(configuration.definition.checkedKeyForm)
             homes = try keyAudit.families.compactMapValues {
-                try CanonicalKeyForm(of: $0, declared: declared, schemas)
+                try CanonicalKeyForm(of: $0.requiring(stored), declared: declared, schemas)
             }
         }
         return homes?[keyAudit.family(of: place)]

@@ -41,6 +41,11 @@ package struct KeyWriter {
         self.init(.bytes, schema, message: schema.type == .protobuf ? [0] : [], escapesText: false)
     }
 
+    /// Whether it writes JSON other than Connect's.
+    package var writesJSON: Bool {
+        schema.map { $0.type == .json } ?? (form.isJSON && form.connect == nil)
+    }
+
     /// Serializes a key; dates, times and decimals may be given as logical values instead of their stored representation.
     ///
     /// - Throws: a `DataError` if the encoding cannot represent the key.
@@ -62,6 +67,8 @@ package struct KeyWriter {
         var payload: [UInt8] = []
         do throws(DataError) {
             try schema.encode(key, message: message, into: &payload)
+            // The first key of a table must have the escapes that its form gives to all others.
+            if schema.type == .json { return Array(key.text.utf8) }
         } catch {
             guard let stored = try converter?.stored(key) else { throw error }
             payload = []

@@ -21,7 +21,8 @@ package struct TopicFormats {
         let names: [String] =
             [
                 KeyFormat.setting, IndexedField.setting, TopicSettings.changesName,
-                TopicSettings.mergeName, "cleanup.policy",
+                TopicSettings.mergeName, "cleanup.policy", TopicSettings.keyFormName,
+TopicSettings.rowValidationName, TopicSettings.mergeValidationName,
                 "strom.lake", "strom.lake.mode", "strom.lake.key", "strom.lake.value",
             ] + RecordPart.allCases.map(Self.strategySetting)
         var settings: [String: String] = [:]
@@ -48,6 +49,9 @@ package struct TopicFormats {
 
     /// Whether a record replaces the row of its key.
     package var isKeyed: Bool { TopicConfiguration(overrides: settings).isKeyed }
+
+    /// The text of the one form in which the table takes keys; nil if it takes any.
+    package var keyForm: String? { TopicDefinition(settings).checkedKeyForm }
 
     /// Why a merged table takes exported records only if the user insists; nil if it is known to have no sums.
     package var objectionToCopies: String? {

@@ -14,11 +14,13 @@ import TableWriting
 /// Runs a `KeyPlacer` with what the broker knows of a topic's keys, and with its index and its lake table.
 ///
 /// Unless all keys are known to have one encoding and one hash, the index is asked for each key. It is also asked for
-/// plain JSON, whose layout does not tell the order of inner members, or which of them may be missing.
+/// plain JSON, whose layout does not tell the order of inner members, or which of them may be missing. A key with a time is
+/// asked for in each spelling that a writer may have stored, unless the table has checked all its keys.
 struct KeyRouter {
     private let table: OpenTable
     private let forms: KeyForms
     private let placer: KeyPlacer
+    private let mayLookUp: Bool
     private let asksIndex: Bool
     /// Why a record may not replace the row of its key.
     let warning: String?
@@ -27,7 +29,7 @@ struct KeyRouter {
     init(_ table: OpenTable) throws {
         self.table = table
         // The index would reveal whether a masked key exists.
-        let mayLookUp: Bool =
+        mayLookUp =
             try table.hasIndex && !MaskedColumns(of: table).ids.contains(RecordColumn.key.id)
         // A sample of the log says nothing about the rows that only the lake still has.
         let (forms, isComplete) = try table.keyForms(needsAudit: mayLookUp || table.mayRetireRows)
@@ -37,7 +39,7 @@ struct KeyRouter {
             declared: KeyPartitioner(
                 rawValue: table.configuration.definition.partitioning.rawValue),
             forms)
-        asksIndex = mayLookUp && (!isComplete || !placer.isUniform || placer.hasLayout)
+        asksIndex = mayLookUp && (!isComplete || !placer.isUniform || placer.hasLayout && !table.hasExactKeys)
         warning = mayLookUp || placer.isUniform ? nil : KeyPlacer.warning(about: table.topic.name)
     }
 
@@ -45,7 +47,7 @@ struct KeyRouter {
     ///
     /// The index knows all layouts of an object in JSON, but compares other JSON and the texts of times by their bytes.
     func warning(about all: [[KeyPlacer.Destination]]) -> String? {
-        guard warning == nil, table.modes.key == .latest else { return warning }
+        guard warning == nil, table.modes.key == .latest, !table.hasExactKeys else { return warning }
         let hasTimes: Bool = table.keyColumns.contains { $0.column.kind == .timestamptz }
         let isAmbiguous: Bool = all.joined().map(\.key.bytes).contains { key in
             key.first == UInt8(ascii: "[")
@@ -85,9 +87,38 @@ struct KeyRouter {
 
     /// Returns the destinations of keys that are given as the values of the columns `names`.
     func destinations(of keys: [[JSON]], by names: [String]) throws -> [[KeyPlacer.Destination]] {
+        try locate(keys, by: names, asking: asksIndex).map(\.places)
+    }
+
+    /// Returns the destinations of the keys of records.
+    func destinations(ofKeysIn records: [ProducedRecord]) throws -> [[KeyPlacer.Destination]] {
+        let usual: [KeyPlacer.Destination] = records.map(placer.destination)
+        guard asksIndex else { return usual.map { [$0] } }
+        return try find(usual, of: usual.map(\.question), by: ["__key"]).map(\.places)
+    }
+
+    /// Returns where the current rows of some keys are; the topic must have an index.
+    func positions(of keys: [[JSON]]) throws -> [[RowPage.Position]] {
+        try locate(keys, by: table.keyNames, asking: true).map(\.positions)
+    }
+
+    /// Where the records of a key must go, and where its rows are.
+    private struct Location {
+        var places: [KeyPlacer.Destination]
+        var positions: [RowPage.Position] = []
+        /// That of its newest row in the log.
+        var timeMs: Int64 = .min
+    }
+
+    /// Of a key that has rows in several spellings, the newest row counts, and the places of the others are surplus.
+    private func locate(_ keys: [[JSON]], by names: [String], asking: Bool) throws -> [Location] {
         let serializer: TypedKeySerializer = try TypedKeySerializer(of: names, in: table, forms)
+        let triesSpellings: Bool = mayLookUp && serializer.hasSpellings && !table.hasExactKeys
+        let spellings: [[[JSON]]] = keys.map {
+            triesSpellings ? serializer.spellings(of: $0) : [serializer.usual($0)]
+        }
         var byteCount: Int = 0
-        let usual: [KeyPlacer.Destination] = try keys.map { values in
+        let usual: [KeyPlacer.Destination] = try spellings.joined().map { values in
             guard let key = try serializer.encoding(of: values) else {
                 throw TableReadError(
                     .badData,
@@ -99,68 +130,50 @@ struct KeyRouter {
             try table.memory.need(byteCount, for: .page)
             return placer.destination(of: key)
         }
-        return try destinations(like: usual, of: keys, by: names)
-    }
-
-    /// Returns the destinations of the keys of records.
-    func destinations(ofKeysIn records: [ProducedRecord]) throws -> [[KeyPlacer.Destination]] {
-        let usual: [KeyPlacer.Destination] = records.map(placer.destination)
-        return try destinations(like: usual, of: usual.map(\.question), by: ["__key"])
-    }
-
-    /// For each key that has rows already, replaces the computed bytes and partition by those of its rows.
-    private func destinations(
-        like usual: [KeyPlacer.Destination], of keys: [[JSON]], by names: [String]
-    )
-        throws -> [[KeyPlacer.Destination]]
-    {
-        var all: [[KeyPlacer.Destination]] = usual.map { [$0] }
-        guard asksIndex else { return all }
-        let retired: [LakeOnlyRows.Found] = try find(usual, of: keys, by: names) { index, found in
-            all[index] = placer.destinations(of: found, like: usual[index])
-        }
-        for (index, positions) in retired {
-            all[index] = placer.ordered(
-                positions.map {
-                    KeyPlacer.Destination(partition: Int32($0.partition), key: usual[index].key)
-                }, orElse: usual[index])
-        }
-        return all
-    }
-
-    /// Returns where the current rows of some keys are; the topic must have an index.
-    func positions(of keys: [[JSON]]) throws -> [[RowPage.Position]] {
-        var all: [[RowPage.Position]] = keys.map { _ in [] }
-        let usual: [KeyPlacer.Destination] = try destinations(of: keys, by: table.keyNames).map {
-            $0[0]
-        }
-        let retired: [LakeOnlyRows.Found] = try find(usual, of: keys, by: table.keyNames) {
-            index, found in
-            all[index] = found.hits.filter { !$0.body.isEmpty }.map {
-                RowPage.Position(partition: Int64($0.partition), offset: $0.offset)
+        guard asking || triesSpellings else { return usual.map { Location(places: [$0]) } }
+        var rest: ArraySlice<Location> = try find(usual, of: Array(spellings.joined()), by: names)[...]
+        return spellings.map { own in
+            defer { rest.removeFirst(own.count) }
+            let stored: [Location] = rest.prefix(own.count).filter { !$0.positions.isEmpty }
+            var newest: Location = stored.max { $0.timeMs < $1.timeMs } ?? rest[rest.startIndex]
+            for var place in stored.flatMap(\.places)
+            where !newest.places.contains(where: { ($0.partition, $0.key) == (place.partition, place.key) }) {
+                place.isSurplus = true
+                newest.places.append(place)
             }
+            return newest
         }
-        for (index, positions) in retired { all[index] = positions }
-        return all
     }
 
-    /// Shows what the index has of each key, and returns where the lake table has the keys that the log lacks.
-    private func find(
-        _ usual: [KeyPlacer.Destination], of keys: [[JSON]], by names: [String],
-        _ show: (Int, FoundKey) -> Void
-    ) throws -> [LakeOnlyRows.Found] {
+    /// Asks the index, and then the lake table; a key that has rows gets their bytes and partitions.
+    private func find(_ usual: [KeyPlacer.Destination], of keys: [[JSON]], by names: [String])
+        throws -> [Location]
+    {
+        var all: [Location] = usual.map { Location(places: [$0]) }
         var missed: [LakeOnlyRows.Wanted] = []
         for start in stride(from: 0, to: usual.count, by: LookUpKeysRequest.maxKeys) {
             let wanted = usual.enumerated().dropFirst(start).prefix(LookUpKeysRequest.maxKeys).map {
                 (offset: $0.offset, element: $0.element.question)
             }
             try KeyFinder(in: table).findAtLeaders(wanted, by: ["__key"]) { index, found in
-                if found.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, found.hits)) }
-                show(index, found)
+                let live: [LookUpKeysResponse.Hits] = found.hits.filter { !$0.body.isEmpty }
+                if live.isEmpty { missed.append((index, found.hits)) }
+                all[index] = Location(
+                    places: placer.destinations(of: found, like: usual[index]),
+                    positions: live.map {
+                        RowPage.Position(partition: Int64($0.partition), offset: $0.offset)
+                    }, timeMs: live.first?.timestamp ?? .min)
             }
         }
-        guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return [] }
-        return try lakeOnly.find(missed, among: keys, by: names)
+        guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return all }
+        for (index, positions) in try lakeOnly.find(missed, among: keys, by: names, isVerbatim: true) {
+            let known: [KeyPlacer.Destination] = positions.map {
+                KeyPlacer.Destination(partition: Int32($0.partition), key: usual[index].key)
+            }
+            all[index] = Location(
+                places: placer.ordered(known, orElse: usual[index]), positions: positions)
+        }
+        return all
     }
 }
 
@@ -172,6 +185,15 @@ extension KeyPlacer.Destination {
 extension OpenTable {
     /// Returns how the topic's keys are serialized, and whether all of them were examined.
     func keyForms(needsAudit: Bool) throws -> (forms: KeyForms, isComplete: Bool) {
-        try source.keyForms(needsAudit: needsAudit) { _ = try TableSample(of: self, logRanges()) }
+        let (forms, isComplete) = try source.keyForms(needsAudit: needsAudit) {
+            _ = try TableSample(of: self, logRanges())
+        }
+        return (forms.requiring(StoredKeyForm(configuration.definition.checkedKeyForm)), isComplete)
+    }
+
+    /// Whether the table has refused every key whose values were not in the usual spelling.
+    var hasExactKeys: Bool {
+        configuration.definition.isCreatedTable
+            && configuration.definition.checkedKeyForm?.hasPrefix(TopicSettings.openKeyForm) == true
     }
 }

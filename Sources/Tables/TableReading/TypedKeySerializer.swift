@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 import Encoding
 import Fields
 import KeyedTables
@@ -26,7 +27,7 @@ final class TypedKeySerializer {
         let schemas: KeySchemas = KeySchemas { try table.supplier(of: .key).schemas.get() }
         guard table.modes.key != .latest else {
             writers = try forms.commonest.compactMap { use in
-                guard let form = use.form, form.frame.isEmpty else { return nil }
+                guard let form = use.form, form.frame.isEmpty || form.isJSON else { return nil }
                 return try schemas.writer(of: form, escapesText: use.escapesText)
             }
             if let newest = try table.newestSchema(of: .key) {
@@ -52,7 +53,31 @@ final class TypedKeySerializer {
         mayOmitNulls = versions.count > 1
     }
 
-    /// Nil if no form can hold the key.
+    /// Whether its keys are JSON with a time or a double, which stored keys may spell in another way than it does.
+    var hasSpellings: Bool { spellsValues && columns.contains(where: \.hasSpellings) }
+
+    /// Only an index finds the row that a producer has written in another spelling than the usual one.
+    private var spellsValues: Bool {
+        writers.first?.writesJSON == true
+            && (table.hasIndex || table.configuration.definition.isCreatedTable)
+    }
+
+    /// Returns the values of a key in the usual spelling, which depends only on what they mean.
+    func usual(_ values: [JSON]) -> [JSON] {
+        guard table.hasExactKeys ? spellsValues : hasSpellings else { return values }
+        return zip(values, columns).map { $0.spelled(as: $1) }
+    }
+
+    /// Returns the values in each spelling that a stored key may have, the usual one first.
+    func spellings(of values: [JSON]) -> [[JSON]] {
+        var seen: Set<String> = []
+        let all: [[JSON]] = KeySpelling.all.map { spelling in
+            zip(values, columns).map { $0.spelled(as: $1, spelling) }
+        }
+        return (all + [values]).filter { seen.insert(JSON.array($0).text).inserted }
+    }
+
+    /// Serializes values as they are spelled; nil if no form can hold the key.
     func encoding(of values: [JSON]) throws -> SerializedKey? {
         guard !columns.isEmpty else {
             misfit = "it is no string in Base64"
@@ -62,7 +87,8 @@ final class TypedKeySerializer {
             misfit = "it is null"
             return values[0] == .null ? nil : SerializedKey(Array(values[0].plainText.utf8))
         }
-        let values: [JSON] = zip(values, columns).map { $0.withNulls(for: $1) }
+        let values: [JSON] =
+            table.hasExactKeys && spellsValues ? values : zip(values, columns).map { $0.withNulls(for: $1) }
         let named: JSON = table.key(values, of: columns)
         let short: JSON? =
             mayOmitNulls ? named.members.map { .object($0.filter { $0.1 != .null }) } : nil

@@ -44,7 +44,7 @@ package final class ClientKeyPlacer {
         index = formats.hasIndex || formats.isRefused ? reader : nil
         let declared: KeyPartitioner? = KeyPartitioner(rawValue: described.partitioner)
         let isHashKnown: Bool = declared != nil || described.partitions.count == 1
-        var forms: KeyForms = KeyForms()
+        var forms: KeyForms = KeyForms().requiring(StoredKeyForm(formats.keyForm))
         do {
             try Self.sample(topic, by: client, ignoringPartitions: isHashKnown, into: &forms)
         } catch let error as ClientError {

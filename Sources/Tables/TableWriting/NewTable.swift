@@ -30,7 +30,9 @@ package struct NewTable {
             schemas.append((part, RegisteredSchema(generator.type, text: text, references: [])))
         }
         settings["cleanup.policy"] = key.isEmpty ? "delete" : "compact"
-        if generator == .plainJSON { settings["strom.lake.value"] = "latest" }
+        for (part, _) in schemas where generator == .plainJSON {
+            settings["strom.lake.\(part.rawValue)"] = "latest"
+        }
         if !key.isEmpty { settings["strom.keys.partitioner"] = "murmur2" }
         guard !key.isEmpty || !index.isEmpty else { return }
         settings["strom.index"] = try Self.indexSetting(

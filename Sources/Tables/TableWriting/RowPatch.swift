@@ -20,7 +20,7 @@ struct RowPatch {
         for (name, given) in members {
             do throws(DataError) {
                 guard let part = shape.position(of: name, expected: entries.count) else {
-                    throw DataError("the table has no such column")
+                    throw DataError(curedByWidening: "the table has no such column")
                 }
                 let column: WrittenColumn = shape.parts[part]
                 let entry: Entry = (part, given, try column.fieldValue(of: given))

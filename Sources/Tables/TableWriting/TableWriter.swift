@@ -2,6 +2,7 @@ import Configuration
 import Encoding
 import Fields
 package import KafkaProtocol
+import LakeColumns
 package import RecordText
 import SchemaCore
 import SchemaFormats
@@ -19,7 +20,9 @@ package final class TableWriter {
     private let isKeyed: Bool
     /// For each column of the key, the names by which a row can give it; a name that the value may have too comes last.
     private let keyNames: [[String]]
+    private let keyFits: [ScalarFit]
     private let twinNames: Set<String>
+    private let readCell: CellReader
     private var encoder: ValueEncoder?
     /// The only columns that a change may name; nil for any.
     private let columns: [String]?
@@ -35,7 +38,9 @@ package final class TableWriter {
     private static let columnsHeader: String = "strom.columns"
 
     /// With `columns`, all changes are inserts that set only those; the others keep their values if the table allows that.
-    package init(of table: any WritableTable, setting columns: [String]? = nil) throws {
+    package init(of table: any WritableTable, setting columns: [String]? = nil, readCell: @escaping CellReader) throws {
+        self.readCell = readCell
+        keyFits = table.keyColumns.map { ScalarFit(column: $1, readCell: readCell, mayWiden: false) }
         self.table = table
         self.columns = columns
         definition = table.configuration.definition
@@ -67,7 +72,7 @@ package final class TableWriter {
             try Self.naming(change.number) {
                 try check(change.kind)
                 try checkColumns(of: change)
-                if isKeyed, change.position == nil { keys[index] = try key(in: change.row) }
+                if isKeyed, change.position == nil { keys[index] = try key(of: change) }
             }
         }
         let placed: [Int] = keys.keys.sorted().filter { changes[$0].kind != .update }
@@ -98,10 +103,11 @@ package final class TableWriter {
                         .conflict, "another writer has changed this row since it was read",
                         advice: "Run the statement again.")
                 }
-                let records: [ProducedRecord] =
+                var records: [ProducedRecord] =
                     change.kind != .update && positions[index].isEmpty
                     ? try newRecords(for: change, to: destinations[index])
                     : try changedRecords(for: change, at: positions[index], among: stored)
+                if change.kind == .insert { records += tombstones(among: destinations[index]) }
                 try records.forEach(checkSize)
                 guard !stored.isEmpty else { return records }
                 for record in records
@@ -168,19 +174,34 @@ package final class TableWriter {
     }
 
     private func values() throws -> ValueEncoder {
-        let made: ValueEncoder = try encoder ?? ValueEncoder(of: table)
+        let made: ValueEncoder = try encoder ?? ValueEncoder(of: table, readCell)
         encoder = made
         return made
     }
 
-    private func key(in row: [(String, JSON)]) throws(DataError) -> [JSON] {
-        let members: JSON = .object(row)
-        return try keyNames.map { names throws(DataError) in
-            guard let value = names.lazy.compactMap({ members[$0] }).first else {
+    private func key(of change: RowChange) throws(DataError) -> [JSON] {
+        let members: JSON = .object(change.row)
+        return try keyNames.enumerated().map { index, names throws(DataError) in
+            guard let given = names.lazy.compactMap({ members[$0] }).first else {
                 throw DataError("it lacks the column \(names[0]) of the primary key")
             }
-            return value
+            guard let fit = keyFits.dropFirst(index).first else { return given }
+            let value: JSON
+            do throws(DataError) { value = try fit.value(of: given) } catch {
+                throw error.inside(field: fit.column.name)
+            }
+            guard value.isNull, change.kind == .insert, definition.isCreatedTable,
+                twinNames.contains(fit.column.name)
+            else { return value }
+            throw DataError.nullKey.inside(field: fit.column.name)
         }
+    }
+
+    /// The tombstones for the older rows that an inserted key has in other spellings; a merged table would lose their changes.
+    private func tombstones(among destinations: [KeyPlacer.Destination]?) -> [ProducedRecord] {
+        guard !definition.isMerged, definition.deletes == .allow else { return [] }
+        return ProducedRecord(key: nil, value: nil, headers: []).copies(
+            for: destinations?.filter(\.isSurplus) ?? [])
     }
 
     /// Whether a name is that of a column of the key, and of no other field of the value.

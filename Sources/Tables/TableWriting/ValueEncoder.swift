@@ -35,9 +35,9 @@ final class ValueEncoder {
     }
 
     /// Throws unless rows of the table can be written.
-    init(of table: any WritableTable) throws {
+    init(of table: any WritableTable, _ readCell: @escaping CellReader) throws {
         self.table = table
-        shape = WrittenColumn(parts: table.valueColumns)
+        shape = WrittenColumn(parts: table.valueColumns, readCell)
         hasFrames = table.modes.value != .latest
         newest = try table.newestSchema(of: .value)
         isStruct =

@@ -11,16 +11,17 @@ struct WrittenColumn {
     /// For each part, the position of the first part that has the same field.
     let fieldNumbers: [Int]
     private let names: [String]
+    /// Nil for the row itself.
+    private let fit: ScalarFit?
     /// Names are compared as bytes, because `String` treats composed and decomposed accents as equal.
     private var positions: [[UInt8]: Int] = [:]
 
-    /// Creates the struct whose fields are these columns.
-    init(kind: Column.Kind = .record, fieldName: String = "", parts: [Column]) {
-        self.kind = kind
-        self.fieldName = fieldName
-        self.parts = parts.map {
-            WrittenColumn(kind: $0.kind, fieldName: $0.sourceNames.last ?? $0.name, parts: $0.parts)
-        }
+    /// Creates a column with these parts; without `column`, it is the row.
+    init(_ column: Column? = nil, parts: [Column], _ readCell: @escaping CellReader) {
+        kind = column?.kind ?? .record
+        fieldName = column.map { $0.sourceNames.last ?? $0.name } ?? ""
+        fit = column.map { ScalarFit(column: $0, readCell: readCell) }
+        self.parts = parts.map { WrittenColumn($0, parts: $0.parts, readCell) }
         names = parts.map(\.name)
         let fieldNames: [[UInt8]] = self.parts.map { Array($0.fieldName.utf8) }
         let firsts: [[UInt8]: Int] = Dictionary(zip(fieldNames, 0...), uniquingKeysWith: min)
@@ -79,7 +80,7 @@ struct WrittenColumn {
                 try members.map { name, member throws(DataError) in
                     (name, try parts[1].fieldValue(of: member))
                 })
-        default: return value
+        default: return try fit?.value(of: value) ?? value
         }
     }
 }

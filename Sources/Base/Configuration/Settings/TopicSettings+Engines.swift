@@ -5,6 +5,7 @@ extension TopicSettings {
     package static let deletesName: String = "strom.deletes"
     package static let definitionName: String = "strom.table.definition"
     package static let createdName: String = "strom.table.created"
+    package static let keyFormName: String = "strom.table.key.form"
     package static let partitionerName: String = "strom.keys.partitioner"
     package static let mergeName: String = "strom.merge"
     package static let mergeValidationName: String = "strom.merge.validation"
@@ -58,7 +59,14 @@ extension TopicSettings {
             createdName, .string, "", update: .clusterWide, from: 5,
             "Marks a table that a load, Python, the console, HTTP or an engine has created. It holds the first version numbers of the table's key subject and value subject, such as 1,1."
         ),
+        Setting(
+            keyFormName, .string, "", update: .clusterWide, from: 5,
+            "The one encoding of keys that a created or a merged table takes; the brokers note it at the table's first key. If you delete it, they take it from the keys that the table has."
+        ),
     ]
+
+    /// The value of ``keyFormName`` for a table that has had no key.
+    package static let openKeyForm: String = "new"
 
     /// What a new merged table gets unless it is given something else.
     package static let defaultsOfMerged: [String: String] = [

@@ -55,6 +55,8 @@ package struct TopicDefinition: Sendable, Equatable {
     /// Whether a load, Python, the console, HTTP or an engine has made the topic as a table.
     package var isCreatedTable: Bool = false
     private var validatesRows: Bool = true
+    /// The text of the form of the table's keys, also while that is not checked; nil if they have none.
+    package private(set) var keyForm: String?
     package var partitioning: Partitioning = .auto
     package var deletes: Deletes = .allow
     /// Nil unless the brokers keep an index of the topic's keys.
@@ -88,6 +90,7 @@ package struct TopicDefinition: Sendable, Equatable {
         isCreatedTable = text(TopicSettings.createdName) != nil
         validatesRows =
             text(TopicSettings.rowValidationName).flatMap { boolean(trimmed($0)) } ?? true
+        keyForm = text(TopicSettings.keyFormName)
         partitioning = text(TopicSettings.partitionerName).flatMap(Partitioning.init) ?? .auto
         deletes = text(TopicSettings.deletesName).flatMap(Deletes.init) ?? .allow
         let keepsChanges: Bool = flag(TopicSettings.changesName)
@@ -140,6 +143,11 @@ package struct TopicDefinition: Sendable, Equatable {
     /// The same if the topic refuses records that do not become rows.
     package var checkedRows: LakeTableConfiguration? {
         isCreatedTable && validatesRows ? rows : nil
+    }
+
+    /// The ``keyForm`` if the table refuses keys in other forms.
+    package var checkedKeyForm: String? {
+        validatesRows && mergeOptions.validates != false ? keyForm : nil
     }
 
     /// Returns the default that the topic's features give to another setting; it wins over the broker's.

@@ -13,12 +13,15 @@ package enum TopicReport: Sendable {
     case divergedKeys(DivergedKeys)
     /// A hash that fits all keys of a created table.
     case hash(KeyPartitioner)
+    /// The form that a table's first key has, or that all its keys have.
+    case keyForm(String)
     /// The topic's subject shows that it is a created table, although it lacks the mark.
     case unmarkedTable
     /// No created table lacks its mark.
     case allTablesMarked
 
     private static let hashName: String = "strom.report.hash"
+    private static let keyFormName: String = "strom.report.key.form"
     private static let tableName: String = "strom.report.table"
 
     fileprivate init?(name: String, value: String?) {
@@ -27,6 +30,9 @@ package enum TopicReport: Sendable {
         case Self.hashName:
             guard let hash = value.flatMap(KeyPartitioner.init) else { return nil }
             self = .hash(hash)
+        case Self.keyFormName:
+            guard let value else { return nil }
+            self = .keyForm(value)
         case Self.tableName: self = value == "true" ? .unmarkedTable : .allTablesMarked
         default: return nil
         }
@@ -36,6 +42,7 @@ package enum TopicReport: Sendable {
         switch self {
         case .divergedKeys(let keys): (TopicState.divergedKeysName, keys.text ?? "0,0")
         case .hash(let hash): (Self.hashName, hash.rawValue)
+        case .keyForm(let text): (Self.keyFormName, text)
         case .unmarkedTable: (Self.tableName, "true")
         case .allTablesMarked: (Self.tableName, "false")
         }
@@ -88,6 +95,7 @@ extension Controller {
                     draft.set(.divergedKeys(keys), of: known)
                 case .divergedKeys: break
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
+                case .keyForm(let text): draft.note(keyForm: text, of: known)
                 case .unmarkedTable: draft.markTable(known)
                 case .allTablesMarked: draft.setHasUnmarkedTables(false)
                 }

@@ -63,6 +63,9 @@ struct TopicRules {
         if topic.isMerged {
             values = TopicSettings.defaultsOfMerged
             values[TopicSettings.mergeValidationName] = "true"
+            if image.clusterVersion >= ImpliedValues.clusterLevel, !topic.isMirror {
+                values[TopicSettings.keyFormName] = TopicSettings.openKeyForm
+            }
         }
         // The topic must keep its kind when the brokers' default changes.
         if draft.configuration.diskless.isDefault { values[TopicSettings.disklessName] = "true" }

@@ -14,6 +14,13 @@ extension MetadataImage {
             && !topic.definition.isMirror
             && overrides(of: .topic(topic.name))[TopicSettings.partitionerName] == nil
     }
+
+    /// Whether a topic is a created or a merged table whose keys have no stored form, and may get one.
+    package func lacksKeyForm(_ topic: TopicImage) -> Bool {
+        (topic.definition.isCreatedTable || topic.definition.isMerged)
+            && topic.definition.keyForm == nil && !topic.definition.isMirror
+            && clusterVersion >= ImpliedValues.clusterLevel
+    }
 }
 
 extension TopicImage {

@@ -71,6 +71,19 @@ package struct KeyForm: Equatable, Sendable {
         }
     }
 
+    /// The bytes before, between and behind the values of a key; only the frame if keys are no JSON.
+    var literals: [[UInt8]] {
+        var literals: [[UInt8]] = [frame]
+        var start: Int = 0
+        for member in unsafe isJSON ? Self.members(of: pattern.span.bytes) : [] {
+            literals[literals.count - 1] += pattern[start..<member.value.lowerBound]
+            literals.append([])
+            start = member.value.upperBound
+        }
+        literals[literals.count - 1] += pattern[start...]
+        return literals
+    }
+
     /// Whether a blank follows the colon of its first member, as in the JSON that Python writes.
     var isLikePython: Bool {
         guard let start = unsafe Self.members(of: pattern.span.bytes).first?.value.lowerBound else {

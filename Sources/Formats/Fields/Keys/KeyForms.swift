@@ -31,6 +31,9 @@ package struct KeyTraits: OptionSet, Sendable {
         }
     }
 
+    /// Nil if no character outside ASCII has told.
+    var escapesText: Bool? { contains(.plainText) ? false : contains(.escapedText) ? true : nil }
+
     /// The trait of being in the partition that a hash gives.
     package init(placedBy partitioner: KeyPartitioner) {
         rawValue =
@@ -55,13 +58,10 @@ package struct KeyForms: Sendable {
         fileprivate var newestMs: Int64 = .min
         /// How many of the keys fit each of `KeyPartitioner.allCases`.
         fileprivate var fits: [Int64] = KeyPartitioner.allCases.map { _ in 0 }
-        fileprivate var traits: KeyTraits = []
+        fileprivate(set) var traits: KeyTraits = []
 
         /// Whether characters outside ASCII are written as escapes; while no key has one, Python's layout suggests it.
-        package var escapesText: Bool {
-            !traits.contains(.plainText)
-                && (traits.contains(.escapedText) || form?.isLikePython == true)
-        }
+        package var escapesText: Bool { traits.escapesText ?? (form?.isLikePython == true) }
 
         /// Returns a key in plain JSON as these keys are laid out; nil if it is so already, or if it has other members.
         package func text(ofKey key: RawSpan) -> [UInt8]? {
@@ -85,14 +85,25 @@ package struct KeyForms: Sendable {
     }
 
     private var uses: [Use] = []
+    /// The only form that the table takes.
+    private var required: Use?
 
     /// Producers choose the forms, so their number and their sizes are bounded.
     private static let maxCount: Int = 16
-    private static let maxPatternBytes: Int = 16 << 10
+    static let maxPatternBytes: Int = 16 << 10
 
     package init() {}
 
-    package var isEmpty: Bool { uses.isEmpty }
+    package var isEmpty: Bool { uses.isEmpty && required == nil }
+
+    /// Returns the same counts, with a table's stored form as the only one to write.
+    package func requiring(_ stored: StoredKeyForm?) -> KeyForms {
+        guard let stored, let form = stored.form else { return self }
+        var forms: KeyForms = self
+        forms.required = Use(
+            form: form, traits: stored.escapesText.map { $0 ? .escapedText : .plainText } ?? [])
+        return forms
+    }
 
     /// Whether the keys have one form, and one hash explains their partitions.
     package func isUniform(ignoringPartitions: Bool = false) -> Bool {
@@ -102,7 +113,9 @@ package struct KeyForms: Sendable {
     }
 
     /// The known forms, the one with most keys first.
-    package var commonest: [Use] { uses.filter { $0.form != nil }.sorted { $0.count > $1.count } }
+    package var commonest: [Use] {
+ required.map { [$0] } ?? uses.filter { $0.form != nil }.sorted { $0.count > $1.count }
+}
 
     /// The form of the key that was written last.
     package var newest: Use? { commonest.max { $0.newestMs < $1.newestMs } }

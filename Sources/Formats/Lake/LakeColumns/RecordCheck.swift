@@ -1,4 +1,4 @@
-import Fields
+package import Fields
 package import KafkaProtocol
 import Parquet
 package import SchemaCore
@@ -6,11 +6,13 @@ package import SchemaFormats
 
 /// Tells whether a record would become a whole row of its table, by the decoders that the readers of rows use.
 ///
-/// A key or a value for which the table has no columns is only bytes, and always passes.
+/// A key or a value for which the table has no columns is only bytes, and always passes. A row's primary key must
+/// have no null, and its value must not give another one.
 package final class RecordCheck {
     private var columns: TableColumns
     private let modes: ColumnModes
     private let exempt: [[String]]
+    private let isKeyed: Bool
     private let supplier: (RecordPart) -> any TableSupplier
     private var decoders: Decoders
 
@@ -20,9 +22,11 @@ package final class RecordCheck {
         var cells: Cells
         let checksKeys: Bool
         let checksValues: Bool
+        /// The leaves of the primary key's columns in the key and in the value.
+        let twins: [(name: String, key: Int, value: Int)]
 
         init(
-            of columns: TableColumns, _ modes: ColumnModes, exempt: [[String]],
+            of columns: TableColumns, _ modes: ColumnModes, exempt: [[String]], isKeyed: Bool,
             _ supplier: (RecordPart) -> any TableSupplier
         ) {
             func checked(_ part: RecordPart) -> [Int] {
@@ -40,6 +44,19 @@ package final class RecordCheck {
             value = PartDecoder(.value, mode: modes.value, in: columns, only: ids, supplier(.value))
             cells = Cells(fields: columns.fields)
             (checksKeys, checksValues) = (!keys.isEmpty, !values.isEmpty)
+            let fields: [Column] = isKeyed && columns[.key].count == 1 ? columns[.key][0].parts : []
+            twins = fields.indices.compactMap { index in
+                guard fields[index].parts.isEmpty,
+                    let twin = columns[.value].firstIndex(where: {
+                        [$0].outline == [fields[index]].outline && $0.kind != .extra
+                    })
+                else { return nil }
+                return (
+                    fields[index].name,
+                    columns.leaves(of: .key).lowerBound + Array(fields[..<index]).leafCount,
+                    Array(columns[.value][..<twin]).leafCount
+                )
+            }
         }
 
         mutating func problem(of record: borrowing Record) throws -> (RecordPart, DataError)? {
@@ -50,7 +67,14 @@ package final class RecordCheck {
                 return (.value, error)
             }
             guard checksKeys, let bytes = record.key else { return nil }
-            return try key.problem(of: bytes, in: record, &cells).map { (.key, $0) }
+            if let error = try key.problem(of: bytes, in: record, &cells) { return (.key, error) }
+            guard record.value != nil else { return nil }
+            for twin in twins {
+                guard cells.rows.hasValues(in: twin.key) else { return (.key, DataError.nullKey.inside(field: twin.name)) }
+                guard cells.rows.hasValues(in: twin.value), !cells.rows.hasSameBytes(twin.key, twin.value) else { continue }
+                return (.value, DataError("it differs from the record's key").inside(field: twin.name))
+            }
+            return nil
         }
     }
 
@@ -58,7 +82,7 @@ package final class RecordCheck {
     ///
     /// The columns that contain an `exempt` path, such as `["value", "card"]`, are not decoded.
     package init(
-        _ empty: TableColumns, modes: ColumnModes, exempt: [[String]] = [],
+        _ empty: TableColumns, modes: ColumnModes, exempt: [[String]] = [], isKeyed: Bool,
         _ supplier: @escaping (RecordPart) -> any TableSupplier
     ) throws {
         var columns: TableColumns = empty
@@ -70,8 +94,14 @@ package final class RecordCheck {
         self.columns = columns
         self.modes = modes
         self.exempt = exempt
+        self.isKeyed = isKeyed
         self.supplier = supplier
-        decoders = Decoders(of: columns, modes, exempt: exempt, supplier)
+        decoders = Decoders(of: columns, modes, exempt: exempt, isKeyed: isKeyed, supplier)
+    }
+
+    /// The decoded key; nil if keys have no schema, or have had several types.
+    package var keyColumn: Column? {
+        modes.key.usesSchemas && columns[.key].count == 1 ? columns[.key][0] : nil
     }
 
     /// Whether the values should have a schema, and the registry has given none.
@@ -86,7 +116,7 @@ package final class RecordCheck {
                 guard columns != before else {
                     return (missing.use.part, DataError("the table cannot get its columns"))
                 }
-                decoders = Decoders(of: columns, modes, exempt: exempt, supplier)
+                decoders = Decoders(of: columns, modes, exempt: exempt, isKeyed: isKeyed, supplier)
             }
         }
     }
@@ -106,6 +136,9 @@ extension PartDecoder {
 }
 
 extension DataError {
+    /// Why a created table refuses a row without a value in a column of its key.
+    package static var nullKey: DataError { DataError("the primary key cannot be null") }
+
     /// Why a ``RecordCheck`` refuses bytes that name no schema of their table.
     package static var noSchemaID: DataError {
         DataError("it does not begin with the id of one of the table's schemas")

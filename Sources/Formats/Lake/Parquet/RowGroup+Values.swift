@@ -1,3 +1,4 @@
+import Encoding
 import Bytes
 import KafkaProtocol
 
@@ -28,8 +29,16 @@ extension RowGroup {
                 return false
             }
         }
-        return self[leaf].values.bytes.array == self[other].values.bytes.array
+        return hasSameBytes(leaf, other)
     }
+
+    /// Whether two leaves have the same values apart from their nulls, also in a row that has not ended.
+    package func hasSameBytes(_ leaf: Int, _ other: Int) -> Bool {
+        self[leaf].values.bytes.compare(self[other].values.bytes) == 0
+    }
+
+    /// Whether a leaf has a value that is not null, also in a row that has not ended.
+    package func hasValues(in leaf: Int) -> Bool { !self[leaf].values.bytes.isEmpty }
 
     /// Gives some rows other values, which must fit the leaf's type.
     package mutating func replaceValues(of leaf: Int, by values: [Int: Bound]) {

@@ -92,7 +92,7 @@ package enum TimeFormat: UInt8, CaseIterable, Sendable {
     /// Parses a date or a time; nil if the text has another format, or more precision than this type.
     ///
     /// A timestamp needs `Z` or an offset, and a local one has neither.
-    func number(from text: String) -> Int64? {
+    package func number(from text: String) -> Int64? {
         var scanner = TextScanner(text)
         guard let day = hasDate ? Self.day(&scanner) : 0 else { return nil }
         if self == .date { return scanner.isAtEnd ? Int64(day) : nil }

@@ -64,6 +64,9 @@ enum CreationCalls {
             settings[TopicSettings.createdName] = try [RecordPart.key, .value].map {
                 "\(try versions(of: $0.subject(of: topic), deleted: true, in: registry).max().map { $0 + 1 } ?? 1)"
             }.joined(separator: ",")
+            if table.schemas.contains(where: { $0.part == .key }) {
+                settings[TopicSettings.keyFormName] = TopicSettings.openKeyForm
+            }
         }
         if adopts {
             try adopt(topic, with: settings, call)
@@ -117,7 +120,7 @@ enum CreationCalls {
         }
         // Declaring columns needs only WRITE, so the mark alone is no reason to refuse.
         guard
-            changes.contains(where: { $0.key != TopicSettings.createdName })
+            changes.contains(where: { !ImpliedValues.isMark($0.key) })
                 || !changes.isEmpty
                     && call.request.permissions.allows(.alterConfigs, onTopic: topic)
         else { return }

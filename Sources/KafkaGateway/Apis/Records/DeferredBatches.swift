@@ -70,6 +70,7 @@ final class DeferredBatches {
             named: context.image.mergedTable(of: topic.name) ?? topic.name,
             configuration.validation, mergedInto: configuration.checkingTable(in: context.image),
             decodedBy: configuration.checkedRows(in: context.image),
+            keyedBy: configuration.keyedTable(in: context.image),
             maxExpandedBytes: BatchRules(configuration, in: context).maxExpandedBytes
         ) { verdict.give($0) }
         var partition = asked
@@ -158,10 +159,17 @@ extension TopicConfiguration {
         return image.topics[input.table]?.definition.checkedRows
     }
 
+    /// The keyed table whose rows this topic's records are, or whose changes.
+    fileprivate func keyedTable(in image: MetadataImage) -> TopicDefinition? {
+        guard let input = definition.mergeInput else { return isKeyed ? definition : nil }
+        return image.topics[input.table]?.definition
+    }
+
     /// What the validator must check in this topic's records; nil for nothing.
     func neededValidation(in image: MetadataImage) -> SchemaValidation? {
         var needed: SchemaValidation = validation
         needed.checksRows = checkingTable(in: image) != nil || checkedRows(in: image) != nil
+            || definition.mergeInput != nil && keyedTable(in: image)?.checkedKeyForm != nil
         return needed.isOn || needed.checksRows ? needed : nil
     }
 }

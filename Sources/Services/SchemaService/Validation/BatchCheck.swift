@@ -26,6 +26,8 @@ package final class BatchCheck: Sendable {
     let table: TopicDefinition?
     /// The settings by which a created table decodes the records, if it checks that it can.
     let rows: LakeTableConfiguration?
+    /// The created or merged table for whose primary key the records' keys stand; nil if it has none.
+    let keyedTable: TopicDefinition?
     let maxExpandedBytes: Int
     /// The validator calls this at most once, on any thread.
     let done: @Sendable (Verdict) -> Void
@@ -34,7 +36,7 @@ package final class BatchCheck: Sendable {
     package init(
         _ batch: RawSpan, for topic: TopicImage, named name: String, _ validation: SchemaValidation,
         mergedInto table: TopicDefinition? = nil, decodedBy rows: LakeTableConfiguration? = nil,
-        maxExpandedBytes: Int,
+        keyedBy keyedTable: TopicDefinition? = nil, maxExpandedBytes: Int,
         done: @escaping @Sendable (Verdict) -> Void
     ) {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
@@ -43,6 +45,7 @@ package final class BatchCheck: Sendable {
         self.validation = validation
         self.table = table
         self.rows = rows
+        self.keyedTable = keyedTable
         self.maxExpandedBytes = maxExpandedBytes
         self.done = done
     }

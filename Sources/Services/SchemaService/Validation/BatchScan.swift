@@ -1,3 +1,6 @@
+import Configuration
+import Encoding
+import Fields
 import KafkaProtocol
 import LakeColumns
 import MergeEngines
@@ -17,6 +20,8 @@ struct BatchScan: ~Copyable {
         case paused
         /// The next payload must not be decoded beside others of its size.
         case large
+        /// The next key passes only when its table has stored this form.
+        case keyForm(String)
     }
 
     /// What has become of a batch in earlier passes.
@@ -36,6 +41,8 @@ struct BatchScan: ~Copyable {
     private(set) var progress: Progress
     /// Whether the copy has all that was registered before the batch came.
     private let hasCaughtUp: Bool
+    /// Whether the cluster has a registry that the copy has yet to read; it would take any key for mere bytes.
+    var needsRegistry: Bool = false
     /// What one payload may become as JSON, and what the schemas of a key or a value may take.
     private let maxBytes: Int
     private let memory: ServiceAccount
@@ -72,9 +79,10 @@ struct BatchScan: ~Copyable {
     /// Judges a batch, and adds to the schemas that have passed.
     ///
     /// With a `rule`, each record must also be a change that it can merge, and with `rows` it must become a row.
+    /// With `keys`, its key must have the table's form.
     mutating func verdict(
         on check: BatchCheck, _ schemas: inout PassedSchemas, merging rule: MergeRule?,
-        decoding rows: RecordCheck?
+        decoding rows: RecordCheck?, keys: KeyFormCheck?
     )
         throws(Interruption) -> BatchCheck.Verdict
     {
@@ -100,7 +108,9 @@ struct BatchScan: ~Copyable {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
                     } else if let sentence = try flaw(of: record, by: rule) {
                         flaws.append(RecordProblem(index: index, reason: .schema(sentence)))
-                    } else if let sentence = try problem(of: record, by: rows) {
+                    } else if let sentence = try problem(of: record, by: rows, keys) {
+                        problems.append(RecordProblem(index: index, reason: .schema(sentence)))
+                    } else if let sentence = try problem(ofKeyIn: record, by: keys, of: check.keyedTable) {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
                     }
                 } catch {
@@ -135,7 +145,7 @@ struct BatchScan: ~Copyable {
         }
     }
 
-    private mutating func problem(of record: borrowing Record, by rows: RecordCheck?)
+    private mutating func problem(of record: borrowing Record, by rows: RecordCheck?, _ keys: KeyFormCheck?)
         throws(Interruption) -> String?
     {
         guard let rows else { return nil }
@@ -145,10 +155,35 @@ struct BatchScan: ~Copyable {
         guard let (part, error) = found else { return nil }
         guard hasCaughtUp else { throw .behind }
         let sentence: String = Self.sentence(part, "could not be read as a row of the table", error)
-        guard error == .noSchemaID else { return sentence }
+        guard error == .noSchemaID else {
+            guard part == .key, let keys, let key = record.key else { return sentence }
+            return sentence + keys.advice(on: key)
+        }
         return sentence
             + " Write rows with `strom table load`, or use a serializer for the schema registry."
-            + " Plain JSON needs a JSON Schema and strom.lake.\(part.rawValue)=latest."
+            + (part == .key
+                ? " Keys in plain JSON need a table that is created with strom.lake.key=latest, as the format plain-json implies."
+                : " Plain JSON needs a JSON Schema and strom.lake.value=latest.")
+    }
+
+    private func problem(
+        ofKeyIn record: borrowing Record, by keys: KeyFormCheck?, of table: TopicDefinition?
+    ) throws(Interruption) -> String? {
+        // A repair must be able to delete the rows in other forms.
+        guard let keys, let key = record.key,
+            record.value != nil || table?.state.divergedKeys.isEmpty != false
+        else { return nil }
+        let mayNameSchema: Bool = key[at: 0] == 0 || record.headerCount > 0
+        guard !mayNameSchema || !needsRegistry,
+            let outcome = try? keys.outcome(of: key, in: record)
+        else { throw .behind }
+        switch outcome {
+        case .passed: return nil
+        case .extends(let form): throw .keyForm(form)
+        case .refused(let sentences):
+            guard hasCaughtUp || key[at: 0] != 0 else { throw .behind }
+            return sentences
+        }
     }
 
     private mutating func problem(of record: borrowing Record, _ schemas: inout PassedSchemas)

@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Fields
 import KeyedTables
 import LakeColumns
 import SchemaClient
@@ -13,6 +14,7 @@ final class RowChecks: Sendable {
     private struct Origin: Equatable {
         let settings: LakeTableConfiguration
         let validation: SchemaValidation
+        let isKeyed: Bool
         let revision: Int
     }
 
@@ -28,7 +30,7 @@ final class RowChecks: Sendable {
     ) throws(BatchScan.Interruption) -> Result {
         guard let settings = batch.rows else { return try body(nil) }
         let origin: Origin = Origin(
-            settings: settings, validation: batch.validation, revision: copy.figures.revision)
+            settings: settings, validation: batch.validation, isKeyed: batch.keyedTable != nil, revision: copy.figures.revision)
         let known: RecordCheck? = idle.take(for: batch.topicID).flatMap {
             $0.origin == origin ? $0.check : nil
         }
@@ -47,24 +49,40 @@ final class RowChecks: Sendable {
         guard copy.use({ $0.mayAnswer(hasCaughtUp: hasCaughtUp, in: broker.image) }) else {
             return nil
         }
-        func supplier(of part: RecordPart, _ strategy: SchemaValidation.Strategy) -> SubjectSupplier
-        {
-            let supplier: SubjectSupplier = SubjectSupplier()
-            supplier.schemas = .success(
-                PartSchemas(part, of: batch.topicName, strategy, copy.recordSchemas.catalog))
-            return supplier
-        }
-        let keys: SubjectSupplier = supplier(of: .key, batch.validation.keyStrategy)
-        let values: SubjectSupplier = supplier(of: .value, batch.validation.valueStrategy)
-        // An update copies the masked fields of a row, so its refusal would tell something about their values.
-        let masks: [FieldMask] = broker.configuration.admin.masks.filter {
-            $0.applies(to: batch.topicName) || $0.applies(to: batch.topicName + MergeInput.suffix)
-        }
+        let keys: SubjectSupplier = supplier(of: .key, for: batch)
+        let values: SubjectSupplier = supplier(of: .value, for: batch)
         return try RecordCheck(
             TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps),
             modes: ColumnModes(
                 key: ColumnMode(rawValue: settings.key) ?? .bytes,
-                value: ColumnMode(rawValue: settings.value) ?? .bytes), exempt: masks.map(\.path)
+                value: ColumnMode(rawValue: settings.value) ?? .bytes), exempt: masks(for: batch, broker).map(\.path), isKeyed: batch.keyedTable != nil
         ) { $0 == .key ? keys : values }
+    }
+
+    /// Returns the check of a batch's keys against a stored form; `rows` is the batch's other check.
+    func check(
+        of keyForm: String?, for batch: BatchCheck, beside rows: RecordCheck?, on broker: BrokerCore
+    ) -> KeyFormCheck? {
+        StoredKeyForm(keyForm).map { stored in
+            KeyFormCheck(stored, of: rows?.keyColumn, showsKeys: masks(for: batch, broker).isEmpty) {
+                [self] in supplier(of: .key, for: batch)
+            }
+        }
+    }
+
+    private func supplier(of part: RecordPart, for batch: BatchCheck) -> SubjectSupplier {
+        let strategy: SchemaValidation.Strategy =
+            part == .key ? batch.validation.keyStrategy : batch.validation.valueStrategy
+        let supplier: SubjectSupplier = SubjectSupplier()
+        supplier.schemas = .success(
+            PartSchemas(part, of: batch.topicName, strategy, copy.recordSchemas.catalog))
+        return supplier
+    }
+
+    /// An update copies the masked fields of a row, so its refusal would tell something about their values.
+    private func masks(for batch: BatchCheck, _ broker: BrokerCore) -> [FieldMask] {
+        broker.configuration.admin.masks.filter {
+            $0.applies(to: batch.topicName) || $0.applies(to: batch.topicName + MergeInput.suffix)
+        }
     }
 }

@@ -33,6 +33,8 @@ package final class SchemaValidator: Sendable {
         /// Whether the copy has tried to catch up since the start, and why that has failed.
         var hasAsked: Bool = false
         var failure: RegistryFailure?
+        /// The form of the table's keys, which may be newer than the batch.
+        var keyForm: String?
         var progress = BatchScan.Progress()
     }
 
@@ -40,6 +42,8 @@ package final class SchemaValidator: Sendable {
     package static let timeoutMs: Int64 = 10_000
     /// How long a batch waits for a leader of `_schemas`, as a read of the registry does.
     private static let leaderMs: Int64 = 5000
+    /// After this time, the form of a table's keys is proposed again.
+    private static let reportMs: Int64 = 500
     /// How long a batch may keep a thread before other topics get it.
     private static let timeSliceMs: Int64 = 100
 
@@ -90,8 +94,8 @@ package final class SchemaValidator: Sendable {
             Attempt(
                 check: check, topic: check.topicID,
                 checksPayloads: check.validation.checksPayloads || check.table != nil
-                    || check.rows != nil,
-                start: runner.now))
+                    || check.rows != nil || check.keyedTable?.checkedKeyForm != nil,
+                start: runner.now, keyForm: check.keyedTable?.checkedKeyForm))
     }
 
     func stop() {
@@ -115,6 +119,8 @@ package final class SchemaValidator: Sendable {
                 // If batches took turns too, an overloaded topic would finish none in time.
                 case .paused: add(attempt, atFront: true)
                 case .large: add(attempt)
+                case .keyForm(let form):
+                    withExtendedLifetime(broker) { store(form, of: check.topicName, for: attempt) }
                 case .late: break
                 }
             }
@@ -143,6 +149,11 @@ package final class SchemaValidator: Sendable {
             endOfSlice = now.advanced(byMilliseconds: Self.timeSliceMs)
             return nil
         }
+        scan.needsRegistry =
+            attempt.keyForm != nil && !attempt.hasAsked
+            && broker.image.topics[SchemasTopic.name] != nil
+            && !copy.use { [image = broker.image] in $0.mayAnswer(hasCaughtUp: false, in: image) }
+        let keyForm: String? = attempt.keyForm
         // The revision is read before the registry, so what is learned is never older than its revision.
         let revision = copy.figures.revision
         var schemas =
@@ -159,8 +170,33 @@ package final class SchemaValidator: Sendable {
             rule throws(BatchScan.Interruption) in
             try rowChecks.with(checkFor: check, hasCaughtUp: hasCaughtUp, on: broker) {
                 rows throws(BatchScan.Interruption) in
-                try scan.verdict(on: check, &schemas, merging: rule, decoding: rows)
+                try scan.verdict(on: check, &schemas, merging: rule, decoding: rows,
+ keys: rowChecks.check(of: keyForm, for: check, beside: rows, on: broker))
             }
+        }
+    }
+
+    /// Proposes a form for a table's keys, and has the batch judged again by the form that the controller then has.
+    ///
+    /// No key is acknowledged before its form is stored, so of two first writers that differ, one is refused.
+    private func store(_ form: String, of table: String, for attempt: Attempt) {
+        let end: Instant = attempt.start.advanced(byMilliseconds: Self.timeoutMs)
+        runner.startHere { [self] in
+            var next: Attempt = attempt
+            while next.keyForm == attempt.keyForm {
+                let now: Instant = runner.now
+                guard now < end, attempt.check != nil else { return }
+                runner.broker.report(.keyForm(form), of: table)
+                try await runner.wait(during: now..<now.advanced(byMilliseconds: Self.reportMs)) {
+                    // This image can be older than the one with which the batch came.
+                    guard let stored = runner.broker.image.topics[table]?.definition.keyForm,
+                        stored.utf8.count > attempt.keyForm?.utf8.count ?? 0
+                    else { return false }
+                    next.keyForm = stored
+                    return true
+                }
+            }
+            add(next)
         }
     }
 
