@@ -69,7 +69,8 @@ extension Draft {
 
     /// Stores the form of a table's keys, unless the table has one that this does not extend.
     package mutating func note(keyForm text: String, of topic: TopicImage) {
-        guard topic.definition.keyForm.map({ text.hasPrefix($0 + " ") }) ?? image.lacksKeyForm(topic)
+        guard
+            topic.definition.keyForm.map({ text.hasPrefix($0 + " ") }) ?? image.lacksKeyForm(topic)
         else { return }
         set([(TopicSettings.keyFormName, text)], of: .topic(topic.name))
     }

@@ -9,7 +9,8 @@ extension Draft {
     private static let ownSettings: [String] =
         [
             TopicSettings.mergeName, TopicSettings.lakeName, TopicSettings.changesName,
-            TopicSettings.definitionName, TopicSettings.keyFormName, IndexedField.setting, "cleanup.policy",
+            TopicSettings.definitionName, TopicSettings.keyFormName, IndexedField.setting,
+            "cleanup.policy",
         ] + separateSettings
 
     /// A mirror is finished, and a move is throttled, topic by topic.

@@ -107,7 +107,8 @@ package final class DivergenceMonitor: Sendable {
         let diverged: DivergedKeys = known.diverged(configuration)
         let command: String = "strom topic repair-keys \(topic.name)"
         guard diverged.isEmpty || !topic.definition.isMerged else {
-            return "\(diverged.problem(of: topic.name)), which are merged apart. \(topic.adviceOnDivergence)"
+            return
+                "\(diverged.problem(of: topic.name)), which are merged apart. \(topic.adviceOnDivergence)"
         }
         guard diverged.isEmpty else {
             return

@@ -37,7 +37,9 @@ package final class KeyedTopics: Service {
         if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
         let topic: String = replica.partition.topic
         guard replica.partition.partition.rawValue == 0, partition.leader == nodeID else { return }
-        if configuration.isKeyed, let known = image.topics[topic], image.lacksHash(known) || image.lacksKeyForm(known) {
+        if configuration.isKeyed, let known = image.topics[topic],
+            image.lacksHash(known) || image.lacksKeyForm(known)
+        {
             watch.add(replica.topicID)
         }
         guard

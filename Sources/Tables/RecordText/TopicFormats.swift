@@ -22,7 +22,7 @@ package struct TopicFormats {
             [
                 KeyFormat.setting, IndexedField.setting, TopicSettings.changesName,
                 TopicSettings.mergeName, "cleanup.policy", TopicSettings.keyFormName,
-TopicSettings.rowValidationName, TopicSettings.mergeValidationName,
+                TopicSettings.rowValidationName, TopicSettings.mergeValidationName,
                 "strom.lake", "strom.lake.mode", "strom.lake.key", "strom.lake.value",
             ] + RecordPart.allCases.map(Self.strategySetting)
         var settings: [String: String] = [:]

@@ -39,7 +39,9 @@ struct KeyRouter {
             declared: KeyPartitioner(
                 rawValue: table.configuration.definition.partitioning.rawValue),
             forms)
-        asksIndex = mayLookUp && (!isComplete || !placer.isUniform || placer.hasLayout && !table.hasExactKeys)
+        asksIndex =
+            mayLookUp
+            && (!isComplete || !placer.isUniform || placer.hasLayout && !table.hasExactKeys)
         warning = mayLookUp || placer.isUniform ? nil : KeyPlacer.warning(about: table.topic.name)
     }
 
@@ -47,7 +49,9 @@ struct KeyRouter {
     ///
     /// The index knows all layouts of an object in JSON, but compares other JSON and the texts of times by their bytes.
     func warning(about all: [[KeyPlacer.Destination]]) -> String? {
-        guard warning == nil, table.modes.key == .latest, !table.hasExactKeys else { return warning }
+        guard warning == nil, table.modes.key == .latest, !table.hasExactKeys else {
+            return warning
+        }
         let hasTimes: Bool = table.keyColumns.contains { $0.column.kind == .timestamptz }
         let isAmbiguous: Bool = all.joined().map(\.key.bytes).contains { key in
             key.first == UInt8(ascii: "[")
@@ -131,13 +135,16 @@ struct KeyRouter {
             return placer.destination(of: key)
         }
         guard asking || triesSpellings else { return usual.map { Location(places: [$0]) } }
-        var rest: ArraySlice<Location> = try find(usual, of: Array(spellings.joined()), by: names)[...]
+        var rest: ArraySlice<Location> = try find(usual, of: Array(spellings.joined()), by: names)[
+            ...]
         return spellings.map { own in
             defer { rest.removeFirst(own.count) }
             let stored: [Location] = rest.prefix(own.count).filter { !$0.positions.isEmpty }
             var newest: Location = stored.max { $0.timeMs < $1.timeMs } ?? rest[rest.startIndex]
             for var place in stored.flatMap(\.places)
-            where !newest.places.contains(where: { ($0.partition, $0.key) == (place.partition, place.key) }) {
+            where !newest.places.contains(where: {
+                ($0.partition, $0.key) == (place.partition, place.key)
+            }) {
                 place.isSurplus = true
                 newest.places.append(place)
             }
@@ -166,7 +173,9 @@ struct KeyRouter {
             }
         }
         guard !missed.isEmpty, let lakeOnly = try LakeOnlyRows(of: table) else { return all }
-        for (index, positions) in try lakeOnly.find(missed, among: keys, by: names, isVerbatim: true) {
+        for (index, positions) in try lakeOnly.find(
+            missed, among: keys, by: names, isVerbatim: true)
+        {
             let known: [KeyPlacer.Destination] = positions.map {
                 KeyPlacer.Destination(partition: Int32($0.partition), key: usual[index].key)
             }

@@ -68,7 +68,9 @@ struct LakeOnlyRows {
     /// Returns where the keys may be; a tombstone hides the row of its partition, and the older ones of others.
     ///
     /// With `isVerbatim`, the values are serialized as they are spelled.
-    func find(_ wanted: [Wanted], among values: [[JSON]], by names: [String], isVerbatim: Bool = false) throws -> [Found] {
+    func find(
+        _ wanted: [Wanted], among values: [[JSON]], by names: [String], isVerbatim: Bool = false
+    ) throws -> [Found] {
         guard !wanted.isEmpty else { return [] }
         let id: Uuid = table.lakeTable?.id ?? table.topic.id
         let found: [Found]? = try table.source.scans.use(
@@ -90,7 +92,10 @@ struct LakeOnlyRows {
             let serializer: TypedKeySerializer = try TypedKeySerializer(
                 of: names, in: table, table.keyForms(needsAudit: false).forms)
             return try wanted.compactMap { lookup, tombstones in
-                guard let key = try serializer.encoding(of: isVerbatim ? values[lookup] : serializer.usual(values[lookup])) else { return nil }
+                guard
+                    let key = try serializer.encoding(
+                        of: isVerbatim ? values[lookup] : serializer.usual(values[lookup]))
+                else { return nil }
                 let hash: KeyHash = KeyHash(of: try keys.rowKey(of: key.bytes, header: key.header))
                 let bucket: [Int64] = try all.buckets.numbers(in: Positions.bucket(of: hash))
                 let positions: [RowPage.Position] = stride(from: 0, to: bucket.count, by: 5)

@@ -88,7 +88,8 @@ final class TypedKeySerializer {
             return values[0] == .null ? nil : SerializedKey(Array(values[0].plainText.utf8))
         }
         let values: [JSON] =
-            table.hasExactKeys && spellsValues ? values : zip(values, columns).map { $0.withNulls(for: $1) }
+            table.hasExactKeys && spellsValues
+            ? values : zip(values, columns).map { $0.withNulls(for: $1) }
         let named: JSON = table.key(values, of: columns)
         let short: JSON? =
             mayOmitNulls ? named.members.map { .object($0.filter { $0.1 != .null }) } : nil

@@ -50,12 +50,14 @@ struct ScalarFit {
             return try value(of: .decimal(text))
         case .date, .timestamp, .timestamptz:
             let format: TimeFormat =
-                column.kind == .date ? .date : column.kind == .timestamp ? .localMicros : .timestampMicros
+                column.kind == .date
+                ? .date : column.kind == .timestamp ? .localMicros : .timestampMicros
             guard text.utf8.contains(0x20) || format.number(from: text) == nil else { return nil }
             if let read = readCell(text, column) { return read }
             let bytes: [UInt8] = Array(text.utf8)
             // The readers of JSON would cut it short.
-            guard unsafe TimeText.instant(bytes.span.bytes) == nil || column.kind == .timestamp else {
+            guard unsafe TimeText.instant(bytes.span.bytes) == nil || column.kind == .timestamp
+            else {
                 throw DataError(
                     "\(text) has \(column.kind == .date ? "a time of day" : "a fraction of a microsecond"), which the column cannot hold"
                 )

@@ -38,9 +38,14 @@ package final class TableWriter {
     private static let columnsHeader: String = "strom.columns"
 
     /// With `columns`, all changes are inserts that set only those; the others keep their values if the table allows that.
-    package init(of table: any WritableTable, setting columns: [String]? = nil, readCell: @escaping CellReader) throws {
+    package init(
+        of table: any WritableTable, setting columns: [String]? = nil,
+        readCell: @escaping CellReader
+    ) throws {
         self.readCell = readCell
-        keyFits = table.keyColumns.map { ScalarFit(column: $1, readCell: readCell, mayWiden: false) }
+        keyFits = table.keyColumns.map {
+            ScalarFit(column: $1, readCell: readCell, mayWiden: false)
+        }
         self.table = table
         self.columns = columns
         definition = table.configuration.definition

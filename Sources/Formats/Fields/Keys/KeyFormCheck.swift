@@ -77,14 +77,18 @@ package final class KeyFormCheck {
                 json?.members?.allSatisfy({ names.joined().contains($0.0) }) == false
             {
                 return .refused(
-                    "The key must have no other members than \(names.map { $0[0] }.joined(separator: ", ")).")
+                    "The key must have no other members than \(names.map { $0[0] }.joined(separator: ", "))."
+                )
             }
-            spelling = json.flatMap { self.spelling(of: $0, as: connect == nil ? column : nil, in: next) }
+            spelling = json.flatMap {
+                self.spelling(of: $0, as: connect == nil ? column : nil, in: next)
+            }
             // The rows of an audited table may have any spelling of their values, and their producers must keep to it.
             fits =
                 fits
                 && (spelling?.elementsEqual(text.array) == true
-                    || !stored.isNew && own == form && escapes ?? next.escapesText == next.escapesText)
+                    || !stored.isNew && own == form
+                        && escapes ?? next.escapesText == next.escapesText)
         }
         guard fits else { return .refused(refusal + advice(spelling, in: next)) }
         return next.text == stored.text ? .passed : .extends(next.text)
@@ -108,7 +112,8 @@ package final class KeyFormCheck {
 
     /// For each field of the key, the names that it has had.
     private var names: [[String]] {
-        column?.kind == .record ? column?.parts.filter { $0.kind != .extra }.map(\.sourceNames) ?? [] : []
+        column?.kind == .record
+            ? column?.parts.filter { $0.kind != .extra }.map(\.sourceNames) ?? [] : []
     }
 
     private var refusal: String {
@@ -128,8 +133,10 @@ package final class KeyFormCheck {
             let shown: [UInt8]? = showsKeys ? spelling : nil
             advice +=
                 (shown == nil ? " Write it in the layout " : " Write it exactly as ")
-                + String(decoding: (shown ?? form.pattern).prefix(Self.maxQuotedBytes), as: UTF8.self)
-            advice += form.frame.isEmpty && !form.isLikePython
+                + String(
+                    decoding: (shown ?? form.pattern).prefix(Self.maxQuotedBytes), as: UTF8.self)
+            advice +=
+                form.frame.isEmpty && !form.isLikePython
                 ? #" (in Python: json.dumps(key, separators=(",", ":"), ensure_ascii=\#(known.escapesText == true ? "True" : "False")))."#
                 : "."
         }

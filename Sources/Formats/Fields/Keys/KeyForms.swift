@@ -114,8 +114,8 @@ package struct KeyForms: Sendable {
 
     /// The known forms, the one with most keys first.
     package var commonest: [Use] {
- required.map { [$0] } ?? uses.filter { $0.form != nil }.sorted { $0.count > $1.count }
-}
+        required.map { [$0] } ?? uses.filter { $0.form != nil }.sorted { $0.count > $1.count }
+    }
 
     /// The form of the key that was written last.
     package var newest: Use? { commonest.max { $0.newestMs < $1.newestMs } }

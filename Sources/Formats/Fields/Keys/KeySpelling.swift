@@ -54,7 +54,8 @@ extension JSON {
     /// The fields of a struct get the order of its columns and lose their nulls, and the entries of a map are sorted.
     package func spelled(as column: Column?, _ spelling: KeySpelling = .usual) -> JSON {
         switch (self, column?.kind) {
-        case (.string(let text), .date), (.string(let text), .timestamptz), (.string(let text), nil):
+        case (.string(let text), .date), (.string(let text), .timestamptz),
+            (.string(let text), nil):
             let isDate: Bool = column.map { $0.kind == .date } ?? (text.utf8.count == 10)
             return spelling.time(text, isDate: isDate).map(JSON.string) ?? self
         case (.decimal, .long), (.decimal, .double), (.int, .double):

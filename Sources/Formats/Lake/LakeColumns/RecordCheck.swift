@@ -70,9 +70,15 @@ package final class RecordCheck {
             if let error = try key.problem(of: bytes, in: record, &cells) { return (.key, error) }
             guard record.value != nil else { return nil }
             for twin in twins {
-                guard cells.rows.hasValues(in: twin.key) else { return (.key, DataError.nullKey.inside(field: twin.name)) }
-                guard cells.rows.hasValues(in: twin.value), !cells.rows.hasSameBytes(twin.key, twin.value) else { continue }
-                return (.value, DataError("it differs from the record's key").inside(field: twin.name))
+                guard cells.rows.hasValues(in: twin.key) else {
+                    return (.key, DataError.nullKey.inside(field: twin.name))
+                }
+                guard cells.rows.hasValues(in: twin.value),
+                    !cells.rows.hasSameBytes(twin.key, twin.value)
+                else { continue }
+                return (
+                    .value, DataError("it differs from the record's key").inside(field: twin.name)
+                )
             }
             return nil
         }

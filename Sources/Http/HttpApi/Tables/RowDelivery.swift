@@ -106,7 +106,8 @@ struct RowDelivery {
         let heldBytes: Int = call.heldBytes
         defer { try? call.hold(heldBytes - call.heldBytes) }
         let table: any WritableTable = try TableReader(for: call).forWriting()
-        let writer: TableWriter = try TableWriter(of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
+        let writer: TableWriter = try TableWriter(
+            of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
         let ends: [Offset] = try chosen.contains(where: writer.readsRow) ? table.stableEnds() : []
         let records: [[ProducedRecord]] = try writer.records(for: chosen, currentBelow: ends)
         warning = writer.warning ?? warning

@@ -168,7 +168,8 @@ extension TopicConfiguration {
     /// What the validator must check in this topic's records; nil for nothing.
     func neededValidation(in image: MetadataImage) -> SchemaValidation? {
         var needed: SchemaValidation = validation
-        needed.checksRows = checkingTable(in: image) != nil || checkedRows(in: image) != nil
+        needed.checksRows =
+            checkingTable(in: image) != nil || checkedRows(in: image) != nil
             || definition.mergeInput != nil && keyedTable(in: image)?.checkedKeyForm != nil
         return needed.isOn || needed.checksRows ? needed : nil
     }

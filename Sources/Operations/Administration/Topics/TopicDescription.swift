@@ -49,7 +49,10 @@ package struct TopicDescription {
         let name = topic.name ?? ""
         self.name = name
         self.topic = topic
-        configs = settings?.filter { $0.isOfTopic && ![TopicSettings.createdName, TopicSettings.keyFormName].contains($0.name) }
+        configs = settings?.filter {
+            $0.isOfTopic
+                && ![TopicSettings.createdName, TopicSettings.keyFormName].contains($0.name)
+        }
         let minimum = settings?.first { $0.name == "min.insync.replicas" }?.value.flatMap {
             Int($0)
         }

@@ -110,7 +110,9 @@ struct BatchScan: ~Copyable {
                         flaws.append(RecordProblem(index: index, reason: .schema(sentence)))
                     } else if let sentence = try problem(of: record, by: rows, keys) {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
-                    } else if let sentence = try problem(ofKeyIn: record, by: keys, of: check.keyedTable) {
+                    } else if let sentence = try problem(
+                        ofKeyIn: record, by: keys, of: check.keyedTable)
+                    {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
                     }
                 } catch {
@@ -145,7 +147,9 @@ struct BatchScan: ~Copyable {
         }
     }
 
-    private mutating func problem(of record: borrowing Record, by rows: RecordCheck?, _ keys: KeyFormCheck?)
+    private mutating func problem(
+        of record: borrowing Record, by rows: RecordCheck?, _ keys: KeyFormCheck?
+    )
         throws(Interruption) -> String?
     {
         guard let rows else { return nil }

@@ -30,7 +30,8 @@ final class RowChecks: Sendable {
     ) throws(BatchScan.Interruption) -> Result {
         guard let settings = batch.rows else { return try body(nil) }
         let origin: Origin = Origin(
-            settings: settings, validation: batch.validation, isKeyed: batch.keyedTable != nil, revision: copy.figures.revision)
+            settings: settings, validation: batch.validation, isKeyed: batch.keyedTable != nil,
+            revision: copy.figures.revision)
         let known: RecordCheck? = idle.take(for: batch.topicID).flatMap {
             $0.origin == origin ? $0.check : nil
         }
@@ -55,7 +56,8 @@ final class RowChecks: Sendable {
             TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps),
             modes: ColumnModes(
                 key: ColumnMode(rawValue: settings.key) ?? .bytes,
-                value: ColumnMode(rawValue: settings.value) ?? .bytes), exempt: masks(for: batch, broker).map(\.path), isKeyed: batch.keyedTable != nil
+                value: ColumnMode(rawValue: settings.value) ?? .bytes),
+            exempt: masks(for: batch, broker).map(\.path), isKeyed: batch.keyedTable != nil
         ) { $0 == .key ? keys : values }
     }
 
@@ -64,7 +66,8 @@ final class RowChecks: Sendable {
         of keyForm: String?, for batch: BatchCheck, beside rows: RecordCheck?, on broker: BrokerCore
     ) -> KeyFormCheck? {
         StoredKeyForm(keyForm).map { stored in
-            KeyFormCheck(stored, of: rows?.keyColumn, showsKeys: masks(for: batch, broker).isEmpty) {
+            KeyFormCheck(stored, of: rows?.keyColumn, showsKeys: masks(for: batch, broker).isEmpty)
+            {
                 [self] in supplier(of: .key, for: batch)
             }
         }

@@ -170,8 +170,9 @@ package final class SchemaValidator: Sendable {
             rule throws(BatchScan.Interruption) in
             try rowChecks.with(checkFor: check, hasCaughtUp: hasCaughtUp, on: broker) {
                 rows throws(BatchScan.Interruption) in
-                try scan.verdict(on: check, &schemas, merging: rule, decoding: rows,
- keys: rowChecks.check(of: keyForm, for: check, beside: rows, on: broker))
+                try scan.verdict(
+                    on: check, &schemas, merging: rule, decoding: rows,
+                    keys: rowChecks.check(of: keyForm, for: check, beside: rows, on: broker))
             }
         }
     }

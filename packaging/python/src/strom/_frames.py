@@ -6,17 +6,20 @@ from __future__ import annotations
 
 import importlib
 import os
-from datetime import datetime
+import re
+from datetime import date, datetime, time
 from decimal import Decimal
-from typing import Any, Dict, Iterable, List, Mapping, NamedTuple
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Tuple
 from uuid import UUID
 
 import pyarrow
 from pyarrow import types
 
 #: The most digits of a decimal column.
-_MAX_PRECISION = 38
+MAX_PRECISION = 38
 _REFUSALS = (pyarrow.ArrowException, OverflowError, TypeError, ValueError)
+#: Arrow stores these types of pandas as numbers that mean nothing without them.
+_OF_PANDAS = ("pandas.period", "pandas.interval")
 
 
 class Frame(NamedTuple):
@@ -37,21 +40,47 @@ def frame_of(rows: Any) -> Frame:
             file = importlib.import_module("pyarrow.parquet").ParquetFile(rows)
         except pyarrow.ArrowInvalid:
             raise ValueError(f"{rows} is not a Parquet file; `strom table load` takes CSV and JSON") from None
-        return Frame(file.schema_arrow, file.iter_batches(10_000))
+        return Frame(_checked(file.schema_arrow), file.iter_batches(10_000))
     if isinstance(rows, (list, tuple)):
         for number, row in enumerate(rows):
             if not isinstance(row, Mapping):
                 raise TypeError(f"row {number} is not a dictionary")
         return _inferred((name, [row.get(name) for row in rows]) for name in dict.fromkeys(name for row in rows for name in row))
     if hasattr(rows, "reset_index") and hasattr(rows, "columns"):
-        named = [name for name in rows.index.names if name is not None and name not in rows.columns]
-        return _inferred((rows.reset_index(named) if named else rows).items())
-    if hasattr(rows, "to_arrow"):
+        return _inferred([*_index_of(rows), *rows.items()])
+    if hasattr(rows, "get_columns"):
+        # polars gives Arrow only the addresses of Python's objects.
+        arrays = [_column(each.name, each.to_list()) if str(each.dtype) == "Object" else each.to_arrow() for each in rows.get_columns()]
+        rows = pyarrow.table(arrays, rows.columns)
+    elif hasattr(rows, "to_arrow"):
         rows = rows.to_arrow()
     if not hasattr(rows, "__arrow_c_stream__"):
         raise TypeError(f"strom.write takes a frame of pandas, polars or Arrow, a list of dictionaries, or a Parquet file, not {type(rows).__name__}")
     reader = rows if isinstance(rows, pyarrow.RecordBatchReader) else pyarrow.RecordBatchReader.from_stream(rows)
-    return Frame(reader.schema, reader)
+    return Frame(_checked(reader.schema), reader)
+
+
+def _checked(schema: Any) -> Any:
+    for field in schema:
+        name = (field.metadata or {}).get(b"ARROW:extension:name", b"").decode()
+        for each in _OF_PANDAS:
+            if name == each or f"extension<{each}" in str(field.type):
+                raise unsupported(field.name, each)
+    return schema
+
+
+def _index_of(frame: Any) -> Iterator[Tuple[Any, Any]]:
+    """The levels of a pandas index that say more than the frame's columns and the numbers of its rows."""
+    for level, name in enumerate(frame.index.names):
+        values = frame.index.get_level_values(level).to_series(index=range(len(frame)))
+        if name is None and (values.dtype.kind in "iu" or values.empty):
+            continue
+        if name is None:
+            name = "index" if frame.index.nlevels == 1 else f"level_{level}"
+        if name not in frame.columns:
+            yield name, values
+        elif not values.equals(frame[name].reset_index(drop=True)):
+            raise ValueError(f"the index and a column have the name {name}; name the index with rename_axis, or drop it with reset_index(drop=True)")
 
 
 def _inferred(columns: Iterable[Any]) -> Frame:
@@ -79,13 +108,43 @@ def _column(name: str, values: Any) -> Any:
 def _array(values: Any) -> Any:
     try:
         array = pyarrow.array(values)
-    except (OverflowError, pyarrow.ArrowInvalid) as error:
+        if any(f"extension<{each}" in str(array.type) for each in _OF_PANDAS):
+            raise pyarrow.ArrowInvalid
+    except (OverflowError, pyarrow.ArrowInvalid, pyarrow.ArrowTypeError) as error:
         is_large = isinstance(error, OverflowError)
-        array = pyarrow.array([_plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
-    # Arrow would drop the time.
-    if types.is_date(array.type) and any(isinstance(value, datetime) and value == value for value in values):
-        raise ValueError("it has both dates and timestamps")
+        # Among values that are no floats, NaN stands for a missing one.
+        array = pyarrow.array([None if _is_missing(value) else _plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
+    if str(getattr(values, "dtype", "object")) == "object" and re.search("date|time", str(array.type)):
+        kinds: Dict[str, str] = {}
+        for path, kind in _times(list(values), ""):
+            if kinds.setdefault(path, kind) != kind:
+                raise ValueError(f"it has both {kinds[path]} and {kind}")
+        if isinstance(values, list) and any(map(_is_missing, values)):
+            return pyarrow.array(values, from_pandas=True)
     return array
+
+
+def _is_missing(value: Any) -> bool:
+    return type(value).__name__ in ("NAType", "NaTType") or (isinstance(value, float) and value != value)
+
+
+def _times(value: Any, path: str) -> Iterator[Tuple[str, str]]:
+    """The kinds of dates and times in a value, with their places. Arrow would give them all the kind of the first."""
+    if isinstance(value, dict):
+        for name, member in value.items():
+            yield from _times(member, f"{path}.{name}")
+    elif isinstance(value, (list, tuple)):
+        for item in value:
+            yield from _times(item, path)
+    elif isinstance(value, time) and value.tzinfo:
+        raise ValueError("a time of day cannot keep its zone; give it a date, or convert it to a text")
+    elif getattr(value, "nanosecond", 0) > 0:
+        raise ValueError(f"{value} has a fraction of a microsecond")
+    elif isinstance(value, datetime):
+        if value == value:
+            yield path, "timestamps with a zone" if value.tzinfo else "timestamps"
+    elif isinstance(value, date):
+        yield path, "dates"
 
 
 def _plain(value: Any, is_large: bool) -> Any:
@@ -94,7 +153,7 @@ def _plain(value: Any, is_large: bool) -> Any:
         return {name: _plain(member, is_large) for name, member in value.items()}
     if isinstance(value, list):
         return [_plain(item, is_large) for item in value]
-    if isinstance(value, UUID):
+    if isinstance(value, UUID) or type(value).__name__ in ("Period", "Interval"):
         return str(value)
     return Decimal(value) if is_large and type(value) is int else value
 
@@ -137,7 +196,7 @@ def _declared(name: str, kind: Any, widens: bool) -> Dict[str, Any]:
     if types.is_floating(kind):
         return having("double" if kind.bit_width == 64 else "float")
     if types.is_decimal(kind):
-        return having("decimal", precision=_MAX_PRECISION if widens else min(kind.precision, _MAX_PRECISION), scale=kind.scale)
+        return having("decimal", precision=MAX_PRECISION if widens else min(kind.precision, MAX_PRECISION), scale=kind.scale)
     if is_bytes(kind):
         return having("binary")
     if types.is_date(kind):

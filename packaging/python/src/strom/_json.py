@@ -28,6 +28,8 @@ MAX_ROWS = 10_000
 MAX_PAGE_BYTES = 4 << 20
 
 _SPELLINGS = {"ä": "ae", "æ": "ae", "ö": "oe", "œ": "oe", "ø": "oe", "ü": "ue", "ß": "ss", "ł": "l", "ı": "i"}
+#: The types of columns that keep each digit of a number.
+_EXACT = ("long", "decimal", "string")
 _TEXT = pyarrow.string()
 _CONTROLS = r"\x00-\x1f"
 
@@ -63,8 +65,10 @@ def column_of(name: str, columns: Sequence[Column]) -> Tuple[str, Column]:
 def pages(batches: Iterable[Any], names: Sequence[str], columns: Sequence[Column], verb: str) -> Iterator[Any]:
     """Yields arrays with a change for each row, such as `{"insert":{"id":1}}`. Each fits into a call, unless it has only one row."""
     held: List[Any] = []
-    rows = size = 0
+    rows = size = before = 0
     for batch in batches:
+        _check_floats(batch, names, columns, before)
+        before += len(batch)
         step = max(1, min(MAX_ROWS, MAX_PAGE_BYTES * len(batch) // max(1, batch.nbytes)))
         for first in range(0, len(batch), step):
             # The copy has no offset, and none of the other rows' bytes.
@@ -78,6 +82,17 @@ def pages(batches: Iterable[Any], names: Sequence[str], columns: Sequence[Column
                 size += changes.nbytes
     if held:
         yield pyarrow.concat_arrays(held)
+
+
+def _check_floats(batch: Any, names: Sequence[str], columns: Sequence[Column], before: int) -> None:
+    """pandas reads integers as floats if one is missing, which changes the last digits of a long id. The broker sees only digits."""
+    for name in names:
+        array = batch.column(name)
+        if types.is_floating(array.type) and column_of(name, columns)[1].get("type") in _EXACT:
+            limit = 2.0 ** {16: 11, 32: 24, 64: 53}[array.type.bit_width]
+            if (row := compute.index(compute.greater_equal(compute.abs(array.cast(pyarrow.float64())), limit), True).as_py()) >= 0:
+                raise ValueError(f"row {before + row}: column {name}: the float {array[row]} may have lost digits; "
+                                 'give the column as integers or texts, as dtype="Int64" or dtype=str of pandas does')
 
 
 def listed(changes: Any) -> bytes:
@@ -113,7 +128,11 @@ def _texts(array: Any, name: str, column: Column) -> Any:
         # pyarrow 17 spells small decimals as 1.E-10, which is no JSON.
         return compute.replace_substring(array.cast(_TEXT), ".E", "E")
     if types.is_floating(kind):
-        return _numbers(array.cast(pyarrow.float64()))
+        if column.get("type", "double") in ("float", "double"):
+            return _numbers(array.cast(pyarrow.float64()))
+        # Only a missing value puts NaN into a column of another type.
+        floats = array if kind.bit_width > 16 else array.cast(pyarrow.float32())
+        return compute.if_else(compute.is_nan(floats), None, _numbers(floats))
     if types.is_timestamp(kind):
         return _joined('"', array.view(pyarrow.timestamp(kind.unit)).cast(_TEXT), 'Z"' if kind.tz else '"')
     if types.is_date(kind) or types.is_time(kind):
