@@ -66,7 +66,7 @@ def test_deleting_records_flushes_an_append_table_first(api):
 
 def test_kafkas_clients_delete_no_records_that_a_created_table_would_lose(api):
     def delete():
-        return admin.delete_records([TopicPartition("loaded", 0, 2)]).popitem()[1].result(30).low_watermark
+        return [each.result(60).low_watermark for each in admin.delete_records([TopicPartition("loaded", 0, 2)]).values()]
 
     admin = AdminClient({"bootstrap.servers": api.broker.bootstrap})
     lake = [word for setting in UPSERT[::2] for word in ("--config", setting)]
@@ -74,7 +74,7 @@ def test_kafkas_clients_delete_no_records_that_a_created_table_would_lose(api):
     with pytest.raises(KafkaException, match="POLICY_VIOLATION"):
         delete()
     run(api.broker, "lake", "flush", "loaded", code=0)
-    assert until(delete, "the deletion") == 2
+    assert until(delete, "the deletion") == [2]
     assert rows(api, "loaded", "id") == ([(1,), (2,)], "")
 
 
