@@ -110,7 +110,7 @@ struct MirroredSettings {
             TopicSettings.definitionName, TopicSettings.createdName, TopicSettings.keyFormName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
             TopicSettings.rememberDeletesName, TopicSettings.rowValidationName,
-            TopicSettings.staleReadsName,
+            TopicSettings.staleReadsName, TopicSettings.schemaName,
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.

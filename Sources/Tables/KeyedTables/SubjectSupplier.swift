@@ -10,6 +10,8 @@ package final class SubjectSupplier: TableSupplier {
     package struct NotFetched: Error {}
 
     package var schemas: Result<PartSchemas, any Error> = .failure(NotFetched())
+    /// Chooses the last of the live versions that gives the table columns; nil stands for the newest.
+    package var lastVersion: (([CompiledSchema]) -> CompiledSchema?)?
     private var lineages = SharedLineages()
 
     package init() {}
@@ -28,16 +30,22 @@ package final class SubjectSupplier: TableSupplier {
     }
 
     package func versions() throws -> [SubjectVersion] {
+        let live: [CompiledSchema] = try liveVersions()
+        let last: CompiledSchema? = lastVersion?(live)
+        return live[...(live.firstIndex { $0 === last } ?? live.count - 1)].map {
+            ($0.schema, $0.registered.id ?? 0, $0.registered.timestamp ?? 0)
+        }
+    }
+
+    /// The versions that are not deleted, the oldest first; it throws a `SchemaError` if there is none.
+    package func liveVersions() throws -> [CompiledSchema] {
         let schemas = try schemas.get()
         do throws(RegistryError) {
             let latest = try schemas.latest()
             let id: Int32 = latest.registered.id ?? 0
-            let earlier: [SubjectVersion] = try schemas.lineage(of: .id(id)).compactMap {
-                guard let own = $0.registered.id, own != id, let time = $0.registered.timestamp
-                else { return nil }
-                return ($0.schema, own, time)
-            }
-            return earlier + [(latest.schema, id, latest.registered.timestamp ?? 0)]
+            return try schemas.lineage(of: .id(id)).filter {
+                $0.registered.id ?? id != id && $0.registered.timestamp != nil
+            } + [latest]
         } catch {
             guard error.isUnusable else { throw error }
             throw SchemaError(error.description)

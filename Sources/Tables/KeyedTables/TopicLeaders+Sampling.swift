@@ -3,9 +3,10 @@ package import KafkaProtocol
 import RecordText
 
 extension TopicLeaders {
-    /// Shows about `count` committed records with their partitions: the oldest and the newest of each partition that has any.
+    /// Shows about `count` committed records with their partitions and offsets: the oldest and the newest of each partition that has any.
     package func sample(
-        _ count: Int, maxPartitions: Int = .max, _ take: (Int32, borrowing Record) throws -> Void
+        _ count: Int, maxPartitions: Int = .max,
+        _ take: (Int32, Offset, borrowing Record) throws -> Void
     ) throws {
         let filled = zip(partitions, try stableRanges()).filter { !$1.isEmpty }.prefix(
             maxPartitions)
@@ -20,8 +21,8 @@ extension TopicLeaders {
                         topic: name, partition: partition, from: next, maxWaitMs: 500,
                         maxBytes: Int32(min(left, 1 << 12) << 8), isolation: .readCommitted
                     ).read(next..<range.upperBound, reserving: ReservedMemory { _ in }) {
-                        _, record in
-                        try take(partition, record)
+                        place, record in
+                        try take(partition, place.offset, record)
                         left -= 1
                         return left > 0
                     }

@@ -113,9 +113,10 @@ final class OpenTable {
 
     func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? plan.keys : plan.values }
 
-    /// The newest version of a part's subject; nil if it has none, or if the topic's mode uses no schema.
+    /// The table's schema, or else the newest version of a part's subject; nil if there is none, or if the topic's mode uses none.
     func newestSchema(of part: RecordPart) throws -> CompiledSchema? {
         guard modes[part].usesSchemas else { return nil }
+        if part == .value, let versions { return versions.current }
         do { return try supplier(of: part).schemas.get().latest() } catch let error as RegistryError
         {
             guard error.isMissing || error.isUnusable else { throw error }
@@ -123,18 +124,20 @@ final class OpenTable {
         }
     }
 
-    /// The schema that defines the table; nil if it belongs to the topic's producers.
-    var tableSchema: TableSchema? {
-        if let known = plan.tableSchema { return known }
-        let found: TableSchema? =
-            columns.unwraps ? nil : TableSchema(try? newestSchema(of: .value), in: modes.value)
-        plan.tableSchema = .some(found)
+    /// The versions that define the table; nil if its columns follow its producers.
+    var versions: TableVersions? {
+        if let known = plan.versions { return known }
+        let found: TableVersions? =
+            columns.unwraps || !modes.value.usesSchemas
+            ? nil
+            : TableVersions((try? plan.values.liveVersions()) ?? [], of: configuration.definition)
+        plan.versions = .some(found)
         return found
     }
 
     /// The columns of the value, without those that were dropped.
     var valueColumns: [Column] {
-        guard let schema = tableSchema, schema.droppedNames?.isEmpty == false else {
+        guard let schema = versions?.declared, schema.droppedNames?.isEmpty == false else {
             return columns[.value]
         }
         return columns[.value].filter { !schema.hasDropped($0) }

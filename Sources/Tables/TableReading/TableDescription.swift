@@ -8,6 +8,7 @@ import KafkaProtocol
 import LakeColumns
 import Parquet
 import RowPages
+import SchemaClient
 import SchemaFormats
 import TableWriting
 
@@ -65,8 +66,8 @@ struct TableDescription {
                 field.columns.dropFirst().map { ($0, field.columns[0]) }
             }
         ) { first, _ in first }
-        let schema: TableSchema? = table.tableSchema
-        let declared: DeclaredColumn? = schema?.isGenerated == true ? schema?.root : nil
+        let schema: TableSchema? = table.versions?.declared
+        let declared: DeclaredColumn? = schema?.isGenerated == true ? table.versions?.root : nil
         func column(_ field: Field) -> JSON {
             let part: RecordPart? =
                 values[field.id] != nil ? .value : keys[field.id] != nil ? .key : nil
@@ -79,8 +80,14 @@ struct TableDescription {
                     ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
                 ])
         }
+        let version: JSON = table.versions?.current.registered.version.map { JSON($0) } ?? .null
+        let needsSchema: Bool = table.versions?.lackedNames.isEmpty == false
         let dropped: Set<Int> = table.droppedIDs
         let fields: [Field] = table.columns.fields + RowPage.ownFields
+        let droppedColumns: JSON =
+            schema?.droppedNames == nil
+            ? .null : .array(fields.filter { dropped.contains($0.id) }.map(column))
+        let format: String? = declared == nil ? nil : schema?.generator.rawValue
         let key: JSON = .array(table.keyNames.map(JSON.string))
         let refusesDeletes: Bool =
             table.configuration.definition.deletes == .ignore
@@ -91,12 +98,8 @@ struct TableDescription {
         return .object([
             ("topic", .string(table.topic.name)), ("topicId", .string(table.planID)),
             ("columns", .array(fields.filter { !dropped.contains($0.id) }.map(column))),
-            (
-                "droppedColumns",
-                schema?.droppedNames == nil
-                    ? .null : .array(fields.filter { dropped.contains($0.id) }.map(column))
-            ),
-            ("format", JSON(declared == nil ? nil : schema?.generator.rawValue)),
+            ("droppedColumns", droppedColumns), ("format", JSON(format)),
+            ("schemaVersion", version), ("needsSchema", .bool(needsSchema)),
             ("key", table.isKeyed ? key : .array([])),
             (
                 "indexes",
@@ -142,6 +145,13 @@ struct TableDescription {
             all += table.columns.splitFields.map {
                 "the lake table of \(table.topic.name) cannot change the type of \($0.columns[0]), so its values lie in several columns; read \(SplitField.expression(joining: $0.columns))"
             }
+        }
+        if let versions = table.versions, versions.declared.generator == .plainJSON,
+            !versions.lackedNames.isEmpty
+        {
+            all.append(
+                "a newer version of \(table.topic.name)-value lacks columns of the table, so readers do not have what it declares for \(versions.lackedNames.prefix(20).joined(separator: ", ")); the next insert joins the two, as does PATCH /api/v1/topics/\(table.topic.name)/table with {}"
+            )
         }
         guard !hasAllColumns else { return all }
         return all + [

@@ -1,3 +1,4 @@
+import Bytes
 import ClusterMetadata
 import Configuration
 import Encoding
@@ -30,6 +31,8 @@ struct TableForWriting: WritableTable {
     }
 
     var name: String { table.topic.name }
+    var topicID: Uuid { table.topic.id }
+    var versions: TableVersions? { table.versions }
     var configuration: TopicConfiguration { table.configuration }
     var columns: TableColumns { table.columns }
     var modes: ColumnModes { table.modes }

@@ -22,8 +22,8 @@ final class TablePlan {
     let query: RowQuery
     /// What that query selects, with the page that it was last answered from.
     var reading: (selection: SelectedColumns, page: RowPage)?
-    /// The schema that defines the table, once it was looked for.
-    var tableSchema: TableSchema??
+    /// The versions that define the table, once they were looked for.
+    var versions: TableVersions??
     /// The column names of the last lookup, as its caller gave them and as the table has them.
     var lookedUpBy: (given: [ColumnName], columns: TableColumns, names: [String])?
     /// The encoding and the partitioner that all keys had at the last lookup; the leaders confirm them at the next.

@@ -1,4 +1,6 @@
 package import Encoding
+import KafkaClient
+import KafkaProtocol
 package import RecordText
 package import TableWriting
 
@@ -35,6 +37,30 @@ package struct TableReader {
     /// Returns one page of a partition's records, of its changes, or of the rows that were current at an offset.
     package func read(_ request: PageRequest) throws -> PartitionPage {
         try PartitionRows(table, request).page()
+    }
+
+    /// Shows all current rows of a table; `open` gives a reader for each page, whose query must ask for JSON.
+    package static func forEachRow(
+        of open: () throws -> TableReader, _ body: ([JSON]) throws -> Void
+    )
+        throws
+    {
+        let table: OpenTable = try open().table
+        for (partition, log) in zip(Int32(0)..., try table.logRanges()) {
+            var request: PageRequest = PageRequest(partition: partition)
+            request.end = log.upperBound
+            request.snapshot = table.isKeyed ? log.upperBound : nil
+            while request.from ?? .zero < request.end {
+                try table.call.proceed()
+                let page: PartitionPage = try open().read(request)
+                for row in try JSON.read(page.rows.bytes, numbers: .exact).items ?? [] {
+                    try body(row.items ?? [])
+                }
+                (request.from, request.version, request.origin) = (
+                    page.next, page.version, page.origin
+                )
+            }
+        }
     }
 
     /// Returns the current rows of some keys, or of some values of an indexed column.

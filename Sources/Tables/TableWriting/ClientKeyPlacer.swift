@@ -94,7 +94,7 @@ package final class ClientKeyPlacer {
         try leaders.sample(
             2 * sampledRecords * min(count, sampledPartitions), maxPartitions: sampledPartitions
         ) {
-            partition, record in
+            partition, _, record in
             guard let key = record.key else { return }
             _ = try keys.identity(of: key, in: record)
             // After a rescaling, the old partitions still have the keys that have moved.

@@ -18,6 +18,12 @@ package struct DeclaredColumn: Equatable {
     var scale: Int64 = 0
     /// The fields of a struct, the element of a list, or the key and the value of a map.
     package var fields: [DeclaredColumn] = []
+    /// What a field of Avro says beside its type.
+    var aliases: [String] = []
+    var hasDefault: Bool = false
+
+    /// Its name, and those that it had in earlier versions.
+    var names: [String] { [name] + aliases }
 
     /// A broker gives a wider schema no columns at all.
     private static let maxLeaves: Int = 2000
@@ -33,26 +39,6 @@ package struct DeclaredColumn: Equatable {
 
     /// Its type in a message.
     var typeName: String { kind == .decimal ? "decimal(\(precision), \(scale))" : kind.rawValue }
-
-    /// Whether it can hold every value of an earlier declaration in the same column; `widensIntegers` lets a double do so.
-    func holds(_ old: DeclaredColumn, widensIntegers: Bool) -> Bool {
-        switch (old.kind, kind) {
-        case (.int, .long), (.float, .double): true
-        case (.int, .double), (.long, .double): widensIntegers
-        case (.struct, .struct):
-            old.fields.allSatisfy { field in
-                !field.isRequired
-                    && fields.contains {
-                        $0.name == field.name && $0.holds(field, widensIntegers: widensIntegers)
-                    }
-            }
-        default:
-            kind == old.kind && kind != .variant && scale == old.scale && precision >= old.precision
-                && zip(fields, old.fields).allSatisfy {
-                    $0.holds($1, widensIntegers: widensIntegers)
-                }
-        }
-    }
 }
 
 extension DeclaredColumn {

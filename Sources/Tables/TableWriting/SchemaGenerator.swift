@@ -1,4 +1,5 @@
 import Encoding
+import Fields
 package import SchemaFormats
 
 /// Makes the schemas of a table's columns, and reads the columns back from such a schema.
@@ -60,7 +61,7 @@ package enum SchemaGenerator: String, CaseIterable {
         return try presentType(of: root, named: root.name, in: part)
     }
 
-    private static func rootName(of part: RecordPart) -> String {
+    static func rootName(of part: RecordPart) -> String {
         namespace + (part == .key ? ".Key" : ".Value")
     }
 
@@ -157,6 +158,35 @@ package enum SchemaGenerator: String, CaseIterable {
         return .object(members + [("title", .string(column.name)), ("type", "object")])
     }
 
+    /// Returns a field of Avro, or the schema of a property, so that it takes null and may be missing.
+    func optional(_ field: JSON) -> JSON {
+        guard let type = field["type"], case let choices = type.items ?? [type],
+            !choices.contains("null") || self == .avro && field["default"] == nil
+        else { return field }
+        let wider: JSON = field.setting(
+            "type", to: .array(["null"] + choices.filter { $0 != "null" }))
+        return self == .avro ? wider.setting("default", to: .some(.null)) : wider
+    }
+
+    /// Returns a column with a double for each number that JSON Schema has no type for.
+    func storable(_ column: DeclaredColumn) -> DeclaredColumn {
+        guard self == .avro || column.kind != .decimal && column.kind != .float else {
+            return DeclaredColumn(name: column.name, kind: .double)
+        }
+        var own: DeclaredColumn = column
+        own.fields = column.fields.map(storable)
+        return own
+    }
+
+    /// Returns the column that a field of Avro, or the schema of a property, stands for.
+    func column(_ name: String, ofField field: JSON) -> DeclaredColumn {
+        guard self == .avro else { return column(name, ofType: field) }
+        var own: DeclaredColumn = column(name, ofType: field["type"] ?? .null)
+        own.aliases = field["aliases"]?.items?.compactMap(\.string) ?? []
+        own.hasDefault = field["default"] != nil
+        return own
+    }
+
     /// Returns the column that a type stands for, named as its field; a type that no column gives is a Variant.
     func column(_ name: String, ofType given: JSON) -> DeclaredColumn {
         func withoutNull(_ type: JSON?) -> JSON? {
@@ -169,8 +199,7 @@ package enum SchemaGenerator: String, CaseIterable {
             return DeclaredColumn(
                 name: name, kind: .struct,
                 fields: fields.map { field in
-                    var own: DeclaredColumn = column(
-                        field["name"]?.string ?? "", ofType: field["type"] ?? .null)
+                    var own: DeclaredColumn = column(field["name"]?.string ?? "", ofField: field)
                     own.isRequired = field["type"]?.items?.contains("null") != true
                     return own
                 })
@@ -194,10 +223,12 @@ package enum SchemaGenerator: String, CaseIterable {
                 fields: [DeclaredColumn(name: name, kind: .string), column(name, ofType: values)])
         }
         let annotation: String? = schema[self == .avro ? "logicalType" : "format"]?.string
+        func kind(_ annotation: String?) -> DeclaredColumn.Kind? {
+            scalars.first { $0.value.type == type && $0.value.annotation == annotation }?.key
+        }
+        // Readers ignore a format of JSON Schema that they do not know, such as email.
         return DeclaredColumn(
-            name: name,
-            kind: scalars.first { $0.value.type == type && $0.value.annotation == annotation }?.key
-                ?? .variant,
+            name: name, kind: kind(annotation) ?? (self == .avro ? nil : kind(nil)) ?? .variant,
             precision: schema["precision"]?.integer ?? 0, scale: schema["scale"]?.integer ?? 0)
     }
 }

@@ -1,3 +1,4 @@
+package import Bytes
 package import Configuration
 package import Encoding
 package import Fields
@@ -11,6 +12,7 @@ package import SchemaFormats
 /// What a ``TableWriter`` needs to know of a topic; the reader of tables provides it, so both see the same columns.
 package protocol WritableTable {
     var name: String { get }
+    var topicID: Uuid { get }
     var configuration: TopicConfiguration { get }
     var columns: TableColumns { get }
     var modes: ColumnModes { get }
@@ -22,8 +24,10 @@ package protocol WritableTable {
     var keyColumns: [(name: String, column: Column)] { get }
     /// The columns of the value that repeat a field of the key.
     var twinColumns: [Column] { get }
+    /// Nil if its columns follow its producers.
+    var versions: TableVersions? { get }
     func supplier(of part: RecordPart) -> SubjectSupplier
-    /// The newest version of a part's subject; nil if it has none, or if the topic's mode uses no schema.
+    /// The newest version of a part's subject that writers can use; nil if it has none, or if the topic's mode uses no schema.
     func newestSchema(of part: RecordPart) throws -> CompiledSchema?
     /// Returns the destinations of keys that are given as the values of their columns, and why they may be wrong.
     func destinations(of keys: [[JSON]]) throws -> (

@@ -3,6 +3,7 @@ extension TopicSettings {
     /// The names of those settings.
     package static let changesName: String = "strom.changes"
     package static let deletesName: String = "strom.deletes"
+    package static let schemaName: String = "strom.table.schema"
     package static let definitionName: String = "strom.table.definition"
     package static let createdName: String = "strom.table.created"
     package static let keyFormName: String = "strom.table.key.form"
@@ -52,8 +53,12 @@ extension TopicSettings {
             "How producers choose the partition of a key. With murmur2 (Java), crc32 (librdkafka) or fnv1a (Sarama), a record in another partition is refused, unless it is a tombstone for a row that is there. A created table with a primary key implies murmur2. With custom, a key may be in several partitions without an alert."
         ),
         Setting(
+            schemaName, .string, "", update: .clusterWide, from: 5,
+            "Names the version of the value subject that the table's last CREATE or ALTER has registered. It holds a revision and that version's GUID."
+        ),
+        Setting(
             definitionName, .string, "", update: .clusterWide, from: 4,
-            "The definition of the topic's SQL table, as Flink's catalog has stored it. Brokers do not interpret it."
+            "The definition of the topic's SQL table, as Flink's catalog has stored it. Brokers read only which columns its expressions use."
         ),
         Setting(
             createdName, .string, "", update: .clusterWide, from: 5,

@@ -59,6 +59,8 @@ package struct TopicDefinition: Sendable, Equatable {
     package private(set) var keyForm: String?
     package var partitioning: Partitioning = .auto
     package var deletes: Deletes = .allow
+    /// Nil unless a statement has declared the table's columns at feature level 5.
+    package private(set) var declaredVersion: DeclaredVersion?
     /// Nil unless the brokers keep an index of the topic's keys.
     package private(set) var index: IndexDefinition?
     /// The settings that begin with `strom.lake`; nil if the topic has none of them.
@@ -93,6 +95,7 @@ package struct TopicDefinition: Sendable, Equatable {
         keyForm = text(TopicSettings.keyFormName)
         partitioning = text(TopicSettings.partitionerName).flatMap(Partitioning.init) ?? .auto
         deletes = text(TopicSettings.deletesName).flatMap(Deletes.init) ?? .allow
+        declaredVersion = text(TopicSettings.schemaName).flatMap(DeclaredVersion.init)
         let keepsChanges: Bool = flag(TopicSettings.changesName)
         index = (text(IndexedField.setting) ?? (keepsChanges ? "key" : nil))
             .flatMap(IndexedField.list).map { IndexDefinition($0, keepsChanges: keepsChanges) }

@@ -1,3 +1,4 @@
+package import Bytes
 package import ClusterController
 package import ClusterMetadata
 package import Configuration
@@ -11,6 +12,8 @@ package import Syscalls
 package enum TopicReport: Sendable {
     /// The result of a key audit, so that every broker warns readers and every replica holds tombstones.
     case divergedKeys(DivergedKeys)
+    /// A statement has registered the table's columns.
+    case declaredVersion(DeclaredVersion, topicID: Uuid)
     /// A hash that fits all keys of a created table.
     case hash(KeyPartitioner)
     /// The form that a table's first key has, or that all its keys have.
@@ -20,6 +23,7 @@ package enum TopicReport: Sendable {
     /// No created table lacks its mark.
     case allTablesMarked
 
+    private static let versionName: String = "strom.report.version"
     private static let hashName: String = "strom.report.hash"
     private static let keyFormName: String = "strom.report.key.form"
     private static let tableName: String = "strom.report.table"
@@ -27,6 +31,11 @@ package enum TopicReport: Sendable {
     fileprivate init?(name: String, value: String?) {
         switch name {
         case TopicState.divergedKeysName: self = .divergedKeys(DivergedKeys(value))
+        case Self.versionName:
+            guard let halves = value?.split(separator: " ").map(String.init), halves.count == 2,
+                let id = Uuid(halves[0]), let version = DeclaredVersion(halves[1])
+            else { return nil }
+            self = .declaredVersion(version, topicID: id)
         case Self.hashName:
             guard let hash = value.flatMap(KeyPartitioner.init) else { return nil }
             self = .hash(hash)
@@ -41,6 +50,7 @@ package enum TopicReport: Sendable {
     fileprivate var config: (name: String, value: String) {
         switch self {
         case .divergedKeys(let keys): (TopicState.divergedKeysName, keys.text ?? "0,0")
+        case .declaredVersion(let version, let id): (Self.versionName, "\(id) \(version.text)")
         case .hash(let hash): (Self.hashName, hash.rawValue)
         case .keyForm(let text): (Self.keyFormName, text)
         case .unmarkedTable: (Self.tableName, "true")
@@ -94,6 +104,8 @@ extension Controller {
                 where known.definition.state.divergedKeys.text != keys.text:
                     draft.set(.divergedKeys(keys), of: known)
                 case .divergedKeys: break
+                case .declaredVersion(let version, let id):
+                    if id == known.id { draft.declare(version, of: known) }
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
                 case .keyForm(let text): draft.note(keyForm: text, of: known)
                 case .unmarkedTable: draft.markTable(known)

@@ -26,6 +26,8 @@ package struct Cells: ~Copyable {
     package internal(set) var isLossy: Bool = false
     /// A leaf that has got null for a value that is malformed or out of range; whoever reads this clears it.
     package var unfitLeaf: Int?
+    /// A leaf that its JSON Schema gives 32 bits, and that has got a longer number; only writers refuse that.
+    package var longLeaf: Int?
     var hasUnknownFields: Bool = false
     /// Whether values pass that their format allows and no column could hold, as they do for paths.
     var isLenient: Bool = false

@@ -84,7 +84,7 @@ struct Step {
     var isInDefault: Bool = false
     /// Whether ``PlainFields`` decodes it.
     var isPlain: Bool = false
-    /// Whether a count, or a float of JSON, has 32 bits.
+    /// Whether a count, or a number of JSON, has 32 bits.
     var isShort: Bool = false
     /// The number of branches if the value is a union with at most one non-null branch; otherwise -1.
     var branches: Int = -1

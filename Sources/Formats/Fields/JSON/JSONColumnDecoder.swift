@@ -60,6 +60,9 @@ struct JSONColumnDecoder: ~Escapable {
             guard let number = try JSONNumber(&scanner).integer else {
                 throw .bad("the number is no integer of 64 bits")
             }
+            if steps[index].isShort, leaf >= 0, Int32(exactly: number) == nil {
+                cells.longLeaf = leaf
+            }
             try cells.put(long: number, steps[index], repetition)
         case .double where isNumber:
             let number = try JSONNumber(&scanner).double(in: scanner.bytes, isLossy: &cells.isLossy)

@@ -63,6 +63,7 @@ struct JSONMapping {
         switch (kind, annotations["connect.type"]?.string ?? annotations["format"]?.string) {
         case (.string, "date"): field.become(.date, .timeText)
         case (.string, "date-time"): field.become(.timestamptz, .timeText)
+        case (.long, "int32"): field.step.isShort = true
         case (.double, "float32"):
             field.become(.float, .float)
             field.step.isShort = true

@@ -42,7 +42,8 @@ package final class JSONValueDecoder: StoredRowDecoder {
 
     /// Throws unless each member of a value fits its column.
     package func check(_ text: [UInt8]) throws(DataError) {
-        guard let leaf = try decode(text) else { return }
+        cells.longLeaf = nil
+        guard let leaf = try decode(text) ?? cells.longLeaf else { return }
         throw cells.rows.leaves[leaf].misfit
     }
 

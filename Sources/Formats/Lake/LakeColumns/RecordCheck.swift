@@ -134,7 +134,8 @@ extension PartDecoder {
     ) throws -> DataError? {
         try prepare(bytes, of: record, at: .max)
         let outcome: Outcome = fill(bytes, &cells)
-        let unfit: Int? = cells.unfitLeaf.take()
+        let long: Int? = cells.longLeaf.take()
+        let unfit: Int? = cells.unfitLeaf.take() ?? long
         if case .bad(let error) = outcome { return error }
         guard hasPlan else { return .noSchemaID }
         return unfit.map { cells.rows.leaves[$0].misfit }

@@ -81,6 +81,15 @@ package struct RegistryClient {
         }
     }
 
+    /// The same in Strom's registry, which answers with the whole version; unless it `isChecked`, it need not be compatible.
+    package func add(_ schema: RegisteredSchema, to subject: String, isChecked: Bool = true)
+        throws(RegistryError) -> RegisteredSchema
+    {
+        let path: String =
+            Self.path(subject) + "/versions" + Self.query(["skipCompatibility": !isChecked])
+        return try connection.ask("POST", path, body: schema.request) { RegisteredSchema($0) }
+    }
+
     /// The version of the subject that has the schema.
     package func version(
         of schema: RegisteredSchema, under subject: String, normalize: Bool

@@ -1,4 +1,5 @@
 import Encoding
+import Security
 
 /// Decides the registration of a schema under a subject.
 ///
@@ -119,8 +120,11 @@ struct Registration {
         _ candidate: inout Candidate, asVersion next: Int, _ parsed: inout ParsedSchemas
     ) throws(RegistryResponse) {
         try candidate.checkReferences()
+        // It equals the level NONE for this one version, and so needs the permission to set that.
+        let isChecked: Bool = !call.has(RegistryRequest.skipsCompatibility)
+        if !isChecked { try call.require(.alterConfigs, on: subject) }
         let reasons = try candidate.incompatibilities(
-            after: versions.filter { !$0.isDeleted }, &parsed)
+            after: versions.filter { isChecked && !$0.isDeleted }, &parsed)
         guard reasons.isEmpty else {
             throw RegistryResponse(
                 error: 409,

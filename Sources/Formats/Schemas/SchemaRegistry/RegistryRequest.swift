@@ -26,7 +26,13 @@ package struct RegistryRequest: Sendable {
     package var mayChange: Bool { (try? route.get())?.mayChange ?? false }
 
     /// Whether it registers a schema, as a producer's serializer does.
-    package var isRegistration: Bool { (try? route.get().action) == .register }
+    package var isRegistration: Bool {
+        (try? route.get().action) == .register
+            && !query.contains { $0.name == Self.skipsCompatibility }
+    }
+
+    /// The parameter of a registration whose schema need not be compatible with the earlier versions.
+    static let skipsCompatibility: String = "skipCompatibility"
 
     /// Whether its answer may take long, because it goes through all subjects.
     package var isList: Bool {

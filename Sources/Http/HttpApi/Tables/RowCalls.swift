@@ -91,7 +91,7 @@ enum RowCalls {
         let columns: [String]? = try columns(in: BodyValue(body).object(["rows", "columns"]))
         let changes: [RowChange] = try changes(in: body)
         let writer: TableWriter = try TableWriter(
-            of: TableReader(for: call).forWriting(), setting: columns,
+            of: ValueSubject.completedTable(for: call), setting: columns,
             readCell: FileColumn.value(ofText:in:))
         let records: [ProducedRecord] = Array(try writer.records(for: changes).joined())
         let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty

@@ -105,7 +105,7 @@ struct RowDelivery {
     private mutating func attempt(_ chosen: [RowChange]) throws {
         let heldBytes: Int = call.heldBytes
         defer { try? call.hold(heldBytes - call.heldBytes) }
-        let table: any WritableTable = try TableReader(for: call).forWriting()
+        let table: any WritableTable = try ValueSubject.completedTable(for: call)
         let writer: TableWriter = try TableWriter(
             of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
         let ends: [Offset] = try chosen.contains(where: writer.readsRow) ? table.stableEnds() : []

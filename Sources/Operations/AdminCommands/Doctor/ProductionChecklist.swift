@@ -209,7 +209,7 @@ struct ProductionChecklist {
         var fitting: [KeyPartitioner] = KeyPartitioner.allCases
         if let leaders = try? TopicLeaders(of: topic, by: client), leaders.partitions.count > 1 {
             let count: Int = leaders.partitions.count
-            try? leaders.sample(100, maxPartitions: 4) { partition, record in
+            try? leaders.sample(100, maxPartitions: 4) { partition, _, record in
                 guard record.value != nil else { return }
                 fitting = fitting.filter {
                     PartitionKeyFilter($0, partition: partition, of: count).has(record)

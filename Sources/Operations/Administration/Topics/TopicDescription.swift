@@ -51,7 +51,9 @@ package struct TopicDescription {
         self.topic = topic
         configs = settings?.filter {
             $0.isOfTopic
-                && ![TopicSettings.createdName, TopicSettings.keyFormName].contains($0.name)
+                && ![
+                    TopicSettings.createdName, TopicSettings.keyFormName, TopicSettings.schemaName,
+                ].contains($0.name)
         }
         let minimum = settings?.first { $0.name == "min.insync.replicas" }?.value.flatMap {
             Int($0)

@@ -48,7 +48,7 @@ struct SchemaInfer: ParsableCommand {
         var shape: JSONShape = JSONShape()
         var counts: (json: Int, other: Int) = (0, 0)
         let client: KafkaClient = try options.client()
-        try TopicLeaders(of: topic, by: client).sample(sample) { _, record in
+        try TopicLeaders(of: topic, by: client).sample(sample) { _, _, record in
             guard let bytes = record.bytes(of: part)?.array else { return }
             guard let value = try? JSON.read(bytes, numbers: .exact) else {
                 return counts.other += 1

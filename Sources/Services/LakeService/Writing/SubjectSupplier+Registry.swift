@@ -5,6 +5,7 @@ package import KeyedTables
 import SchemaClient
 package import SchemaFormats
 package import SchemaRegistry
+import TableWriting
 
 extension SubjectSupplier {
     /// Takes the registry, after it has caught up; only tables of mapping 2 follow a subject name strategy.
@@ -12,6 +13,7 @@ extension SubjectSupplier {
         _ registry: RecordSchemas, for part: RecordPart, of topic: TopicImage, mapping: Int,
         on broker: BrokerCore
     ) {
+        if part == .value { follow(topic.definition) }
         let settings = broker.configuration(of: topic).validation
         let wanted = part == .key ? settings.keyStrategy : settings.valueStrategy
         let strategy = mapping > 1 && TableSchemas.follows(wanted, on: broker) ? wanted : .topicName

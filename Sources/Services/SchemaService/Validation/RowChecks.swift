@@ -7,6 +7,7 @@ import LakeColumns
 import SchemaClient
 import SchemaFormats
 import SchemaRegistry
+import TableWriting
 
 /// Lends the checks by which a created table refuses the records that its readers could not decode.
 final class RowChecks: Sendable {
@@ -15,6 +16,7 @@ final class RowChecks: Sendable {
         let settings: LakeTableConfiguration
         let validation: SchemaValidation
         let isKeyed: Bool
+        let declaredVersion: DeclaredVersion?
         let revision: Int
     }
 
@@ -31,7 +33,7 @@ final class RowChecks: Sendable {
         guard let settings = batch.rows else { return try body(nil) }
         let origin: Origin = Origin(
             settings: settings, validation: batch.validation, isKeyed: batch.keyedTable != nil,
-            revision: copy.figures.revision)
+            declaredVersion: batch.definition.declaredVersion, revision: copy.figures.revision)
         let known: RecordCheck? = idle.take(for: batch.topicID).flatMap {
             $0.origin == origin ? $0.check : nil
         }
@@ -52,6 +54,7 @@ final class RowChecks: Sendable {
         }
         let keys: SubjectSupplier = supplier(of: .key, for: batch)
         let values: SubjectSupplier = supplier(of: .value, for: batch)
+        values.follow(batch.definition)
         return try RecordCheck(
             TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps),
             modes: ColumnModes(

@@ -31,7 +31,7 @@ struct TopicConfigurationResolvingTests {
             "confluent.value.subject.name.strategy": "TopicRecordNameStrategy",
             "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.merge": "last",
             "strom.merge.errors": "skip", TopicSettings.createdName: "1,1",
-            "strom.rows.validation": "false",
+            "strom.rows.validation": "false", TopicSettings.schemaName: "1,guid",
         ]
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",

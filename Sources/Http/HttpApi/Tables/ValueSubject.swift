@@ -1,0 +1,88 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import KafkaProtocol
+import KeyedTables
+import SchemaClient
+import SchemaFormats
+import Syscalls
+import TableReading
+import TableWriting
+
+/// Registers versions of a table's value subject with the caller's permissions, and has the topic name the declared one.
+struct ValueSubject {
+    let name: String
+    private let table: any WritableTable
+    private let call: ApiCall
+
+    /// The controller is asked again after this time, since a request to it may get lost.
+    private static let retryMs: Int64 = 500
+
+    init(of table: any WritableTable, _ call: ApiCall) throws {
+        name = try table.supplier(of: .value).schemas.get().subject
+        self.table = table
+        self.call = call
+    }
+
+    /// Opens the table of a call's path for writing; if its schema lacks a column, it first registers one that has all.
+    static func completedTable(for call: ApiCall) throws -> any WritableTable {
+        let table: any WritableTable = try TableReader(for: call).forWriting()
+        guard let versions = table.versions, !versions.lackedNames.isEmpty,
+            !table.configuration.definition.isMirror, !call.settings.isReadOnly
+        else { return table }
+        let subject: ValueSubject = try ValueSubject(of: table, call)
+        do { _ = try subject.register(versions.merged) } catch let error {
+            guard case .refused(_, 409, _, _) = error else { throw error }
+            throw ApiError(
+                409,
+                "no version of \(subject.name) has all columns of the table, and the registry refuses one with \(versions.lackedNames.prefix(20).joined(separator: ", ")): \(error)",
+                advice: "Run `\(DefinitionCalls.command(freeing: subject.name))`, and write again.")
+        }
+        return try TableReader(for: call).forWriting()
+    }
+
+    /// Makes a schema the newest version; unless it `isChecked`, it need not be compatible with the others.
+    func register(_ schema: TableSchema, isChecked: Bool = true) throws(RegistryError)
+        -> RegisteredSchema
+    {
+        let registry: RegistryClient = RegistryClient(OwnRegistry(call))
+        let newest: Int = table.versions?.newestNumber ?? 0
+        let found: RegisteredSchema = try registry.add(
+            schema.registered(), to: name, isChecked: isChecked)
+        // The registry answers with an older version that has the same text, as it does when a change is undone.
+        guard found.version ?? 0 < newest else { return found }
+        return try registry.add(schema.registered(as: newest + 1), to: name, isChecked: isChecked)
+    }
+
+    /// Makes a version the declared one, and waits until this broker knows; it returns false if another has followed `old`.
+    ///
+    /// The broker reports it as its own finding, because declaring columns needs only WRITE.
+    static func declare(
+        _ version: RegisteredSchema, after old: DeclaredVersion?, of topic: String, id: Uuid,
+        _ call: ApiCall
+    ) throws -> Bool {
+        guard call.broker.image.clusterVersion >= ImpliedValues.clusterLevel,
+            let guid = version.guid
+        else { return true }
+        let new: DeclaredVersion = DeclaredVersion(guid: guid.text, after: old)
+        let start: Instant = .now()
+        var reportCount: Int64 = 0
+        while true {
+            let present: DeclaredVersion? = call.broker.image.topics[id]?.definition.declaredVersion
+            guard present == old else { return present == new }
+            let waitedMs: Int64 = Instant.now().milliseconds(since: start)
+            guard waitedMs < call.broker.configuration.requests.timeoutMs else {
+                throw ApiError(
+                    503, "the controller has not confirmed the columns of \(topic) in time",
+                    advice: "`strom table describe \(topic)` shows what the table has.")
+            }
+            if waitedMs >= reportCount * retryMs {
+                call.broker.report(.declaredVersion(new, topicID: id), of: topic)
+                reportCount += 1
+            }
+            try call.proceed()
+            Thread.sleep(milliseconds: 1 + Int(min(waitedMs, 400) / 8))
+        }
+    }
+}

@@ -1,0 +1,96 @@
+/// Which types hold the values of which others.
+///
+/// A double counts as holding every number, as it does for readers. Only the table's rows tell whether it has all their digits.
+extension DeclaredColumn {
+    /// Readers make a long of every integer, so each counts with the digits of a long.
+    private var wholeDigits: Int64 { kind == .decimal ? precision - scale : 19 }
+
+    var isExactNumber: Bool { kind == .int || kind == .long || kind == .decimal }
+
+    private var isNumber: Bool { isExactNumber || kind == .float || kind == .double }
+
+    /// Whether its type has the values of another one.
+    func holds(_ old: DeclaredColumn, in format: SchemaGenerator) -> Bool {
+        switch (old.kind, kind) {
+        case (_, .variant), (.int, .long): true
+        case (_, .double): old.isNumber
+        case (_, .decimal):
+            old.isExactNumber && scale >= old.scale && wholeDigits >= old.wholeDigits
+        case (.date, .timestamptz), (.date, .string), (.timestamptz, .string): format == .plainJSON
+        case (.struct, .struct):
+            old.fields.allSatisfy { field(like: $0)?.replaces($0, in: format) == true }
+        default: kind == old.kind && zip(fields, old.fields).allSatisfy { $0.holds($1, in: format) }
+        }
+    }
+
+    /// Whether it also takes null if the other one does.
+    func replaces(_ old: DeclaredColumn, in format: SchemaGenerator) -> Bool {
+        (old.isRequired || !isRequired) && holds(old, in: format)
+    }
+
+    /// Returns it with the narrowest type that also holds another one; nil if the two have no common type.
+    func covering(_ other: DeclaredColumn, in format: SchemaGenerator) -> DeclaredColumn? {
+        var common: DeclaredColumn = self
+        if kind == .struct, other.kind == .struct {
+            common.fields = []
+            for own in fields {
+                var absent: DeclaredColumn = own
+                absent.isRequired = false
+                guard let both = own.covering(other.field(like: own) ?? absent, in: format) else {
+                    return nil
+                }
+                common.fields.append(both)
+            }
+            for var added in other.fields where field(like: added) == nil {
+                added.isRequired = false
+                common.fields.append(added)
+            }
+        } else if kind == other.kind, !fields.isEmpty {
+            common.fields = zip(fields, other.fields).compactMap { $0.covering($1, in: format) }
+            guard common.fields.count == fields.count else { return nil }
+        } else if holds(other, in: format) {
+            common = self
+        } else if other.holds(self, in: format) {
+            common = other
+        } else if isNumber, other.isNumber {
+            let scale: Int64 = max(scale, other.scale)
+            let digits: Int64 = max(wholeDigits, other.wholeDigits) + scale
+            common =
+                isExactNumber && other.isExactNumber && digits <= 38
+                ? DeclaredColumn(name: name, kind: .decimal, precision: digits, scale: scale)
+                : DeclaredColumn(name: name, kind: .double)
+        } else {
+            return nil
+        }
+        (common.name, common.isRequired) = (name, isRequired && other.isRequired)
+        return common
+    }
+
+    /// Returns the types without parts that differ in a wider declaration, with the names of the fields that lead to each.
+    func changes(to new: DeclaredColumn) -> [(
+        path: [String], old: DeclaredColumn, new: DeclaredColumn
+    )] {
+        guard kind == new.kind, !fields.isEmpty else {
+            return typeName == new.typeName ? [] : [([], self, new)]
+        }
+        guard kind == .struct else { return zip(fields, new.fields).flatMap { $0.changes(to: $1) } }
+        return fields.flatMap { own in
+            own.changes(to: new.field(like: own) ?? DeclaredColumn(name: own.name, kind: .variant))
+                .map { ([own.name] + $0.path, $0.old, $0.new) }
+        }
+    }
+
+    /// Whether Iceberg can give this type to a field of the other one, so that the field keeps its id.
+    func keepsField(of old: DeclaredColumn) -> Bool {
+        switch (old.kind, kind) {
+        case (.int, .long), (.long, .int), (.float, .double): true
+        case (.decimal, .decimal): scale == old.scale
+        default: false
+        }
+    }
+
+    private func field(like other: DeclaredColumn) -> DeclaredColumn? {
+        fields.first { $0.name == other.name }
+            ?? fields.first { $0.names.contains(where: other.names.contains) }
+    }
+}

@@ -1,0 +1,54 @@
+import Configuration
+import Fields
+package import KafkaClient
+import KafkaProtocol
+import KeyedTables
+import LakeColumns
+package import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// Tries a new schema for plain JSON on some of a table's records, all of which it would decode from then on.
+package enum SampleCheck {
+    private static let maxRecords: Int = 10_000
+
+    /// Gives a ``RecordCheck`` one schema as the only version of its subject.
+    private final class OneVersion: TableSupplier {
+        private let schema: any Schema
+
+        init(_ schema: any Schema) { self.schema = schema }
+
+        func versions() -> [SubjectVersion] { [(schema, 1, 0)] }
+
+        func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) -> SchemaLookup {
+            .found(schema, id: 1)
+        }
+
+        func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) -> Bool { true }
+
+        func lineage(of identifier: SchemaIdentifier, recordName: String?) -> Lineage? { nil }
+    }
+
+    /// Throws if a record that the old schema decodes would be bad; the members at the `masked` paths are not looked at.
+    package static func run(
+        on topic: TopicLeaders, from old: CompiledSchema, to new: CompiledSchema, mapping: Int,
+        masked: [[String]]
+    ) throws {
+        let checks: [RecordCheck] = try [old, new].map { version in
+            let supplier: OneVersion = OneVersion(version.schema)
+            return try RecordCheck(
+                TableColumns(mapping: mapping), modes: ColumnModes(key: .bytes, value: .latest),
+                exempt: masked, isKeyed: false
+            ) { _ in supplier }
+        }
+        try topic.sample(maxRecords) { partition, offset, record in
+            guard let (_, problem) = try checks[1].problem(of: record),
+                try checks[0].problem(of: record) == nil
+            else { return }
+            throw TableWriteError(
+                .conflict,
+                "the record at offset \(offset) of partition \(partition) would become unreadable: \(problem)",
+                advice: "Choose a type that it fits, or add a column with another name.")
+        }
+    }
+}
