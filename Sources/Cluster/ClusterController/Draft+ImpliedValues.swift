@@ -43,16 +43,21 @@ extension Draft {
     }
 
     /// Marks a created table; all versions of its subjects count, as they did before.
-    package mutating func markTable(_ topic: TopicImage) {
+    ///
+    /// Only a broker knows whether the brokers' settings name a retention, which the table then keeps.
+    package mutating func markTable(_ topic: TopicImage, keepsRetention: Bool = false) {
         guard image.hasUnmarkedTables, topic.mayBeUnmarkedTable else { return }
         let resource: ConfigResource = .topic(topic.name)
         let own: [String: String] = image.storedOverrides(of: resource)
         let isKeyed: Bool = own["cleanup.policy"]?.contains("compact") == true
         var values: [String: String] = [
             "cleanup.policy": isKeyed ? "compact" : "delete", "strom.lake.value": "latest",
-            TopicSettings.partitionerName: "murmur2",
+            TopicSettings.partitionerName: "murmur2", "retention.ms": "-1", "retention.bytes": "-1",
         ].filter { $0.key == "cleanup.policy" || own[$0.key] == $0.value }
         values[IndexedField.setting] = own[IndexedField.setting]
+        if !keepsRetention, image.mayKeepRows(of: topic) {
+            set(ImpliedValues.retention.map { (ImpliedValues.name(for: $0), "-1") }, of: resource)
+        }
         imply(values, of: topic.name)
         for (resource, values) in withInput([(TopicSettings.createdName, "1,1")], of: resource) {
             set(values, of: resource)

@@ -72,15 +72,19 @@ extension KafkaClient {
     }
 
     /// Deletes a topic and all its records.
-    package func deleteTopic(_ name: String) throws(ClientError) {
+    ///
+    /// With an `id` it deletes no other topic of that name, and succeeds if the topic is gone.
+    package func deleteTopic(_ name: String, id: Uuid? = nil) throws(ClientError) {
         var topic = DeleteTopicsRequest.Topics()
-        topic.name = name
+        topic.name = id == nil ? name : nil
+        topic.topicId = id ?? .zero
         var request = DeleteTopicsRequest()
         request.topics = [topic]
         request.topicNames = [name]
         request.timeoutMs = answerTimeoutMs
         try retrying { () throws(ClientError) in
-            for result in try change(request).responses {
+            for result in try change(request).responses
+            where result.errorCode != ErrorCode.unknownTopicId.rawValue {
                 if result.errorCode == ErrorCode.unknownTopicOrPartition.rawValue, mayBeDone {
                     return
                 }

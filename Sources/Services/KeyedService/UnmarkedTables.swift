@@ -29,7 +29,7 @@ package enum UnmarkedTables {
         for topic in image.topics.all where topic.mayBeUnmarkedTable && count < maxReports {
             guard let isTable = try? hasGeneratedSchema(topic.name, in: schemas) else { return }
             guard isTable else { continue }
-            broker.report(.unmarkedTable, of: topic.name)
+            broker.report(.unmarkedTable(keepsRetention: broker.namesRetention), of: topic.name)
             count += 1
         }
         if count == 0 { broker.report(.allTablesMarked, of: SchemasTopic.name) }

@@ -29,6 +29,13 @@ package final class SubjectSupplier: TableSupplier {
         lineages.lineage(of: identifier, among: try schemas.get().lineage(of: identifier))
     }
 
+    /// The same without the versions of an earlier table; nil if the schema is one of those.
+    package func currentLineage(of identifier: SchemaIdentifier) throws -> Lineage? {
+        let schemas: PartSchemas = try schemas.get()
+        return lineages.lineage(
+            of: identifier, among: try schemas.lineage(of: identifier).filter(schemas.isCurrent))
+    }
+
     package func versions() throws -> [SubjectVersion] {
         let live: [CompiledSchema] = try liveVersions()
         let last: CompiledSchema? = lastVersion?(live)

@@ -114,6 +114,7 @@ struct TableDescription {
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
             ("keepsColumns", .bool(table.configuration.keepsMissingColumns)),
             ("protected", .bool(table.configuration.definition.isProtected)),
+            ("retention", RowRetention(table.configuration).json),
             ("keyMode", .string(table.modes.key.rawValue)),
             ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),
             ("envelopeMode", JSON(table.columns.unwraps ? table.modes.value.rawValue : nil)),

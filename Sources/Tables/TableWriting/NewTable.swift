@@ -42,6 +42,11 @@ package struct NewTable {
             isKeyed: !key.isEmpty)
     }
 
+    /// Whether a schema has been made for the columns of a table.
+    package static func hasGenerated(_ schema: CompiledSchema) -> Bool {
+        schema.recordName?.hasPrefix(SchemaGenerator.namespace + ".") == true
+    }
+
     /// Returns the value of `strom.index` by which rows can be looked up by these fields too.
     package static func indexSetting(for fields: [(part: RecordPart, name: String)], isKeyed: Bool)
         throws(TableWriteError) -> String

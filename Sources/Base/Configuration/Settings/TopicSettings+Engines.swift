@@ -7,12 +7,16 @@ extension TopicSettings {
     package static let definitionName: String = "strom.table.definition"
     package static let createdName: String = "strom.table.created"
     package static let keyFormName: String = "strom.table.key.form"
+    package static let replacementName: String = "strom.table.replacement"
     package static let partitionerName: String = "strom.keys.partitioner"
     package static let mergeName: String = "strom.merge"
     package static let mergeValidationName: String = "strom.merge.validation"
     package static let mergeErrorsName: String = "strom.merge.errors"
     package static let staleReadsName: String = "strom.merge.stale.reads"
     package static let rememberDeletesName: String = "strom.merge.remember.deletes"
+
+    /// What follows a table's name in the name of the topic that has `strom.table.replacement`.
+    package static let replacementInfix: String = "__new_"
 
     static let engines: [Setting] = [
         Setting(
@@ -67,6 +71,10 @@ extension TopicSettings {
         Setting(
             keyFormName, .string, "", update: .clusterWide, from: 5,
             "The one encoding of keys that a created or a merged table takes; the brokers note it at the table's first key. If you delete it, they take it from the keys that the table has."
+        ),
+        Setting(
+            replacementName, .string, "", update: .clusterWide, from: 5,
+            "Marks the temporary topic that has the new rows of a table which is being replaced. It holds that table's name, key and settings."
         ),
     ]
 

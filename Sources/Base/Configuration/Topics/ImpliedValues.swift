@@ -44,6 +44,9 @@ package enum ImpliedValues {
         TopicSettings.partitionerName,
     ]
 
+    /// The settings for which a created table implies -1, if only its log keeps its rows.
+    package static let retention: [String] = ["retention.ms", "retention.bytes"]
+
     /// Returns the changes for an AlterConfigs that leaves out one of a topic's stored overrides.
     package static func changes(
         omitting name: String, _ value: String, of topic: TopicDefinition, at level: Int16

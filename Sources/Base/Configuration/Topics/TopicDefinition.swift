@@ -54,6 +54,8 @@ package struct TopicDefinition: Sendable, Equatable {
     package private(set) var isProtected: Bool = false
     /// Whether a load, Python, the console, HTTP or an engine has made the topic as a table.
     package var isCreatedTable: Bool = false
+    /// The numbers with which such a table has begun in the subjects of its keys and its values.
+    package private(set) var firstVersions: [Int] = []
     private var validatesRows: Bool = true
     /// The text of the form of the table's keys, also while that is not checked; nil if they have none.
     package private(set) var keyForm: String?
@@ -90,6 +92,7 @@ package struct TopicDefinition: Sendable, Equatable {
         isPinned = flag(BalanceConfiguration.pinSetting)
         isProtected = flag(TopicSettings.protectionName)
         isCreatedTable = text(TopicSettings.createdName) != nil
+        firstVersions = text(TopicSettings.createdName).map(listItems)?.compactMap { Int($0) } ?? []
         validatesRows =
             text(TopicSettings.rowValidationName).flatMap { boolean(trimmed($0)) } ?? true
         keyForm = text(TopicSettings.keyFormName)
@@ -198,6 +201,9 @@ extension TopicConfiguration {
             nil
         }
     }
+
+    /// Whether retention would take rows that neither compaction nor a lake table keeps.
+    package var keepsRowsOnlyInLog: Bool { !isKeyed && !isCompacted && definition.lake == nil }
 
     /// Whether compaction keeps the last record of each key.
     package var isCompacted: Bool { cleanupPolicy.contains(.compact) }

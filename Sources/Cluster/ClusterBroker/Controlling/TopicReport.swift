@@ -19,7 +19,7 @@ package enum TopicReport: Sendable {
     /// The form that a table's first key has, or that all its keys have.
     case keyForm(String)
     /// The topic's subject shows that it is a created table, although it lacks the mark.
-    case unmarkedTable
+    case unmarkedTable(keepsRetention: Bool)
     /// No created table lacks its mark.
     case allTablesMarked
 
@@ -42,7 +42,8 @@ package enum TopicReport: Sendable {
         case Self.keyFormName:
             guard let value else { return nil }
             self = .keyForm(value)
-        case Self.tableName: self = value == "true" ? .unmarkedTable : .allTablesMarked
+        case Self.tableName where value == "false": self = .allTablesMarked
+        case Self.tableName: self = .unmarkedTable(keepsRetention: value == "retention")
         default: return nil
         }
     }
@@ -53,13 +54,24 @@ package enum TopicReport: Sendable {
         case .declaredVersion(let version, let id): (Self.versionName, "\(id) \(version.text)")
         case .hash(let hash): (Self.hashName, hash.rawValue)
         case .keyForm(let text): (Self.keyFormName, text)
-        case .unmarkedTable: (Self.tableName, "true")
+        case .unmarkedTable(let keepsRetention):
+            (Self.tableName, keepsRetention ? "retention" : "true")
         case .allTablesMarked: (Self.tableName, "false")
         }
     }
 }
 
 extension BrokerCore {
+    /// Whether somebody has given this broker a default for the retention of topics.
+    package var namesRetention: Bool {
+        let layers: BrokerLayers = image.layers(ofBroker: nodeID, given: configuration.layers.given)
+        return ["ms", "minutes", "hours", "bytes"].contains { unit in
+            [layers.given, layers.cluster, layers.broker].contains {
+                $0["log.retention.\(unit)"] != nil
+            }
+        }
+    }
+
     /// Asks the controller, once, to record a report; only the images tell whether it has.
     package func report(_ report: TopicReport, of topic: String) {
         guard !controller.isActive else {
@@ -108,7 +120,7 @@ extension Controller {
                     if id == known.id { draft.declare(version, of: known) }
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
                 case .keyForm(let text): draft.note(keyForm: text, of: known)
-                case .unmarkedTable: draft.markTable(known)
+                case .unmarkedTable(let keeps): draft.markTable(known, keepsRetention: keeps)
                 case .allTablesMarked: draft.setHasUnmarkedTables(false)
                 }
             }

@@ -8,6 +8,15 @@ extension MetadataImage {
     /// Whether there may be created tables without a mark, after an upgrade, a restore or a migration.
     package var hasUnmarkedTables: Bool { overrides(of: .cluster)[Self.unmarkedTablesKey] != nil }
 
+    /// Whether a table that is marked now would keep its rows, unless the brokers' settings name a retention.
+    ///
+    /// A mirror gets the retention of its original.
+    package func mayKeepRows(of topic: TopicImage) -> Bool {
+        let own: [String: String] = overrides(of: .topic(topic.name))
+        return TopicConfiguration(overrides: own).keepsRowsOnlyInLog && !topic.definition.isMirror
+            && ImpliedValues.retention.allSatisfy { own[$0] == nil }
+    }
+
     /// Whether a topic is a created table that names no hash, and may get one; a mirror gets that of its original.
     package func lacksHash(_ topic: TopicImage) -> Bool {
         topic.definition.isCreatedTable && topic.definition.partitioning == .auto

@@ -12,6 +12,8 @@ package final class PartSchemas {
     package let subject: String
     /// Whether a user has said that the records have schemas, so that those of any subject count.
     package var ownsAll: Bool = false
+    /// The number with which a created table has begun in ``subject``.
+    package var firstVersion: Int = 1
     /// What precedes the name of a record in its subject; nil for the default strategy.
     private let recordPrefix: String?
     private let topic: String
@@ -134,12 +136,20 @@ package final class PartSchemas {
     ///
     /// No name ties the subjects of `RecordNameStrategy` to a topic, so they are not among them.
     package func versions() throws(RegistryError) -> [CompiledSchema] {
-        var all = try compiled(subject)
+        var all = try compiled(subject).filter(isCurrent)
         guard let recordPrefix, !recordPrefix.isEmpty else { return all }
         for name in try catalog.directory.subjects(prefix: recordPrefix, deleted: true) {
             all += try compiled(name).filter { isNamed(name, after: $0, behind: recordPrefix) }
         }
         return all
+    }
+
+    /// Whether a version is not one of an earlier table with the topic's name.
+    ///
+    /// The number alone does not tell, because numbers begin again after a permanent deletion.
+    package func isCurrent(_ version: CompiledSchema) -> Bool {
+        let own: RegisteredSchema = version.registered
+        return !own.isDeleted || own.subject != subject || own.version ?? 1 >= firstVersion
     }
 
     /// The registry's highest id; `Int32.max` if it does not tell.

@@ -1,4 +1,5 @@
 import Administration
+import struct ClusterMetadata.SupportedFeature
 import Commands
 import Configuration
 import Encoding
@@ -20,6 +21,8 @@ struct ProductionChecklist {
     /// An ACL by which everybody may change the ACLs.
     private let openAcl: Acl?
     private let mayMissTopics: Bool
+    /// The tables whose rows stop expiring with `strom cluster upgrade`.
+    private let growingTables: [String]
     /// The options with which a command reaches this cluster.
     private let options: String
 
@@ -42,6 +45,10 @@ struct ProductionChecklist {
         }
         mayMissTopics =
             inspector.mayMissTopics || topics.count < overview.topics.count { !$0.isInternal }
+        growingTables =
+            try client.features().level(of: SupportedFeature.clusterVersion)
+            < ImpliedValues.clusterLevel
+            ? options.tablesThatWillKeepRows() : []
         self.options = options.repeated
         self.client = client
     }
@@ -182,6 +189,13 @@ struct ProductionChecklist {
                 line: commandLine("topic reassign", names: thin, options: " --replicas 3\(options)")
             )
         ]
+        found += growingTables.map { name in
+            gap(
+                if: true, .doubtful,
+                "the table \(name) will keep its rows for ever after `strom cluster upgrade`",
+                "If it gets an endless stream, give it a retention of its own.",
+                run: "config set --topic=\(name) retention.ms=604800000")
+        }
         for name in classic.map(\.name).sorted() {
             for (key, risky) in [
                 ("min.insync.replicas", "1"), ("unclean.leader.election.enable", "true"),

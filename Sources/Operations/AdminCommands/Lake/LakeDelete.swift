@@ -22,7 +22,8 @@ struct LakeDelete: ParsableCommand {
             It flushes the table, and ends when readers no longer get the rows. After
             --grace, all earlier snapshots and their files are deleted. This cannot be
             undone. The topic keeps its records. If the command fails, run it again.
-            It ends with 1 if it cannot search some rows, or if records are not rows yet.
+            It ends with 1 if it cannot search some rows, if records are not rows yet, or
+            while an earlier table of the same name exists.
             `strom lake drop` deletes a whole table.
 
             EXAMPLES
@@ -84,6 +85,15 @@ struct LakeDelete: ParsableCommand {
                     + "--where \"value contains 'TEXT'\" searches the bytes")
         }
         if let lack { reports[0].problems.append(lack) }
+        for earlier in try client.list()
+        where earlier.topic == status.topic && earlier.name != status.name
+            && TableHistory(rawValue: earlier.mode) == nil && status.name == status.topic
+        {
+            reports[0].problems.append(
+                "\(earlier.name) has rows of an earlier table of this name; erase them there too, "
+                    + "and delete that table with `\(commandLine("lake drop", earlier.name))` once nobody needs it"
+            )
+        }
         if options.json {
             try Output.print(.array(reports.map(json)))
         } else {

@@ -1,10 +1,14 @@
+import Administration
 import Encoding
 import Syscalls
 
 /// Sends rows in pages, and all pages in one transaction unless the user has declined that.
 struct RowImport {
     private(set) var writtenCount: Int = 0
-    private let api: TableApi
+    /// Whether a commit was sent, and is not known to have failed.
+    private(set) var mayBeCommitted: Bool = false
+    /// The table that gets the rows, and the id that its topic must still have.
+    var target: (api: TableApi, id: String?)
     private let rowCount: Int
     private let columns: [String]?
     private let start: Instant = .now()
@@ -22,7 +26,7 @@ struct RowImport {
     /// Begins the import of so many rows; with `columns`, they set only those.
     init(of rowCount: Int, setting columns: [String]?, to api: TableApi, inTransaction: Bool) throws
     {
-        self.api = api
+        target = (api, nil)
         self.rowCount = rowCount
         self.columns = columns
         guard inTransaction else { return }
@@ -53,20 +57,46 @@ struct RowImport {
     /// Commits the pages that were sent.
     mutating func commit() throws {
         guard let transaction else { return }
+        mayBeCommitted = true
         do { warn(try end(transaction.text, commits: true)["warning"]?.string) } catch {
             // The abort is refused if the commit has succeeded after all.
-            do { _ = try end(transaction.text, commits: false) } catch let refusal
-                as TableApi.Refusal where refusal.status == 409
-            { return }
+            do {
+                _ = try end(transaction.text, commits: false)
+                mayBeCommitted = false
+            } catch let refusal as TableApi.Refusal where refusal.status == 409 {
+                return
+            } catch {}
             throw error
         }
     }
 
-    /// Aborts the transaction; if that fails, its timeout does.
-    func abort() { if let transaction { _ = try? end(transaction.text, commits: false) } }
+    /// Aborts the transaction, and returns the error with what has become of the rows.
+    func abort(after error: any Error) -> any Error {
+        guard let transaction else {
+            return Failure(
+                error, leaving: "At least \(Count.of(writtenCount, "row")) of the file are written."
+            )
+        }
+        let id: String = String(transaction.text.prefix { $0 != "." })
+        guard !mayBeCommitted else {
+            return Failure(
+                error, leaving: "The load's transaction has all rows, and may be committed.",
+                advice:
+                    "`\(commandLine("txn describe", id))` tells. If it is still open, end it with `\(commandLine("txn abort", id))`."
+            )
+        }
+        guard (try? end(transaction.text, commits: false)) == nil else { return error }
+        return Failure(
+            error,
+            leaving:
+                "No row is loaded, but the load's transaction may be open for \(transaction.timeoutMs / 1000) seconds, and hold up consumers.",
+            advice:
+                "When a broker answers again, end it with `\(commandLine("txn abort", id))`, and repeat the load."
+        )
+    }
 
     private func end(_ text: String, commits: Bool) throws -> JSON {
-        try api.json(
+        try target.api.json(
             "POST", "/imports/end",
             body: .object([("transaction", .string(text)), ("commit", .bool(commits))]))
     }
@@ -83,7 +113,11 @@ struct RowImport {
         }
         page.append(UInt8(ascii: "}"))
         let bytes: [UInt8]
-        do { bytes = try api.bytes("POST", api.path("/rows"), body: page) } catch let refusal
+        do {
+            bytes = try target.api.bytes(
+                "POST", target.api.path("/rows"), query: target.id.map { [("topicId", $0)] } ?? [],
+                body: page)
+        } catch let refusal
             as TableApi.Refusal
         {
             throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)

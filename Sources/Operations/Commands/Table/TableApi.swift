@@ -14,7 +14,7 @@ struct TableApi {
 
     let topic: String
     let connection: RegistryConnection
-    private let timeoutMs: Int64
+    let timeoutMs: Int64
 
     /// A page of rows in JSON can be many times as large as in Arrow.
     private static let maxAnswerBytes: Int = 256 << 20
@@ -46,9 +46,15 @@ struct TableApi {
         let parameters: String = query.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&")
         let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
         while true {
-            let reply: HttpReply = try connection.send(
-                method, "/api/v1\(path)\(query.isEmpty ? "" : "?")\(parameters)", body: body,
-                room: Self.maxAnswerBytes)
+            let reply: HttpReply
+            do throws(RegistryError) {
+                reply = try connection.send(
+                    method, "/api/v1\(path)\(query.isEmpty ? "" : "?")\(parameters)", body: body,
+                    room: Self.maxAnswerBytes)
+            } catch {
+                guard case .unreachable(let address, let reason) = error else { throw error }
+                throw Failure("the broker at \(address) does not answer: \(reason)")
+            }
             guard reply.status >= 300 else { return reply.body }
             guard [429, 503].contains(reply.status), Instant.now() < deadline else {
                 throw refusal(in: reply)
@@ -68,6 +74,18 @@ struct TableApi {
         return json
     }
 
+    /// The same; nil for the status 404.
+    func find(_ method: String, _ path: String, query: [(String, String)] = []) throws -> JSON? {
+        do { return try json(method, path, query: query) } catch let refusal as Refusal
+            where refusal.status == 404
+        { return nil }
+    }
+
+    /// The calls for another topic.
+    func of(_ topic: String) -> TableApi {
+        TableApi(topic: topic, connection: connection, timeoutMs: timeoutMs)
+    }
+
     /// The description of the topic's table.
     func describe() throws -> JSON { try json("GET", path("/table")) }
 
@@ -80,5 +98,16 @@ struct TableApi {
         }
         return Refusal(
             status: reply.status, failure: Failure(message, advice: error?["advice"]?.string))
+    }
+}
+
+extension Failure {
+    /// Adds to an error what the command leaves behind, and what to do about that.
+    init(_ error: any Error, leaving rest: String, advice: String? = nil) {
+        let cause: Failure =
+            (error as? TableApi.Refusal)?.failure ?? error as? Failure
+            ?? (error as? RegistryError).map(Failure.init) ?? Failure("\(error)")
+        let all: [String] = [cause.advice, rest, advice].compactMap { $0 }
+        self.init(cause.sentence, advice: all.joined(separator: " "))
     }
 }

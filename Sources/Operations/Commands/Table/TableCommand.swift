@@ -4,11 +4,13 @@ internal import ArgumentParser
 struct TableCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "table",
-        abstract: "Load a file into a table, and read its rows and columns.",
+        abstract: "Load a file into a table, read its rows, and list or drop tables.",
         discussion: """
             Every topic is also a SQL table. These commands use the HTTP API of its brokers,
             which `strom serve --http auto` starts. They find it through the brokers, or at
             the address of --registry or the profile, and log in as `strom schema` does.
             """,
-        subcommands: [TableLoad.self, TableRead.self, TableDescribe.self])
+        subcommands: [
+            TableLoad.self, TableRead.self, TableList.self, TableDescribe.self, TableDrop.self,
+        ])
 }

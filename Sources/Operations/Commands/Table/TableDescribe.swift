@@ -48,6 +48,7 @@ struct TableDescribe: ParsableCommand {
             list.key.isEmpty
                 ? "It has no primary key, so each record is a row."
                 : "A row replaces the earlier one that has its primary key.",
+            table["retention"]?["text"]?.string.map { "It keeps its rows \($0)." },
             list.hasSchema
                 ? nil
                 : "It has no schema. If its values are JSON, `\(commandLine("schema infer", topic))` proposes one.",

@@ -1,9 +1,8 @@
 import Administration
 internal import ArgumentParser
+import Configuration
 internal import Encoding
 import Scheduling
-import SchemaClient
-import SchemaFormats
 import Syscalls
 import TableFiles
 import TableWriting
@@ -21,8 +20,13 @@ struct TableLoad: ParsableCommand {
             key, a row replaces an earlier one that has its key. In a table that Strom has
             created, the columns that the file lacks keep their values.
 
+            With --replace, the table gets the file's columns and only its rows. Its key,
+            partitions and settings stay unless you name others. If that fails, the old
+            rows or the new ones still exist, and the same command finishes it.
+
             EXAMPLES
               strom table load orders orders.csv --primary-key id
+              strom table load orders orders.csv --replace
               strom table load orders orders.csv --dry-run --type 'price=decimal(9,2)'
               curl -s https://example.org/clicks.json.gz | strom table load clicks -
             """)
@@ -47,8 +51,14 @@ struct TableLoad: ParsableCommand {
     @Flag(help: "Only check the file, and print its columns.")
     var dryRun: Bool = false
 
-    @Option(help: "How a new table stores its rows.")
-    var format: SchemaGenerator = .avro
+    @Flag(help: "Replace the table's columns and rows by those of the file.")
+    var replace: Bool = false
+
+    @Flag(help: "Add the columns that the table lacks, and widen those that are too narrow.")
+    var widen: Bool = false
+
+    @Option(help: "How a new table stores its rows. (default: avro)")
+    var format: SchemaGenerator?
 
     @Option(help: "The number of partitions of a new topic. (default: the broker's)")
     var partitions: Int32?
@@ -67,28 +77,33 @@ struct TableLoad: ParsableCommand {
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
-    private var fileOptions: FileOptions {
+    /// `kept` is what stays of a table that is replaced.
+    private func fileOptions(keeping kept: JSON?) -> FileOptions {
         var own: FileOptions = reading.options
-        own.key = primaryKey.map { CSV.fields(of: $0, separator: ",") } ?? []
+        own.key =
+            primaryKey.map { $0.isEmpty ? [] : CSV.fields(of: $0, separator: ",") }
+            ?? kept?["key"]?.items?.compactMap(\.string) ?? []
         own.types = type.map { ($0.key, $0.value) }
-        own.storesJSON = format != .avro
+        own.storesJSON = (format?.rawValue ?? kept?["format"]?.string ?? "avro") != "avro"
+        own.merges =
+            config.contains { $0.key == TopicSettings.mergeName }
+            || kept?["merged"]?.boolean == true
+                && own.key == kept?["key"]?.items?.compactMap(\.string)
+        own.widens = widen
         return own
     }
 
     func run() throws {
         let source: TableFile = try reading.open(file)
         try TableApi.with(topic, registry, options) { api in
-            let table: TableColumnList?
-            do {
-                let description: JSON = try api.describe()
-                if !addToSums { try checkSums(of: description) }
-                table = TableColumnList(description)
-            } catch let refusal as TableApi.Refusal where refusal.status == 404 {
-                table = nil
-            }
+            let kept: JSON? = try replace ? api.find("GET", api.path("/replacement")) : nil
+            let table: JSON? = try kept == nil ? api.find("GET", api.path("/table")) : nil
+            if let table, !addToSums { try checkSums(of: table) }
             var progress: LoadProgress = LoadProgress()
             defer { progress.clear() }
-            let load: FileLoad = try FileLoad(source.open, fileOptions, into: table) { count in
+            let load: FileLoad = try FileLoad(
+                source.open, fileOptions(keeping: kept), into: table.map(TableColumnList.init)
+            ) { count in
                 if count.isMultiple(of: 1000) { progress.show("checked \(count) rows") }
             }
             progress.clear()
@@ -98,9 +113,11 @@ struct TableLoad: ParsableCommand {
                     "warning: the table exists, so --partitions and --config have no effect")
             }
             if !options.json, load.isNew || dryRun { try Output.print(lines(of: load)) }
-            if !dryRun { try write(load, to: api, hasTopic: table != nil, &progress) }
+            if !dryRun { try write(load, to: api, table, replaces: kept != nil, &progress) }
             progress.clear()
-            try report(load)
+            let retention: JSON? = (load.isNew && !dryRun ? try? api.describe() : table)?[
+                "retention"]
+            try report(load, retention, replaces: kept != nil)
         }
     }
 
@@ -126,14 +143,19 @@ struct TableLoad: ParsableCommand {
         return table.lines
     }
 
+    /// `table` is the description of the topic that gets the rows, if that exists already.
     private func write(
-        _ load: FileLoad, to api: TableApi, hasTopic: Bool, _ progress: inout LoadProgress
+        _ load: FileLoad, to api: TableApi, _ table: JSON?, replaces: Bool,
+        _ progress: inout LoadProgress
     ) throws {
         // An open transaction would hold up the topic's readers until its timeout.
         let signals: Signals = try Signals()
         var rows: RowImport = try RowImport(
             of: load.rowCount, setting: load.partialColumns, to: api, inTransaction: !noTransaction)
-        if load.isNew { try create(load, by: api) }
+        let changed: JSON? = try prepare(for: load, by: api, replaces: replaces)
+        if let warning = changed?["warning"]?.string { Notice.print("warning: \(warning)") }
+        let target: TableApi = api.of(changed?["topic"]?.string ?? topic)
+        rows.target = (target, (changed?["topicId"] ?? table?["topicId"])?.string)
         do {
             try load.forEachRow { row, line in
                 let before: Int = rows.writtenCount
@@ -145,56 +167,90 @@ struct TableLoad: ParsableCommand {
                 progress.show("loaded \(rows.writtenCount) of \(load.rowCount) rows")
             }
             try rows.flush()
+            try rows.commit()
         } catch {
-            rows.abort()
             progress.clear()
-            if noTransaction {
-                Notice.print(
-                    "at least \(Count.of(rows.writtenCount, "row")) of the file are written")
-            } else if load.isNew {
-                removeTable(by: api, withTopic: !hasTopic)
+            let failure: any Error = replaces && noTransaction ? error : rows.abort(after: error)
+            let isOwn: Bool = load.isNew && table == nil && !noTransaction && !rows.mayBeCommitted
+            // Without its table, the next try can choose the columns again.
+            if isOwn || replaces, let id = rows.target.id {
+                _ = try? target.json(
+                    "DELETE", target.path("/table"), query: [("lake", "drop"), ("topicId", id)])
             }
-            throw error
+            throw replaces ? Failure(failure, leaving: "The table is unchanged.") : failure
         }
-        try rows.commit()
+        if replaces { try fill(api, from: target.topic, &progress) }
     }
 
-    private func create(_ load: FileLoad, by api: TableApi) throws {
-        var members: [(String, JSON)] = [
+    /// Creates or widens the table for the file's rows, and returns the broker's answer.
+    private func prepare(for load: FileLoad, by api: TableApi, replaces: Bool) throws -> JSON? {
+        guard load.isNew else {
+            guard !load.neededColumns.isEmpty else { return nil }
+            return try api.json(
+                "PATCH", api.path("/table"),
+                body: .object([("widen", .array(load.neededColumns.map(\.declaration)))]))
+        }
+        let members: [(String, JSON?)] = [
             ("columns", .array(load.columns.map(\.declaration))),
             ("key", .array(load.key.map(JSON.string))),
-            ("format", .string(format.rawValue)), ("adopt", .bool(true)),
+            ("format", format.map { .string($0.rawValue) }),
+            ("adopt", replaces ? nil : .bool(true)),
+            ("partitions", partitions.map { JSON($0) }),
+            ("configs", config.isEmpty ? nil : .object(config.map { ($0.key, .string($0.value)) })),
         ]
-        if let partitions { members.append(("partitions", JSON(partitions))) }
-        if !config.isEmpty {
-            members.append(("configs", .object(config.map { ($0.key, .string($0.value)) })))
-        }
-        let answer: JSON = try api.json("PUT", api.path("/table"), body: .object(members))
-        if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
+        return try api.json(
+            "PUT", api.path(replaces ? "/replacement" : "/table"),
+            body: .object(members.compactMap { name, value in value.map { (name, $0) } }))
     }
 
-    /// Undoes ``create(_:by:)`` as far as the user may, so that the next try can choose its columns again.
-    private func removeTable(by api: TableApi, withTopic: Bool) {
-        guard withTopic, (try? api.json("DELETE", api.path())) != nil else { return }
-        for part in RecordPart.allCases {
-            try? RegistryClient(api.connection).delete(
-                part.subject(of: topic), only: nil, permanent: false)
-        }
+    /// Has the broker make the table anew, with the rows of a temporary topic.
+    private func fill(_ api: TableApi, from stage: String, _ progress: inout LoadProgress) throws {
+        var next: JSON = .null
+        repeat {
+            progress.show("replacing the table")
+            let answer: JSON
+            do {
+                answer = try api.json(
+                    "POST", api.path("/replacement"),
+                    body: .object([
+                        ("from", .string(stage)), ("transactional", .bool(!noTransaction)),
+                        ("next", next),
+                    ]))
+            } catch {
+                throw Failure(
+                    error,
+                    leaving: "The new rows are in the topic \(stage), unless the table has them.",
+                    advice: "Repeat the command to finish the replacement.")
+            }
+            progress.clear()
+            if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
+            next = answer["next"] ?? .null
+        } while next != .null
     }
 
-    private func report(_ load: FileLoad) throws {
+    private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool) throws {
+        let (isCreated, isReplaced) = (load.isNew && !dryRun && !replaces, replaces && !dryRun)
         guard options.json else {
-            let created: String = load.isNew && !dryRun ? "created, " : ""
-            return try Output.print([
-                "\(topic): \(created)\(Count.of(load.rowCount, "row")) \(dryRun ? "would be loaded" : "loaded")"
-            ])
+            let needed: [String] = load.neededColumns.map { "\($0.name) \($0.typeName)" }
+            let isLimited: Bool = (retention?["ms"]?.integer ?? retention?["bytes"]?.integer) != nil
+            let change: String = isCreated ? "created, " : isReplaced ? "replaced, " : ""
+            let lines: [String?] = [
+                needed.isEmpty
+                    ? nil
+                    : "\(topic): \(dryRun ? "would get" : "has got") \(needed.joined(separator: ", "))",
+                retention?["text"]?.string.flatMap {
+                    load.isNew || isLimited ? "\(topic): keeps its rows \($0)" : nil
+                },
+                "\(topic): \(change)\(Count.of(load.rowCount, "row")) \(dryRun ? "would be loaded" : "loaded")",
+            ]
+            return try Output.print(lines.compactMap { $0 })
         }
         try Output.print(
             .object([
-                ("topic", .string(topic)), ("created", .bool(load.isNew && !dryRun)),
-                ("rows", JSON(load.rowCount)),
+                ("topic", .string(topic)), ("created", .bool(isCreated)),
+                ("replaced", .bool(isReplaced)), ("rows", JSON(load.rowCount)),
                 ("columns", .array(load.columns.map(\.declaration))),
-                ("key", .array(load.key.map(JSON.string))),
+                ("key", .array(load.key.map(JSON.string))), ("retention", retention ?? .null),
             ]))
     }
 }

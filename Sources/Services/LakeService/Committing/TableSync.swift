@@ -7,6 +7,7 @@ import Fields
 import Iceberg
 import KafkaMessages
 import KafkaProtocol
+import KeyedTables
 import LakeColumns
 import LogEngine
 import SchemaCore
@@ -364,8 +365,7 @@ final class TableSync {
         func evolve(_ use: SchemaUse) throws {
             if columns[use.part].isEmpty,
                 let identifier = use.identifier,
-                let lineage = try schemas.supplier(of: use.part).lineage(
-                    of: identifier, recordName: nil),
+                let lineage = try schemas.supplier(of: use.part).currentLineage(of: identifier),
                 !modes[use.part].isPlainJSON(newest: lineage.versions.last)
             {
                 columns.follow(

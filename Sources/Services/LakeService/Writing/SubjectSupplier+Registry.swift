@@ -17,9 +17,10 @@ extension SubjectSupplier {
         let settings = broker.configuration(of: topic).validation
         let wanted = part == .key ? settings.keyStrategy : settings.valueStrategy
         let strategy = mapping > 1 && TableSchemas.follows(wanted, on: broker) ? wanted : .topicName
-        schemas = .success(
-            PartSchemas(
-                part, of: broker.image.mergedTable(of: topic.name) ?? topic.name, strategy,
-                registry.catalog))
+        let own: PartSchemas = PartSchemas(
+            part, of: broker.image.mergedTable(of: topic.name) ?? topic.name, strategy,
+            registry.catalog)
+        own.firstVersion = topic.definition.firstVersions.dropFirst(part == .key ? 0 : 1).first ?? 1
+        schemas = .success(own)
     }
 }

@@ -35,7 +35,7 @@ struct TableSchemas {
         strategy != .recordName || broker.configuration.authorization == nil
     }
 
-    func supplier(of part: RecordPart) -> any TableSupplier { part == .key ? key : value }
+    func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? key : value }
 
     /// Returns the identities of an upsert table's keys.
     func keys() async throws -> PrimaryKeyResolver {

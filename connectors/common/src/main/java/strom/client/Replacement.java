@@ -103,7 +103,7 @@ public final class Replacement implements Serializable {
         try (var producer =
                 new RowProducer(
                         new RecordEncoder(
-                                new Tables(old.connection()).replace(old.topic(), table),
+                                new Tables(old.connection()).replace(old.topic(), table, true),
                                 scan.fields))) {
             for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
                 PageReader reader = new PageReader(scan, range);
@@ -126,7 +126,7 @@ public final class Replacement implements Serializable {
 
     public void dropStage() {
         try {
-            new Tables(old.connection()).drop(stage.topic());
+            new Tables(old.connection()).discard(stage);
         } catch (StromException error) {
             stage.warn("it is no longer needed, but cannot be deleted. " + error.getMessage());
         }

@@ -69,15 +69,14 @@ public final class Tables {
     }
 
     /**
-     * Deletes a topic with its subjects if there is one, and creates it. A client that uses it can
-     * have a broker create it in between, without any columns, so that is deleted again.
+     * Drops a table if there is one, and creates it. A client that uses it can have a broker create
+     * it in between, without any columns, so that is dropped again.
      */
-    public TopicTable replace(String topic, NewTable table) {
+    public TopicTable replace(String topic, NewTable table, boolean withLake) {
         TopicTable.find(connection, topic).ifPresent(TopicTable::checkReplaceable);
         put(topic, table, true);
         for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {
-            dropSubjects(topic);
-            api.find("DELETE", Api.topicPath(topic));
+            api.find("DELETE", dropPath(topic, withLake));
             if (put(topic, table, false)) {
                 return TopicTable.find(connection, topic).orElseThrow();
             }
@@ -240,17 +239,18 @@ public final class Tables {
         api.call("PATCH", Api.topicPath(table.topic()) + "/table?topicId=" + table.id(), body);
     }
 
-    /** Deletes a topic, and its subjects softly; returns false if there is no such topic. */
-    public boolean drop(String topic) {
-        if (api.find("DELETE", Api.topicPath(topic)).isEmpty()) {
-            return false;
-        }
-        dropSubjects(topic);
-        return true;
+    /** Drops a table; returns false if there is no such topic, whose subjects then stay. */
+    public boolean drop(String topic, boolean withLake) {
+        return api.find("GET", Api.topicPath(topic)).isPresent()
+                && api.find("DELETE", dropPath(topic, withLake)).isPresent();
     }
 
-    private void dropSubjects(String topic) {
-        api.find("DELETE", subjectPath(topic, "key"));
-        api.find("DELETE", subjectPath(topic, "value"));
+    /** Drops a table that a statement has created, but no later one of its name. */
+    public void discard(TopicTable table) {
+        api.find("DELETE", dropPath(table.topic(), true) + "&topicId=" + table.id());
+    }
+
+    private static String dropPath(String topic, boolean withLake) {
+        return Api.topicPath(topic) + "/table?lake=" + (withLake ? "drop" : "keep");
     }
 }

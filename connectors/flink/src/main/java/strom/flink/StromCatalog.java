@@ -306,7 +306,7 @@ final class StromCatalog extends TablesOnlyCatalog {
         if (isReplacing()) {
             return;
         }
-        if (!(databaseExists(path.getDatabaseName()) && tables.drop(path.getObjectName()))
+        if (!(databaseExists(path.getDatabaseName()) && tables.drop(path.getObjectName(), false))
                 && !ifPresent) {
             throw new TableNotExistException(getName(), path);
         }

@@ -137,7 +137,8 @@ public final class StromCatalog implements StagingTableCatalog {
         NewTable declared = checked(identifier, columns, properties);
         Optional<TopicTable> old = find(identifier);
         if (old.isEmpty()) {
-            tables.replace(identifier.name(), partitioned(declared, partitioning, properties));
+            tables.replace(
+                    identifier.name(), partitioned(declared, partitioning, properties), false);
             return created(identifier);
         }
         // The mode `overwrite` of a data frame replaces the table, and has no way to name its
@@ -149,8 +150,8 @@ public final class StromCatalog implements StagingTableCatalog {
     }
 
     private StagedTable created(Identifier identifier) {
-        return new StagedTopic(
-                find(identifier).orElseThrow(), () -> {}, () -> tables.drop(identifier.name()));
+        TopicTable table = find(identifier).orElseThrow();
+        return new StagedTopic(table, () -> {}, () -> tables.discard(table));
     }
 
     private static NewTable partitioned(
@@ -238,7 +239,12 @@ public final class StromCatalog implements StagingTableCatalog {
 
     @Override
     public boolean dropTable(Identifier identifier) {
-        return exists(identifier.namespace()) && tables.drop(identifier.name());
+        return exists(identifier.namespace()) && tables.drop(identifier.name(), false);
+    }
+
+    @Override
+    public boolean purgeTable(Identifier identifier) {
+        return exists(identifier.namespace()) && tables.drop(identifier.name(), true);
     }
 
     @Override
