@@ -9,6 +9,6 @@ from strom._fixture import Fixture
 from strom._index import Index, LookupFailed
 from strom._rows import read
 from strom._sql import sql
-from strom._writing import write
+from strom._writing import drop, write
 
-__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "lake", "read", "sql", "write"]
+__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "drop", "lake", "read", "sql", "write"]

@@ -1,8 +1,7 @@
-"""Writes a frame to a table in one transaction, through the HTTP API."""
+"""Writes a frame to a table in one transaction, and drops tables, through the HTTP API."""
 
 from __future__ import annotations
 
-import contextlib
 import json
 import re
 import urllib.parse
@@ -26,6 +25,7 @@ _WRITTEN = re.compile(rb'(?:\{"partition":\d+,"offset":\d+,"written":true,"error
 
 
 def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, primary_key: Union[None, str, Sequence[str]] = None,
+          replace: bool = False, widen: bool = False,
           delete: Any = None, partitions: Optional[int] = None, configs: Optional[Mapping[str, str]] = None,
           headers: Optional[Mapping[str, str]] = None, timeout: float = 60.0, user: Optional[str] = None,
           password: Optional[str] = None, profile: Optional[str] = None, add_to_sums: bool = False) -> int:
@@ -40,11 +40,17 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
 
     In a table that Strom has created, the columns that `rows` lacks keep their values.
 
+    With `widen`, the table first gets the columns that it lacks, and wider types where the rows need them. With `replace`, it gets
+    the columns of `rows` and only those rows; its key, partitions and settings stay unless you name others. If that fails, the
+    old rows or the new ones still exist, and the same call finishes it.
+
     A value that does not fit its column raises `ApiError`, which names the column and the row, counted from 0. `url` and the
     login are those of `strom.read`, and `timeout` limits each call.
     """
     if not topic or (rows is None and delete is None):
         raise TypeError("write needs a topic, and rows or delete")
+    if replace and delete is not None:
+        raise TypeError("replace removes all old rows, so it takes no delete")
     require("pyarrow", "strom.write")
     from strom._frames import frame_of
 
@@ -55,17 +61,43 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     key = [primary_key] if isinstance(primary_key, str) else list(primary_key or ())
     writer = _Import(access(url, user, password, profile, headers or {}), topic, timeout)
     try:
-        writer.open_table(frames.get("insert"), key, {"partitions": partitions, "configs": configs and dict(configs)})
+        options = {name: value for name, value in (("partitions", partitions), ("configs", configs and dict(configs))) if value}
+        if not (replace and writer.open_stage(frames["insert"], None if primary_key is None else key, options)):
+            writer.open_table(frames.get("insert"), key, options)
         if rows is not None and frames["insert"].schema.names and not add_to_sums:
             writer.check_sums()
+        if rows is not None and widen:
+            frames["insert"] = writer.widen(frames["insert"])
         count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
         writer.commit()
-    except BaseException:
-        writer.undo()
+    except BaseException as error:
+        writer.undo(error)
         raise
+    writer.replace()
     for text in writer.warnings:
         warnings.warn(text, stacklevel=2)
     return count
+
+
+def drop(url: Optional[str] = None, topic: str = "", keep_lake: bool = False, *, headers: Optional[Mapping[str, str]] = None,
+         timeout: float = 60.0, user: Optional[str] = None, password: Optional[str] = None, profile: Optional[str] = None) -> None:
+    """Deletes a table with its topic and its schemas, and with its lake table unless `keep_lake` is true.
+
+    Repeating it finishes an interrupted call. If nothing of the table exists, it raises `ApiError` with the status 404.
+    """
+    if not topic:
+        raise TypeError("drop needs a topic")
+    broker = access(url, user, password, profile, headers or {})
+    call(f"{broker.url}{_path(topic)}/table", {"lake": "keep" if keep_lake else "drop"}, None, broker.headers, timeout,
+         context=broker.context, method="DELETE")
+
+
+def _path(topic: str) -> str:
+    return f"/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
+
+
+def _names(frame: Frame) -> List[str]:
+    return [name for name in frame.schema.names if name not in _OF_RECORDS]
 
 
 class _Import:
@@ -74,10 +106,12 @@ class _Import:
     def __init__(self, broker: Access, topic: str, timeout: float) -> None:
         self.warnings: Dict[str, None] = {}
         self._broker, self._topic, self._timeout = broker, topic, timeout
-        self._path = f"/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
+        # The rows of a table that is replaced go to a temporary topic first.
+        self._stage: Optional[str] = None
+        self._path = _path(topic)
         self._table: Dict[str, Any] = {}
-        # Empty unless this import has created the table.
-        self._subjects: List[str] = []
+        # The id of the topic, if this import has created it.
+        self._created: Optional[str] = None
         self._may_be_committed = False
         self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
 
@@ -95,23 +129,51 @@ class _Import:
         return answer
 
     def open_table(self, frame: Optional[Frame], key: List[str], options: Mapping[str, object]) -> None:
-        from strom._json import column_of, plain_name
+        from strom._json import column_of
 
         try:
             self._table = self._ask("GET", f"{self._path}/table")
         except ApiError as error:
             if error.status != 404 or frame is None:
                 raise
-        names = [name for name in frame.schema.names if name not in _OF_RECORDS] if frame else []
-        if frame and (not self._table or (names and self._is_blank())):
-            if not names:
-                raise ValueError(f"the table {self._topic} does not exist, and the rows have no columns with which to create it")
-            self._create({"columns": [{**frame.declared(name), "name": plain_name(name)} for name in names], "key": list(map(plain_name, key)),
-                          **{name: value for name, value in options.items() if value}})
-            self.warnings.update({f"the column {name} is named {plain_name(name)} in the table": None for name in names if plain_name(name) != name})
+        if frame and (not self._table or (_names(frame) and self._is_blank())):
+            self._create({**self._definition(frame, key), **options})
         own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
         if key and sorted(column_of(name, self._table["columns"])[0] for name in key) != sorted(own):
             raise ValueError(f"the table {self._topic} exists with {'the primary key ' + ', '.join(own) if own else 'no primary key'}")
+
+    def open_stage(self, frame: Frame, key: Optional[List[str]], options: Mapping[str, object]) -> bool:
+        """Creates the temporary table; false if there is no table to replace."""
+        try:
+            stage = self._ask("PUT", f"{self._path}/replacement", {**self._definition(frame, key), **options})
+        except ApiError as error:
+            if error.status != 404:
+                raise
+            return False
+        self._stage, self._path, self._created = stage["topic"], _path(stage["topic"]), stage["topicId"]
+        self._table = self._ask("GET", f"{self._path}/table")
+        return True
+
+    def _definition(self, frame: Frame, key: Optional[List[str]]) -> Dict[str, object]:
+        from strom._json import plain_name
+
+        if not (names := _names(frame)):
+            raise ValueError(f"the rows have no columns with which to create the table {self._topic}")
+        self.warnings.update({f"the column {name} is named {plain_name(name)} in the table": None for name in names if plain_name(name) != name})
+        return {"columns": [{**frame.declared(name), "name": plain_name(name)} for name in names],
+                **({} if key is None else {"key": list(map(plain_name, key))})}
+
+    def widen(self, frame: Frame) -> Frame:
+        """Gives the table the columns that a frame needs."""
+        from strom._widening import widening
+
+        if self._created:
+            return frame
+        frame, wanted = widening(frame, _names(frame), self._table["columns"])
+        if wanted:
+            self._ask("PATCH", f"{self._path}/table", {"widen": wanted}, topicId=self._table["topicId"])
+            self._table = self._ask("GET", f"{self._path}/table")
+        return frame
 
     def check_sums(self) -> None:
         """Rows that were read from the table, or written before, would double its sums."""
@@ -127,9 +189,9 @@ class _Import:
 
     def _create(self, definition: Mapping[str, object]) -> None:
         try:
-            self._ask("PUT", f"{self._path}/table", {**definition, "adopt": bool(self._table)})
+            created = self._ask("PUT", f"{self._path}/table", {**definition, "adopt": bool(self._table)})
             if not self._table:
-                self._subjects = [f"{self._topic}-value"] + [f"{self._topic}-key"] * bool(definition["key"])
+                self._created = created["topicId"]
         except ApiError as error:
             # Another writer may have been faster.
             if "TOPIC_ALREADY_EXISTS" not in str(error):
@@ -213,26 +275,33 @@ class _Import:
 
     def commit(self) -> None:
         self._may_be_committed = True
+        self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": True})
+
+    def replace(self) -> None:
+        """Has the broker make the table anew, if the rows are in a temporary topic."""
+        step: Dict[str, Optional[str]] = {"from": self._stage}
         try:
-            self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": True})
+            while self._stage and step.get("next", True):
+                step["next"] = self._ask("POST", f"{_path(self._topic)}/replacement", step)["next"]
         except ApiError as error:
-            if self._abort():
-                raise
-            raise ApiError(error.status, f"{error}. All rows are committed or none, so read the table before you write them again") from None
+            raise ApiError(error.status, f"{error}. The new rows are in the topic {self._stage}, unless the table has them. "
+                                         "Repeat the call to finish the replacement") from None
 
-    def _abort(self) -> bool:
-        """Whether the transaction is known not to be committed. If the call fails, the transaction's timeout aborts it."""
-        with contextlib.suppress(ApiError):
+    def undo(self, cause: BaseException) -> None:
+        """Aborts the transaction, and drops a table that it has created; if the abort fails, it raises what is left."""
+        try:
             self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": False})
-            self._may_be_committed = False
-        return not self._may_be_committed
-
-    def undo(self) -> None:
-        if self._abort() and self._subjects:
+        except ApiError as error:
+            if not isinstance(cause, ApiError):
+                return
+            name = self._transaction.partition(".")[0]
+            left = ("All rows are committed or none, so read the table before you write them again" if self._may_be_committed and not self._stage
+                    else "The table has none of the rows")
+            if error.status != 409:
+                left += f". The transaction may be open, and hold up consumers; `strom txn abort {name}` ends it"
+            raise ApiError(cause.status, f"{cause}. {left}") from None
+        if self._created:
             try:
-                self._ask("DELETE", self._path)
-                # PUT /table refuses a name whose subjects exist.
-                for subject in self._subjects:
-                    self._call("DELETE", f"/subjects/{subject}", None)
+                self._ask("DELETE", f"{self._path}/table", lake="drop", topicId=self._created)
             except ApiError as error:
-                warnings.warn(f"the new table {self._topic} or its schemas could not be deleted again: {error}", stacklevel=3)
+                warnings.warn(f"the new table {self._stage or self._topic} could not be deleted again: {error}", stacklevel=3)

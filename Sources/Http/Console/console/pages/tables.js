@@ -1,9 +1,12 @@
-// Topics as Iceberg tables.
+// SQL tables, and topics as Iceberg tables.
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
+import { h } from "../lib/dom.js";
 import { bytes, count, sentence } from "../lib/format.js";
 import { tableReaders } from "../topics/readers.js";
+import { loadFile } from "../rows/load.js";
 import { confirmLoss } from "../ui/dialog.js";
+import { check } from "../ui/form.js";
 import { action, badge, card, empty, facts, heading, link, notice, pairs, prose, since, stack } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 
@@ -60,18 +63,51 @@ function one(view, t) {
     ];
 }
 
+/** @param {View} view @param {Api.SqlTable} table */
+function dropSqlTable(view, { topic, lake }) {
+    confirmLoss(view, {
+        title: "Drop the table",
+        verb: "Drop",
+        done: `Dropped ${topic}`,
+        loses: `This deletes ${topic} with its topic, its schemas and all its rows for good.`,
+        more: () => check(lake ? "Keep its lake table" : "Keep any lake table that it has had", "keepLake"),
+        typed: topic,
+        act: ({ keepLake }) =>
+            call("DELETE", path`topics/${topic}/table`, { query: { lake: keepLake ? "keep" : "drop" } }),
+    });
+}
+
+/** @param {View} view @param {Api.SqlTable[]} tables */
+const sqlTables = (view, tables) =>
+    table(view, "sql", tables, [
+        {
+            title: "Table",
+            value: (t) => t.topic,
+            cell: (t) => h("a", { href: path`#/topics/${t.topic}/table` }, t.topic),
+        },
+        { title: "Kind", value: (t) => t.merged ? "merged" : t.keyed ? "keyed" : "append" },
+        { title: "Partitions", value: (t) => t.partitions, format: count, classes: "minor" },
+        { title: "Keeps its rows", value: (t) => t.retention.text, classes: "folds" },
+        { title: "", cell: (t) => action("Drop", () => dropSqlTable(view, t), "quiet") },
+    ], {
+        title: "SQL tables",
+        none: empty("No SQL tables yet", "A CSV or JSON file makes one.", "strom table load orders orders.csv"),
+    });
+
 /** @param {View} view */
 export function show(view, name = "") {
     if (name) return view.show(() => view.get("tables/{table}", [name]), (found) => one(view, found), 15_000);
     const command = "strom config set --topic orders strom.lake=iceberg";
-    return view.show(() => view.get("tables"), (tables) => [
-        heading("Lake tables"),
+    return view.show(() => Promise.all([view.get("sql-tables"), view.get("tables")]), ([sql, tables]) => [
+        heading("Tables", { actions: action("Load a file", () => loadFile()) }),
+        sqlTables(view, sql),
         table(view, "tables", tables, [
             { title: "Table", value: (t) => t.table, cell: (t) => link("tables", t.table) },
             { title: "State", value: (t) => t.state, cell: stateOf },
             { title: "Topic", value: (t) => t.topic, cell: (t) => link("topics", t.topic), classes: "minor" },
             { title: "Formats", value: (t) => t.formats.join(", ") },
         ], {
+            title: "Lake tables",
             none: empty(
                 "No lake tables yet",
                 "With one setting a topic is also an Iceberg table, for DuckDB, Spark and Trino.",

@@ -9,7 +9,7 @@ import { members, pieces } from "../lib/json.js";
 import { session } from "../lib/session.js";
 import { consentToSums } from "../records/sums.js";
 import { ask } from "../ui/dialog.js";
-import { choice, field } from "../ui/form.js";
+import { check, choice, field } from "../ui/form.js";
 import { notice, row, toast } from "../ui/parts.js";
 import { textOf } from "./file.js";
 import { rowsGrid, typeName } from "./grid.js";
@@ -21,6 +21,7 @@ import { rowsGrid, typeName } from "./grid.js";
  * @property {Api.DeclaredColumn[]} columns
  * @property {string[]} key
  * @property {string[] | null} partialColumns those of the file, if the table's others keep their values
+ * @property {Api.DeclaredColumn[]} widen those that the table lacks, or has too narrow
  * @property {string[]} notes
  * @property {string[]} rows the JSON of each
  * @property {number[]} lines
@@ -47,14 +48,18 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
         dates,
     };
     const given = Object.entries(options).filter(([, value]) => value !== "");
-    const body = { text: await textOf(file, encoding), ...Object.fromEntries(given) };
+    const body = {
+        text: await textOf(file, encoding),
+        widen: !!find("dialog [name=widen]:checked"),
+        ...Object.fromEntries(given),
+    };
     const text = await (await request("POST", path`topics/${topic}/file/preview`, { body })).text();
     if (find(INPUT)?.files?.[0] !== file) throw new Error("The file has changed. Press Preview again.");
     return { ...JSON.parse(text), topic, rows: pieces(members(text).rows) };
 }
 
 /** @param {Preview} preview */
-async function shown({ topic, exists, columns, key, partialColumns, notes, rows }) {
+async function shown({ topic, exists, columns, key, partialColumns, widen, notes, rows }) {
     const described = columns.map((each) => ({
         name: each.name,
         type: typeName(each),
@@ -65,33 +70,32 @@ async function shown({ topic, exists, columns, key, partialColumns, notes, rows 
     const consent = exists && await consentToSums(topic);
     const verb = partialColumns ? "changes" : "replaces";
     const replaces = exists && key.length > 0 && !consent ? [`Each ${verb} the row of its key.`] : [];
+    const widened = widen.map((each) => `The table gets the column ${each.name} as ${typeName(each)}.`);
     return [
-        notice("info", title, [...replaces, ...notes].map((note) => h("p", {}, note))),
+        notice("info", title, [...replaces, ...widened, ...notes].map((note) => h("p", {}, note))),
         h("section.card", {}, rowsGrid("preview", described, first)),
         consent,
     ];
 }
 
-/** Deletes a table that a failed load has created. Its schemas would keep its name taken. @param {Preview} preview */
-async function drop({ topic, key }) {
-    await call("DELETE", path`topics/${topic}`);
-    for (const part of key.length ? ["value", "key"] : ["value"]) {
-        await call("DELETE", path`/subjects/${topic}-${part}`);
-    }
-}
-
 /** @param {Preview} preview @param {Progress} progress */
 async function write(preview, { signal, say }) {
-    const { topic, exists, columns, key, partialColumns, rows, lines } = preview;
+    const { topic, exists, columns, key, partialColumns, widen, rows, lines } = preview;
     let { transaction } = await call("POST", "imports", { query: { timeoutMs: "max" } });
     /** @param {boolean} commit */
     const end = (commit) => call("POST", "imports/end", { body: { transaction, commit } });
-    let sent = 0, hasCreated = false;
+    const table = path`topics/${topic}/table`;
+    const left = () =>
+        `The transaction may be open, and hold up consumers; \`strom txn abort ${transaction.split(".")[0]}\` ends it.`;
+    let sent = 0, topicId = "";
     try {
         if (!exists) {
-            const hasTopic = await call("GET", path`topics/${topic}/table`).then(() => true, () => false);
-            await call("PUT", path`topics/${topic}/table`, { body: { columns, key, adopt: hasTopic } });
-            hasCreated = !hasTopic;
+            const hasTopic = await call("GET", table).then(() => true, () => false);
+            const created = await call("PUT", table, { body: { columns, key, adopt: hasTopic } });
+            if (!hasTopic) topicId = created.topicId;
+        } else if (widen.length) {
+            const { warning } = await call("PATCH", table, { body: { widen } });
+            if (warning) toast(warning);
         }
         while (sent < rows.length && !signal.aborted) {
             say(`${count(sent)} of ${count(rows.length)}…`);
@@ -112,15 +116,25 @@ async function write(preview, { signal, say }) {
         }
         if (signal.aborted) throw new Error("The load was cancelled");
     } catch (error) {
-        // If the abort fails too, the transaction's timeout does the same.
-        await end(false).catch(() => {});
-        if (hasCreated) await drop(preview).catch(() => toast(`The new table ${topic} could not be deleted again`));
+        const rest = await end(false).then(() => "", left);
+        if (topicId) {
+            await call("DELETE", table, { query: { lake: "drop", topicId } })
+                .catch(() => toast(`The new table ${topic} could not be deleted again`));
+        }
         if (!(error instanceof Error)) throw error;
         const message = error.message.replace(/^rows\[(\d+)\]/, (_, at) => `line ${lines[sent + Number(at)]}`);
-        throw new Failure(422, message, `Nothing was loaded. ${error instanceof Failure && error.advice || ""}`);
+        throw new Failure(
+            422,
+            message,
+            `Nothing was loaded. ${rest || error instanceof Failure && error.advice || ""}`,
+        );
     }
     const { warning } = await end(true).catch((error) => {
-        throw new Failure(503, error.message, "All rows are loaded, or none. Look at the table before you try again.");
+        throw new Failure(
+            503,
+            error.message,
+            `All rows are loaded, or none. Look at the table before you try again. ${left()}`,
+        );
     });
     if (warning) toast(warning);
 }
@@ -135,6 +149,7 @@ export function loadFile(topic) {
         wide: true,
         body: () => [
             field("CSV, TSV or JSON, also in gzip", "table-file", { type: "file", required: true }),
+            check("Add and widen columns if the file needs that", "widen"),
             !topic && row(
                 field("Table", "name", { required: true }),
                 field("Primary key", "key", { placeholder: "none" }),

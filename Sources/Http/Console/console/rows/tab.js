@@ -29,10 +29,11 @@ function described({ columns, key }, name) {
 }
 
 /** @param {Api.TopicTable} table */
-function summary({ key, writeTo, columns }) {
+function summary({ key, writeTo, columns, retention }) {
     const masked = columns.filter((column) => column.masked && column.part).map((column) => column.name);
     return dim(
         key.length ? `Primary key: ${key.map(unprefixed).join(", ")}.` : "No primary key: each record is a row.",
+        ` It keeps its rows ${retention.text}.`,
         writeTo && [" Merged from its input ", link("topics", writeTo), "."],
         masked.length > 0 && ` Masked, and so left out: ${masked.join(", ")}.`,
     );
