@@ -25,10 +25,12 @@ package struct ChangeOfType {
         }
     }
 
-    /// Whether a double takes the place of a type with more digits, so that the rows must pass ``check(_:)``.
-    package var mayRound: Bool {
+    /// Whether the new type has fewer digits, so that the rows must pass ``check(_:)``.
+    package var mayLoseDigits: Bool {
         old.changes(to: new).contains {
-            $0.new.kind == .double && ($0.old.kind == .long || $0.old.kind == .decimal)
+            $0.new.kind == .double
+                ? $0.old.kind == .long || $0.old.kind == .decimal
+                : $0.new.kind == .decimal && $0.new.wholeDigits < $0.old.wholeDigits
         }
     }
 
@@ -41,9 +43,10 @@ package struct ChangeOfType {
 
     /// Throws if the new type would change a value of the column.
     package func check(_ value: JSON) throws(TableWriteError) {
-        guard let number = Self.rounded(in: value, from: old, to: new) else { return }
+        guard let number = Self.misfit(in: value, from: old, to: new) else { return }
         throw TableWriteError(
-            .conflict, "the column \(name) has the value \(number), which a double would round",
+            .conflict,
+            "the column \(name) has the value \(number), which the new type cannot hold exactly",
             advice: format == .avro && old.kind == .long
                 ? "Give it a decimal type instead, such as decimal(38, 9). For a load, add `--type '\(name)=decimal(38,9)'`."
                 : "Add a column of the new type instead.")
@@ -62,7 +65,7 @@ package struct ChangeOfType {
         }
     }
 
-    private static func rounded(in value: JSON, from old: DeclaredColumn, to new: DeclaredColumn)
+    private static func misfit(in value: JSON, from old: DeclaredColumn, to new: DeclaredColumn)
         -> String?
     {
         switch (old.kind, new.kind, value) {
@@ -71,16 +74,20 @@ package struct ChangeOfType {
         case (.decimal, .double, _) where !value.isNull:
             let text: String = value.string ?? value.text
             return Double(text).map { digits(of: "\($0)") } == digits(of: text) ? nil : text
+        case (.decimal, .decimal, _):
+            let text: String = value.string ?? value.text
+            return text.prefix { $0 != "." }.drop { !("1"..."9" ~= $0) }.count > new.wholeDigits
+                ? text : nil
         case (.struct, .struct, _):
             return old.fields.lazy.compactMap { own in
                 new.fields.first { $0.name == own.name }.flatMap {
-                    rounded(in: value[own.name] ?? .null, from: own, to: $0)
+                    misfit(in: value[own.name] ?? .null, from: own, to: $0)
                 }
             }.first
         case (.list, .list, _), (.map, .map, _):
             let last: Int = old.fields.count - 1
             return (value.items ?? value.members?.map(\.1) ?? []).lazy.compactMap {
-                rounded(in: $0, from: old.fields[last], to: new.fields[last])
+                misfit(in: $0, from: old.fields[last], to: new.fields[last])
             }.first
         default: return nil
         }

@@ -1,11 +1,14 @@
 /// Which types hold the values of which others.
 ///
-/// A double counts as holding every number, as it does for readers. Only the table's rows tell whether it has all their digits.
+/// They are the types that readers give to one column for all versions of a field. So a double counts as holding every
+/// number, and a decimal of 38 digits every whole part if it has room for a long. Only the rows tell whether that is true.
 extension DeclaredColumn {
     /// Readers make a long of every integer, so each counts with the digits of a long.
-    private var wholeDigits: Int64 { kind == .decimal ? precision - scale : 19 }
+    var wholeDigits: Int64 { kind == .decimal ? precision - scale : Self.longDigits }
 
-    var isExactNumber: Bool { kind == .int || kind == .long || kind == .decimal }
+    private static let longDigits: Int64 = 19
+
+    private var isExactNumber: Bool { kind == .int || kind == .long || kind == .decimal }
 
     private var isNumber: Bool { isExactNumber || kind == .float || kind == .double }
 
@@ -15,7 +18,8 @@ extension DeclaredColumn {
         case (_, .variant), (.int, .long): true
         case (_, .double): old.isNumber
         case (_, .decimal):
-            old.isExactNumber && scale >= old.scale && wholeDigits >= old.wholeDigits
+            old.isExactNumber && scale >= old.scale
+                && wholeDigits >= min(old.wholeDigits, precision == 38 ? Self.longDigits : .max)
         case (.date, .timestamptz), (.date, .string), (.timestamptz, .string): format == .plainJSON
         case (.struct, .struct):
             old.fields.allSatisfy { field(like: $0)?.replaces($0, in: format) == true }
@@ -54,10 +58,11 @@ extension DeclaredColumn {
             common = other
         } else if isNumber, other.isNumber {
             let scale: Int64 = max(scale, other.scale)
-            let digits: Int64 = max(wholeDigits, other.wholeDigits) + scale
+            let whole: Int64 = max(wholeDigits, other.wholeDigits)
             common =
-                isExactNumber && other.isExactNumber && digits <= 38
-                ? DeclaredColumn(name: name, kind: .decimal, precision: digits, scale: scale)
+                isExactNumber && other.isExactNumber && scale + min(whole, Self.longDigits) <= 38
+                ? DeclaredColumn(
+                    name: name, kind: .decimal, precision: min(38, whole + scale), scale: scale)
                 : DeclaredColumn(name: name, kind: .double)
         } else {
             return nil

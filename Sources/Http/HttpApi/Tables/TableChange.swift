@@ -114,7 +114,7 @@ struct TableChange {
     private func checkRecords(
         of table: any WritableTable, _ alteration: TableAlteration, _ schema: TableSchema
     ) throws {
-        for change in alteration.changedTypes where change.mayRound {
+        for change in alteration.changedTypes where change.mayLoseDigits {
             var query: RowQuery = try RowQuery(
                 columns: "\"\(change.name)\"", filter: change.filter, badRecords: .skip)
             query.format = .json(limit: .max)
@@ -140,19 +140,16 @@ struct TableChange {
     ) throws -> RegisteredSchema {
         let subject: ValueSubject = try ValueSubject(of: table, call)
         let command: String = DefinitionCalls.command(freeing: subject.name)
-        let refusal: String
         do { return try subject.register(schema) } catch {
-            guard case .refused(_, 409, _, let message) = error else { throw error }
-            refusal = message
-            guard
-                schema.generator == .plainJSON
-                    || alteration.changedTypes.contains(where: \.rescales)
-            else { throw error }
-        }
-        guard schema.generator != .plainJSON else {
-            throw ApiError(
-                409, refusal,
-                advice: "No producer relies on the schema of plain JSON, so run `\(command)`.")
+            guard case .refused(_, 409, _, let reason) = error else { throw error }
+            guard error.isIncompatible else { throw ApiError(409, reason) }
+            guard alteration.changedTypes.contains(where: \.rescales) else {
+                throw ApiError(
+                    409, reason,
+                    advice: schema.generator == .plainJSON
+                        ? "No producer relies on the schema of plain JSON, so run `\(command)`."
+                        : "If no consumer relies on that check, run `\(command)`.")
+            }
         }
         let names: String = alteration.changedTypes.filter(\.rescales).map(\.name).joined(
             separator: ", ")

@@ -82,8 +82,7 @@ struct TableCreation {
         }
         let id: Uuid = try createTopic(topic, stored, onlyValidating: false)
         let warnings: [String?] = [
-            try register(as: topic) {
-                try call.awaitImage { $0.topics[id] != nil }
+            try register(as: topic, id: id) {
                 try TableDrop(of: topic, id: id, call).run(withLake: true)
             },
             size.partitions < 0
@@ -98,11 +97,12 @@ struct TableCreation {
         let subjects: TableSubjects = try TableSubjects(of: topic, call)
         guard subjects.names.isEmpty else { throw Self.refusal(of: subjects, topic) }
         try configure(topic, with: marked(after: subjects))
-        let warning: String? = try register(as: topic) {
+        let id: Uuid = try call.client.topic(topic).topicId
+        let warning: String? = try register(as: topic, id: id) {
             try TableSubjects(of: topic, call).delete()
         }
         return Created(
-            topic: topic, id: try call.client.topic(topic).topicId,
+            topic: topic, id: id,
             warnings: [warning].compactMap { $0 })
     }
 
@@ -189,17 +189,25 @@ struct TableCreation {
     }
 
     /// Registers the schemas, and calls `undo` if that fails; returns a warning.
-    private func register(as topic: String, undo: () throws -> Void) throws -> String? {
+    private func register(as topic: String, id: Uuid, undo: () throws -> Void) throws -> String? {
         let registry: RegistryClient = RegistryClient(OwnRegistry(call))
+        try call.awaitImage { $0.topics[id] != nil }
+        let old: DeclaredVersion? = call.broker.image.topics[id]?.definition.declaredVersion
+        var declared: RegisteredSchema?
         do throws(RegistryError) {
             for (part, schema) in schemas {
-                _ = try registry.register(schema, under: part.subject(of: topic), normalize: false)
+                let version: RegisteredSchema = try registry.add(
+                    schema, to: part.subject(of: topic))
+                if part == .value { declared = version }
             }
         } catch {
             throw ApiError(
                 error.status, "cannot register the schemas of \(topic): \(error)",
                 advice: (try? undo()) != nil
                     ? nil : "Run `strom table drop \(topic) --keep-lake` before you try again.")
+        }
+        if let declared {
+            _ = try ValueSubject.declare(declared, after: old, of: topic, id: id, call)
         }
         let subject: String = RecordPart.value.subject(of: topic)
         // The registry lets no version give a type to a member that an open object has allowed.

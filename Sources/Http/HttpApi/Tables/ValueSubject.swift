@@ -33,11 +33,14 @@ struct ValueSubject {
         else { return table }
         let subject: ValueSubject = try ValueSubject(of: table, call)
         do { _ = try subject.register(versions.merged) } catch let error {
-            guard case .refused(_, 409, _, _) = error else { throw error }
+            guard case .refused(_, 409, _, let reason) = error else { throw error }
+            let names: String = versions.lackedNames.prefix(20).joined(separator: ", ")
             throw ApiError(
                 409,
-                "no version of \(subject.name) has all columns of the table, and the registry refuses one with \(versions.lackedNames.prefix(20).joined(separator: ", ")): \(error)",
-                advice: "Run `\(DefinitionCalls.command(freeing: subject.name))`, and write again.")
+                "no version of \(subject.name) has all columns of the table, and the registry refuses one with \(names): \(reason)",
+                advice: error.isIncompatible
+                    ? "Run `\(DefinitionCalls.command(freeing: subject.name))`, and write again."
+                    : nil)
         }
         return try TableReader(for: call).forWriting()
     }
@@ -66,23 +69,24 @@ struct ValueSubject {
             let guid = version.guid
         else { return true }
         let new: DeclaredVersion = DeclaredVersion(guid: guid.text, after: old)
-        let start: Instant = .now()
-        var reportCount: Int64 = 0
-        while true {
-            let present: DeclaredVersion? = call.broker.image.topics[id]?.definition.declaredVersion
-            guard present == old else { return present == new }
-            let waitedMs: Int64 = Instant.now().milliseconds(since: start)
-            guard waitedMs < call.broker.configuration.requests.timeoutMs else {
-                throw ApiError(
-                    503, "the controller has not confirmed the columns of \(topic) in time",
-                    advice: "`strom table describe \(topic)` shows what the table has.")
-            }
-            if waitedMs >= reportCount * retryMs {
+        var present: DeclaredVersion? = old
+        var nextReport: Instant = .now()
+        try call.awaitImage { image in
+            present = image.topics[id]?.definition.declaredVersion
+            if present == old, nextReport <= .now() {
                 call.broker.report(.declaredVersion(new, topicID: id), of: topic)
-                reportCount += 1
+                nextReport = Instant.now().advanced(byMilliseconds: retryMs)
             }
-            try call.proceed()
-            Thread.sleep(milliseconds: 1 + Int(min(waitedMs, 400) / 8))
+            return present != old
         }
+        return present == new
+    }
+}
+
+extension RegistryError {
+    /// Whether the subject's level of compatibility has refused a version, and not a merged table or a lake table.
+    var isIncompatible: Bool {
+        guard case .refused(_, 409, _, let message) = self else { return false }
+        return message.hasPrefix("Schema being registered is incompatible")
     }
 }
