@@ -93,8 +93,8 @@ extension Replica {
             if header.isControl || header.recordCount == 0 {
                 next = min(header.nextOffset, range.upperBound)
             } else {
-                timeMs =
-                    header.baseOffset >= next ? header.timestamp(ofDelta: 0) : header.maxTimestamp
+                // Only the header is here, and the time of the batch's first record hides no lag.
+                timeMs = header.timestamp(ofDelta: 0)
             }
         }
         let local: Range<Offset> = next..<(timeMs == nil ? range.upperBound : next)

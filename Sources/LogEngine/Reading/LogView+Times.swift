@@ -153,7 +153,7 @@ extension LogView {
     /// Shows the offset and the timestamp of each record of a batch, until `body` has seen enough.
     ///
     /// The batch's bytes are there meanwhile, and of the expanded ones a window.
-    private func records(
+    func records(
         of segment: SegmentReader, _ header: RecordBatchHeader, _ position: Int, _ limit: Int,
         _ memory: Decompression.Memory, _ body: (Offset, Int64) -> Bool
     ) throws(LogError) {
