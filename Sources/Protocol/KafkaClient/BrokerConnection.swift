@@ -28,6 +28,8 @@ package final class BrokerConnection {
     var spareFrame: ByteBuffer?
     /// When a new connection should take its place, because its login ends soon (KIP-368).
     var renewal: Instant = .distantFuture
+    /// Is told the API of each request.
+    var onSend: ((ApiKey) -> Void)?
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
@@ -193,6 +195,7 @@ package final class BrokerConnection {
         _ request: Request, version: Int16, splicing records: RawSpan = RawSpan()
     ) throws(ClientError) {
         lastCorrelationID &+= 1
+        onSend?(ApiKey(rawValue: Request.apiKey))
         var writer = ByteWriter(capacity: 512)
         writer.write(0 as Int32)
         writer.write(Request.apiKey)

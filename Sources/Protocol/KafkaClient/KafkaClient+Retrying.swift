@@ -102,7 +102,10 @@ extension KafkaClient {
         guard code != 0 else { return }
         // The controller may still complete a change whose request has timed out.
         if code == ErrorCode.requestTimedOut.rawValue { operation?.mayBeDone = true }
+        let error: ErrorCode = ErrorCode(rawValue: code)
+        let told: String? = message == "" ? nil : message
+        let isVague: Bool = told?.hasSuffix("uthorization failed.") ?? true
         throw .refused(
-            ErrorCode(rawValue: code), subject: subject, message: message == "" ? nil : message)
+            error, subject: subject, message: isVague ? latestApi?.denial(error) ?? told : told)
     }
 }

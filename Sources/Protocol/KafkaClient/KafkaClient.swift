@@ -30,6 +30,8 @@ package final class KafkaClient {
     private var failures: [BootstrapAddress: Int] = [:]
     /// The operation that is under way.
     var operation: Operation?
+    /// The API of the latest request, which tells the permission that a refusal is about.
+    private(set) var latestApi: ApiKey?
     /// Receives a description of what an operation waits for, if that takes a while.
     package var whileWaiting: (String) -> Void = { _ in }
     /// Whether nobody needs the results any more; operations then fail instead of beginning, repeating or waiting.
@@ -198,9 +200,13 @@ package final class KafkaClient {
             guard creating || code != .unknownTopicOrPartition else { throw .noSuchTopic(name) }
             guard code == .none else {
                 let isMissing = code == .unknownTopicOrPartition
+                let denial: String? =
+                    creating && code == .topicAuthorizationFailed
+                    ? "no ACL allows DESCRIBE on the topic, or CREATE if it is new"
+                    : ApiKey.metadata.denial(code)
                 throw .refused(
                     code, subject: "topic \(name)",
-                    message: isMissing ? "the broker has not created it" : nil)
+                    message: isMissing ? "the broker has not created it" : denial)
             }
             return topic
         }
@@ -278,6 +284,7 @@ package final class KafkaClient {
         let made = try connect(to: address, timeoutMs: answerTimeoutMs) { [weak self] in
             self?.operation?.wait
         }
+        made.onSend = { [weak self] in self?.latestApi = $0 }
         connections[address] = made
         reached.insert(address.description)
         return made
