@@ -62,6 +62,18 @@ struct DraftImpliedValuesTests {
         #expect(SchemasTopic.losses(in: image) == 0)
     }
 
+    @Test(arguments: [false, true])
+    func `a marked table keeps its rows, unless the brokers name a retention`(isNamed: Bool) throws
+    {
+        try upgrade()
+        let topic = try #require(image.topics["guarded"])
+        _ = try world.controller.decide(now: world.now) {
+            $0.markTable(topic, keepsRetention: isNamed)
+        }
+        #expect(image.overrides(of: .topic("guarded"))["retention.ms"] == (isNamed ? nil : "-1"))
+        #expect(own("guarded") == ["strom.deletion.protection"])
+    }
+
     @Test func `a table is marked only while the controller asks for such tables`() throws {
         try mark("table")
         #expect(!image.definition(of: "table").isCreatedTable)

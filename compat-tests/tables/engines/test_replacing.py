@@ -84,3 +84,15 @@ def test_a_new_table_can_have_plain_json_and_required_columns(engine):
     assert engine.batch("SELECT * FROM bare") == [[1, "a"]]
     failure(engine.batch, "INSERT INTO bare SELECT NULLIF(id, 1), word FROM bare")
     assert len(stored(engine.api, "bare")) == 1
+
+
+def test_a_replacement_and_a_purge_leave_no_lake_table(spark):
+    def lake_tables():
+        return [each["table"] for each in spark.api.get("/tables") if each["topic"] == "nightly" and each["state"] != "dropped"]
+
+    for n in range(2):
+        spark.batch(f"CREATE OR REPLACE TABLE nightly TBLPROPERTIES ('strom.lake' = 'iceberg') AS SELECT {n} AS n")
+        strom(spark.api.broker, "lake", "flush", "nightly")
+    assert lake_tables() == ["nightly"]
+    spark.batch("DROP TABLE nightly PURGE")
+    assert lake_tables() == []

@@ -127,3 +127,20 @@ def test_a_load_that_fails_names_the_line_and_leaves_no_table(site, tab):
     drop(tab, "large.jsonl", b'{"text": 1}\n')
     tab.finish("Load")
     assert stored(site, "large") == [(1,)]
+
+
+def test_a_table_is_widened_for_a_file_and_dropped_from_the_list(site, tab):
+    strom.write(site.url, "narrow", [{"id": 1}])
+    tab.open("topics/narrow/table")
+    tab.sees("It keeps its rows for ever.")
+    drop(tab, "narrow.csv", b"id,word\n2,a\n")
+    expect(tab.dialog.get_by_role("alert")).to_contain_text("word")
+    tab.dialog.get_by_label("Add and widen").check()
+    tab.dialog.get_by_role("button", name="Preview").click()
+    tab.finish("Load")
+    assert stored(site, "narrow") == [(1, None), (2, "a")]
+    tab.open("tables?sql.q=narrow")
+    assert not tab.violations()
+    tab.submit("Drop", {"Type narrow to confirm": "narrow"}, "Drop")
+    tab.sees("Nothing matches")
+    strom.write(site.url, "narrow", [{"id": "anew"}])

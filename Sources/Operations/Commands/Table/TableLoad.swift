@@ -101,10 +101,21 @@ struct TableLoad: ParsableCommand {
             if let table, !addToSums { try checkSums(of: table) }
             var progress: LoadProgress = LoadProgress()
             defer { progress.clear() }
-            let load: FileLoad = try FileLoad(
-                source.open, fileOptions(keeping: kept), into: table.map(TableColumnList.init)
-            ) { count in
-                if count.isMultiple(of: 1000) { progress.show("checked \(count) rows") }
+            let wanted: FileOptions = fileOptions(keeping: kept)
+            let load: FileLoad
+            do {
+                load = try FileLoad(source.open, wanted, into: table.map(TableColumnList.init)) {
+                    if $0.isMultiple(of: 1000) { progress.show("checked \($0) rows") }
+                }
+            } catch let failure as Failure
+                where primaryKey == nil
+                && wanted.key.contains(where: { failure.sentence.hasSuffix("no column \($0)") })
+            {
+                throw Failure(
+                    failure,
+                    leaving:
+                        "The primary key stays unless you name another, or none with --primary-key ''."
+                )
             }
             progress.clear()
             for note in load.notes { Notice.print(note) }

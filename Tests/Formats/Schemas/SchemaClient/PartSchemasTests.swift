@@ -37,6 +37,18 @@ struct PartSchemasTests {
         }
     }
 
+    @Test(arguments: zip([1, 2, 3], [[1, 2], [2], [2]] as [[Int32]]))
+    func `only a deleted version before the first one is of an earlier table`(
+        first: Int, ids: [Int32]
+    ) throws {
+        let registry = Server().topic.registry
+        let schemas = PartSchemas(
+            .key, of: "t", .topicName, RecordSchemas(SchemaCache()) { $0(registry) }.catalog)
+        schemas.firstVersion = first
+        #expect(try schemas.versions().map(\.registered.id) == ids)
+        #expect(try schemas.lineage(of: .id(2)).count == 2)
+    }
+
     @Test(
         arguments: zip(
             SchemaValidation.Strategy.allCases, [[1, 2], [1, 2, 4], [1, 2, 3]] as [[Int32]]))

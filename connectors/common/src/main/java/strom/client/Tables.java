@@ -28,7 +28,7 @@ public final class Tables {
      * inherit.
      */
     private static final String OF_RECORDS =
-            "strom\\.(table\\.definition|key\\.format|lake\\.(key|value|unwrap.*|mapping)|mirror.*|keys\\.diverged|rescal.*|merge\\..*|erased|closing)";
+            "strom\\.(table\\..*|key\\.format|lake\\.(key|value|unwrap.*|mapping)|mirror.*|keys\\.diverged|rescal.*|merge\\..*|erased|closing)";
 
     /** The settings that only a replacement with the same key inherits. */
     private static final String OF_KEY =
