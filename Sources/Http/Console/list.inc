@@ -156,105 +156,108 @@ static const unsigned char file52[] = {
 #embed "console/rows/pages.js"
 };
 static const unsigned char file53[] = {
-#embed "console/rows/tab.js"
+#embed "console/rows/reading.js"
 };
 static const unsigned char file54[] = {
-#embed "console/schemas/comparison.js"
+#embed "console/rows/tab.js"
 };
 static const unsigned char file55[] = {
-#embed "console/schemas/registry.js"
+#embed "console/schemas/comparison.js"
 };
 static const unsigned char file56[] = {
-#embed "console/style/base.css"
+#embed "console/schemas/registry.js"
 };
 static const unsigned char file57[] = {
-#embed "console/style/layout.css"
+#embed "console/style/base.css"
 };
 static const unsigned char file58[] = {
-#embed "console/style/parts.css"
+#embed "console/style/layout.css"
 };
 static const unsigned char file59[] = {
-#embed "console/topics/changes.js"
+#embed "console/style/parts.css"
 };
 static const unsigned char file60[] = {
-#embed "console/topics/partitions.js"
+#embed "console/topics/changes.js"
 };
 static const unsigned char file61[] = {
-#embed "console/topics/readers.js"
+#embed "console/topics/partitions.js"
 };
 static const unsigned char file62[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/readers.js"
 };
 static const unsigned char file63[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file64[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file65[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file66[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file67[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file68[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file69[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file70[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file71[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file72[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file73[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file74[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file75[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file76[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file77[] = {
-#embed "openapi/groups.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file78[] = {
-#embed "openapi/keys.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file79[] = {
-#embed "openapi/moves.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file80[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file81[] = {
-#embed "openapi/records.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file82[] = {
-#embed "openapi/session.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file83[] = {
-#embed "openapi/storage.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file84[] = {
-#embed "openapi/tables.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file85[] = {
-#embed "openapi/topics.json"
+#embed "openapi/tables.json"
 };
 static const unsigned char file86[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file87[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -310,38 +313,39 @@ static const asset all[] = {
     {"console/rows/grid.js", file50, sizeof file50},
     {"console/rows/load.js", file51, sizeof file51},
     {"console/rows/pages.js", file52, sizeof file52},
-    {"console/rows/tab.js", file53, sizeof file53},
-    {"console/schemas/comparison.js", file54, sizeof file54},
-    {"console/schemas/registry.js", file55, sizeof file55},
-    {"console/style/base.css", file56, sizeof file56},
-    {"console/style/layout.css", file57, sizeof file57},
-    {"console/style/parts.css", file58, sizeof file58},
-    {"console/topics/changes.js", file59, sizeof file59},
-    {"console/topics/partitions.js", file60, sizeof file60},
-    {"console/topics/readers.js", file61, sizeof file61},
-    {"console/ui/chart.js", file62, sizeof file62},
-    {"console/ui/dialog.js", file63, sizeof file63},
-    {"console/ui/form.js", file64, sizeof file64},
-    {"console/ui/highlight.js", file65, sizeof file65},
-    {"console/ui/icons.js", file66, sizeof file66},
-    {"console/ui/jump.js", file67, sizeof file67},
-    {"console/ui/login.js", file68, sizeof file68},
-    {"console/ui/parts.js", file69, sizeof file69},
-    {"console/ui/settings.js", file70, sizeof file70},
-    {"console/ui/shell.js", file71, sizeof file71},
-    {"console/ui/table.js", file72, sizeof file72},
-    {"console/ui/tabs.js", file73, sizeof file73},
-    {"console/ui/view.js", file74, sizeof file74},
-    {"openapi/access.json", file75, sizeof file75},
-    {"openapi/cluster.json", file76, sizeof file76},
-    {"openapi/groups.json", file77, sizeof file77},
-    {"openapi/keys.json", file78, sizeof file78},
-    {"openapi/moves.json", file79, sizeof file79},
-    {"openapi/proxy.json", file80, sizeof file80},
-    {"openapi/records.json", file81, sizeof file81},
-    {"openapi/session.json", file82, sizeof file82},
-    {"openapi/storage.json", file83, sizeof file83},
-    {"openapi/tables.json", file84, sizeof file84},
-    {"openapi/topics.json", file85, sizeof file85},
-    {"openapi/transactions.json", file86, sizeof file86},
+    {"console/rows/reading.js", file53, sizeof file53},
+    {"console/rows/tab.js", file54, sizeof file54},
+    {"console/schemas/comparison.js", file55, sizeof file55},
+    {"console/schemas/registry.js", file56, sizeof file56},
+    {"console/style/base.css", file57, sizeof file57},
+    {"console/style/layout.css", file58, sizeof file58},
+    {"console/style/parts.css", file59, sizeof file59},
+    {"console/topics/changes.js", file60, sizeof file60},
+    {"console/topics/partitions.js", file61, sizeof file61},
+    {"console/topics/readers.js", file62, sizeof file62},
+    {"console/ui/chart.js", file63, sizeof file63},
+    {"console/ui/dialog.js", file64, sizeof file64},
+    {"console/ui/form.js", file65, sizeof file65},
+    {"console/ui/highlight.js", file66, sizeof file66},
+    {"console/ui/icons.js", file67, sizeof file67},
+    {"console/ui/jump.js", file68, sizeof file68},
+    {"console/ui/login.js", file69, sizeof file69},
+    {"console/ui/parts.js", file70, sizeof file70},
+    {"console/ui/settings.js", file71, sizeof file71},
+    {"console/ui/shell.js", file72, sizeof file72},
+    {"console/ui/table.js", file73, sizeof file73},
+    {"console/ui/tabs.js", file74, sizeof file74},
+    {"console/ui/view.js", file75, sizeof file75},
+    {"openapi/access.json", file76, sizeof file76},
+    {"openapi/cluster.json", file77, sizeof file77},
+    {"openapi/groups.json", file78, sizeof file78},
+    {"openapi/keys.json", file79, sizeof file79},
+    {"openapi/moves.json", file80, sizeof file80},
+    {"openapi/proxy.json", file81, sizeof file81},
+    {"openapi/records.json", file82, sizeof file82},
+    {"openapi/session.json", file83, sizeof file83},
+    {"openapi/storage.json", file84, sizeof file84},
+    {"openapi/tables.json", file85, sizeof file85},
+    {"openapi/topics.json", file86, sizeof file86},
+    {"openapi/transactions.json", file87, sizeof file87},
 };

@@ -95,6 +95,12 @@ def _check_floats(batch: Any, names: Sequence[str], columns: Sequence[Column], b
                                  'give the column as integers or texts, as dtype="Int64" or dtype=str of pandas does')
 
 
+def value_texts(batch: Any, names: Sequence[str], columns: Sequence[Column]) -> Any:
+    """For each row the JSON of some of its values, with commas between them; null if one is null."""
+    texts = [_texts(pyarrow.concat_arrays([batch.column(name)]), name, column_of(name, columns)[1]) for name in names]
+    return compute.binary_join_element_wise(*texts, ", ")
+
+
 def listed(changes: Any) -> bytes:
     """The changes with commas between them."""
     return bytes(compute.binary_join(pyarrow.ListArray.from_arrays([0, len(changes)], changes), ",")[0].as_buffer())

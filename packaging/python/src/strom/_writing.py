@@ -28,7 +28,8 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
           replace: bool = False, widen: bool = False,
           delete: Any = None, partitions: Optional[int] = None, configs: Optional[Mapping[str, str]] = None,
           headers: Optional[Mapping[str, str]] = None, timeout: float = 60.0, user: Optional[str] = None,
-          password: Optional[str] = None, profile: Optional[str] = None, add_to_sums: bool = False) -> int:
+          password: Optional[str] = None, profile: Optional[str] = None, add_to_sums: bool = False,
+          last_row_wins: bool = False) -> int:
     """Writes all `rows` to a table or none, and returns the number of changes.
 
     `rows` is a frame of pandas or polars, a table or reader of Arrow, a list of dictionaries, or the path of a Parquet file.
@@ -36,7 +37,8 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
     It is deleted again if the write fails.
 
     In a table with a primary key, a row replaces the row of its key. `delete` has the keys of rows to delete first, in any form
-    that `rows` can have. A merged table that has sums and rows takes further rows only with `add_to_sums`.
+    that `rows` can have. A merged table that has sums and rows takes further rows only with `add_to_sums`. Unless the table
+    merges, `rows` may repeat a key only with `last_row_wins`.
 
     In a table that Strom has created, the columns that `rows` lacks keep their values.
 
@@ -68,6 +70,8 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
             writer.check_sums()
         if rows is not None and widen:
             frames["insert"] = writer.widen(frames["insert"])
+        if rows is not None and not last_row_wins:
+            frames["insert"] = writer.refusing_repeats(frames["insert"])
         count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
         writer.commit()
     except BaseException as error:
@@ -181,6 +185,11 @@ class _Import:
         if sums and any(each["endOffset"] for each in self._table["partitions"]):
             raise ValueError(f"the table {self._topic} has rows, and would add these to its sums of {', '.join(sums)}; "
                              "if the sums do not include them yet, pass add_to_sums=True")
+
+    def refusing_repeats(self, frame: Frame) -> Frame:
+        from strom._keys import with_unique_keys
+
+        return frame._replace(batches=with_unique_keys(frame.batches, frame.schema.names, self._table))
 
     def _is_blank(self) -> bool:
         """Whether the topic has neither a schema nor records."""

@@ -9,10 +9,11 @@ import { members, pieces } from "../lib/json.js";
 import { session } from "../lib/session.js";
 import { consentToSums } from "../records/sums.js";
 import { ask } from "../ui/dialog.js";
-import { check, choice, field } from "../ui/form.js";
+import { check, field } from "../ui/form.js";
 import { notice, row, toast } from "../ui/parts.js";
 import { textOf } from "./file.js";
 import { rowsGrid, typeName } from "./grid.js";
+import { listed, readingFields, readingOptions } from "./reading.js";
 
 /**
  * @typedef {object} Preview
@@ -29,11 +30,9 @@ import { rowsGrid, typeName } from "./grid.js";
 
 const SHOWN_ROWS = 5, REQUEST_ROWS = 10_000, REQUEST_LETTERS = 2 ** 20, INPUT = "dialog [name=table-file]";
 
-/** A comma between parentheses is part of a type. @param {string} text */
-const listed = (text = "") => text.split(/,(?![^(]*\))/).map((item) => item.trim()).filter(Boolean);
-
 /** @param {string} topic @param {Values} values @returns {Promise<Preview>} */
-async function parse(topic, { key, types, header, skipLines, encoding, delimiter, decimal, dates }) {
+async function parse(topic, values) {
+    const { key, types, encoding } = values;
     const file = find(INPUT)?.files?.[0];
     if (!file) throw new Error("Choose a file.");
     const pairs = listed(types).map((pair) => pair.split(/ *= *(?=[^=]*$)/));
@@ -41,11 +40,7 @@ async function parse(topic, { key, types, header, skipLines, encoding, delimiter
     const options = {
         key: key && listed(key),
         types: types && Object.fromEntries(pairs),
-        header: header && listed(header),
-        skipLines: skipLines && Number(skipLines),
-        delimiter,
-        decimal,
-        dates,
+        ...readingOptions(values),
     };
     const given = Object.entries(options).filter(([, value]) => value !== "");
     const body = {
@@ -155,22 +150,7 @@ export function loadFile(topic) {
                 field("Primary key", "key", { placeholder: "none" }),
                 field("Types", "types", { placeholder: "zip=string, price=double" }),
             ),
-            row(
-                choice("Encoding", "encoding", { "": "Unicode", "windows-1252": "Windows-1252" }),
-                choice("Delimiter", "delimiter", {
-                    "": "automatic",
-                    ",": "Comma",
-                    ";": "Semicolon",
-                    "\t": "Tab",
-                    "|": "Bar",
-                }),
-                choice("Decimals", "decimal", { "": "automatic", ".": "1.5", ",": "1,5" }),
-                choice("Dates", "dates", { "": "automatic", dmy: "Day first", mdy: "Month first" }),
-            ),
-            row(
-                field("Lines to skip", "skipLines", { type: "number", min: 0, placeholder: "automatic" }),
-                field("Columns, if the file has no header", "header", { placeholder: "id, item, price" }),
-            ),
+            readingFields(),
         ],
         preview: async (values) => shown(preview = await parse(topic ?? values.name, values)),
         async act(_, progress) {

@@ -32,8 +32,8 @@ export function select(choices, chosen, attributes) {
     );
 }
 
-/** @param {string} label @param {string} name @param {Choices} choices @param {string} [chosen] */
-export const choice = (label, name, choices, chosen) => labelled(label, select(choices, chosen, { name }));
+/** @param {string} label @param {string} name @param {Choices} choices @param {string} [chosen] @param {string} [hint] */
+export const choice = (label, name, choices, chosen, hint) => labelled(label, select(choices, chosen, { name }), hint);
 
 /** @param {string} label @param {string} name @param {Attributes} [more] */
 export const check = (label, name, more) =>
