@@ -25,7 +25,9 @@ VARIANTS = {
     "german": (GERMAN.encode("cp1252"), ["--encoding", "windows-1252"]),
     "dos": (GERMAN.encode("cp850"), ["--encoding", "cp850"]),
     "packed": (gzip.compress(CLEAN.encode()), []),
-    "american": (CLEAN.replace("2026-04-03", "4/3/2026").replace("2026-12-31", "12/31/2026").replace("1234.50", '"1,234.50"').encode(), ["--dates", "mdy"]),
+    "american": (CLEAN.replace("2026-04-03", "4/3/2026").replace("2026-12-31", "12/31/2026").replace("1234.50", '"1,234.50"').encode(), []),
+    "french": (GERMAN.replace("1.234", "1\u202f234").replace("03.04.2026", "03/04/2026").replace("31.12.2026", "31/12/2026").encode(), []),
+    "named": (CLEAN.replace("2026-04-03", "3 Apr 2026").replace("2026-12-31", '"December 31, 2026"').encode(), []),
     "array": (("[\n" + ",\n".join(OBJECTS).replace(', "', ',\n "') + "\n]").encode(), []),
     "lines": ("\n".join(OBJECTS).encode(), []),
 }
@@ -103,7 +105,7 @@ def test_a_load_that_fails_late_changes_nothing(api):
     load(api, "whole", "id,text\n0,old\n", "--primary-key", "id")
     many = "id,text\n" + "".join(f"{n},new\n" for n in range(10_001))
     assert 'line 10003, column id: "x" does not fit the type long' in load(api, "whole", many + "x,y\n", code=1)
-    assert "line 10003" in load(api, "whole", many + "1," + "y" * (2 << 20), code=1)
+    assert "line 10003" in load(api, "whole", many + "-1," + "y" * (2 << 20), code=1)
     assert "line 10003" in load(api, "undone", many + "1," + "y" * (2 << 20), code=1)
     assert "the table has no column other" in load(api, "whole", "id,other\n1,2\n", code=1)
     api.get("/topics/undone", status=404)
@@ -122,7 +124,7 @@ def test_a_load_that_no_transaction_could_hold_says_so():
 
 def test_an_empty_topic_gets_a_schema_and_plain_json_stays_plain(api):
     create(api, "blank", 3)
-    load(api, "blank", "id,unit price\n1,2.5\n1,3.5\n", "--primary-key", "id", "--format", "plain-json")
+    load(api, "blank", "id,unit price\n1,2.5\n1,3.5\n", "--primary-key", "id", "--last-row-wins", "--format", "plain-json")
     assert json.loads(consumed(api.broker, "blank")[-1].value()) == {"id": 1, "unit price": 3.5}
     assert strom(api.broker, "table", "read", "blank", "--columns", "id").split() == ["id", "1"]
     create(api, "used")
@@ -153,7 +155,7 @@ def test_a_read_has_the_current_rows_with_a_filter_and_a_limit(api):
     def ids(*options):
         return sorted(json.loads(line)["id"] for line in strom(api.broker, "table", "read", "stock", "--json", *options).splitlines())
 
-    load(api, "stock", "id,n\n" + "".join(f"{n % 10},{n}\n" for n in range(20)), "--primary-key", "id", "--partitions", "3")
+    load(api, "stock", "id,n\n" + "".join(f"{n % 10},{n}\n" for n in range(20)), "--primary-key", "id", "--partitions", "3", "--last-row-wins")
     assert ids() == list(range(10)) and ids("--where", "n < 12") == [0, 1] and len(ids("--limit", "7")) == 7
     assert strom(api.broker, "table", "read", "stock", "--limit", "0") == "id,n\n"
     assert "prize" in strom(api.broker, "table", "read", "stock", "--where", "prize > 1", code=1)

@@ -117,6 +117,21 @@ def test_a_file_that_cannot_be_read_is_explained(site, tab, tmp_path):
     assert stored(site, "towns") == [(1, "Bonn"), (2, "Köln €")]
 
 
+def test_the_dialog_has_each_option_that_an_error_names(site, tab):
+    tab.open("topics")
+    drop(tab, "sheet.tsv", b'id\tn\ttext\n\tkg\t\n1\t1\ta\n1\t#REF!\t"b\n2\t3\t c\nTotal\t4\t\n')
+    for option, values in [
+        ("--no-quotes", {"Quotation marks": "no"}), ("--skip-first-rows", {"First rows to skip": "1"}),
+        ("--skip-last-rows", {"Last rows to skip": "1"}), ("--null", {"Cells without a value": "#REF!", "Primary key": "id"}),
+        ("--last-row-wins", {"The last row of a key wins (--last-row-wins)": True, "Keep blanks (--keep-blanks)": True}),
+    ]:
+        expect(tab.dialog.get_by_role("alert")).to_contain_text(option)
+        tab.fill(values)
+        tab.click("Preview")
+    tab.finish("Load")
+    assert stored(site, "sheet") == [(1, None, '"b'), (2, 3, " c")]
+
+
 def test_a_load_that_fails_names_the_line_and_leaves_no_table(site, tab):
     tab.open("topics")
     # The second row is a call of its own, and too large for a record.
