@@ -111,7 +111,7 @@ extension FileLoad {
                 ? "If it stands for no value, use --null \((given.string ?? "").shellWord)." : nil,
             isNew
                 ? "--type can name another type."
-                : "For another type, \(Self.replacing)",
+                : "Another type needs a new table. \(Self.replacing)",
         ]
         return sentences.compactMap { $0 }.joined(separator: " ")
     }

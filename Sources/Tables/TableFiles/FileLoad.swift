@@ -198,7 +198,9 @@ package struct FileLoad {
                     : "\(others) --widen adds the columns that it lacks.")
     }
 
-    static let replacing: String = "--replace makes the table anew, without its present rows."
+    /// The console shows this too, and cannot replace a table itself.
+    static let replacing: String =
+        "The command's option --replace makes the table anew, without its present rows."
 
     private static func listed(_ names: [String]) -> String {
         names.prefix(30).joined(separator: ", ") + (names.count > 30 ? ", ..." : "")

@@ -42,6 +42,8 @@ struct NumberGuess {
     /// Amounts have at most so many digits behind the point; numbers with more are measurements.
     private static let maxAmountScale: Int = 4
     private static let maxPrecision: Int = 38
+    /// The whole digits of a long, which a widened decimal keeps at least.
+    private static let longDigits: Int = 19
 
     /// Takes a text, and returns whether it is a number.
     mutating func add(_ text: String, at line: Int) -> Bool {
@@ -118,8 +120,8 @@ struct NumberGuess {
             return digits.fitsInt ? column : wider
         }
         let scale: Int = max(digits.needed.scale, column.kind == .long ? 2 : column.scale)
-        let whole: Int = max(
-            digits.needed.whole, min(column.precision - column.scale, Self.maxPrecision - scale), 1)
+        let ownWhole: Int = column.kind == .long ? Self.longDigits : column.precision - column.scale
+        let whole: Int = max(digits.needed.whole, min(ownWhole, Self.longDigits), 1)
         if column.kind == .decimal, !isNotFinite, scale == column.scale,
             digits.needed.whole <= column.precision - scale
         {

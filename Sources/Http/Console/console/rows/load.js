@@ -144,11 +144,11 @@ export function loadFile(topic) {
         wide: true,
         body: () => [
             field("CSV, TSV or JSON, also in gzip", "table-file", { type: "file", required: true }),
-            check("Add and widen columns if the file needs that", "widen"),
-            !topic && row(
-                field("Table", "name", { required: true }),
-                field("Primary key", "key", { placeholder: "none" }),
-                field("Types", "types", { placeholder: "zip=string, price=double" }),
+            check("Add and widen columns if the file needs that (--widen)", "widen"),
+            row(
+                !topic && field("Table", "name", { required: true }),
+                field("Primary key", "key", { placeholder: topic ? "the table's" : "none", hint: "--primary-key" }),
+                field("Types", "types", { placeholder: "zip=string, price=double", hint: "--type" }),
             ),
             readingFields(),
         ],
