@@ -84,7 +84,8 @@ struct FileLoadTests {
     }
 
     @Test(arguments: [
-        ("int", "2147483648", "long"), ("long", "77.5", "decimal(21,2)"), ("long", "1e-7", "double"),
+        ("int", "2147483648", "long"), ("long", "77.5", "decimal(21,2)"),
+        ("long", "1e-7", "double"),
         ("long", "9223372036854775808", "decimal(21,2)"),
         ("decimal(18,2)", "2.9380", "decimal(19,3)"),
         ("decimal(4,2)", "100", "decimal(5,2)"), ("decimal(18,2)", "1e-7", "decimal(23,7)"),

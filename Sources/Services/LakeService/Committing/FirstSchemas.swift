@@ -2,6 +2,7 @@ import ClusterBroker
 package import ClusterMetadata
 import Configuration
 import KafkaProtocol
+import KeyedTables
 import LakeColumns
 import SchemaCore
 import SchemaFormats
