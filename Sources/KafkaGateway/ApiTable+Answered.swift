@@ -121,6 +121,7 @@ extension ApiTable {
         Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
         Row(AlterWal.self, needs: [.clusterAction]),
         Row(Relay.self, needs: [.clusterAction]),
+        Row(DescribeClients.self, needs: [.describe(.cluster)]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.

@@ -127,14 +127,21 @@ extension ApiTable {
         if connection.route == nil {
             connection.route = loop.image.route(of: header.clientID ?? "")
         }
+        connection.facts.note(header, now: loop.now)
         if let outcome = connection.line?.begin(frame.bytes, bodyAt: position, in: context) {
+            connection.facts.isPassedOn = true
             return outcome
+        }
+        if !loop.samples.isEmpty {
+            for sample in loop.samples { sample.countRequest(of: connection) }
         }
         guard let row = row(header.apiKey), loop.isLoggedIn(connection, for: header.apiKey) else {
             return .close
         }
         guard row.versions.contains(header.apiVersion) else {
-            return header.apiKey == .apiVersions ? .reply(refusal(in: context)) : .close
+            guard header.apiKey != .apiVersions else { return .reply(refusal(in: context)) }
+            connection.facts.unsupported = (header.apiKey, header.apiVersion)
+            return .close
         }
         guard loop.isServing || row.isForNodes, row.isServed(on: connection, in: loop),
             loop.hasMetadata || row.permissions.isEmpty

@@ -79,7 +79,9 @@ package struct Broker {
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
         broker.disks.whileStuck { gateway.releaseClients() }
-        let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
+        let pages = AdminPages(
+            broker, gateway, directories.disks, version: Version.number,
+            certificates: { [security] in security.expiries })
         self.pages = pages
         diagnostics.offer { pages.metricsPieces() }
         let logins = KafkaAuthenticator(broker, listeners, tokens, startup.logs.log("network"))

@@ -32,6 +32,8 @@ package struct NodeAlert: Sendable, Equatable {
         case unknownUploads
         /// A listener's certificate has expired, or it has no key of its identity provider.
         case refusedClients
+        /// The certificate of a listener, or that of its authority, expires soon.
+        case expiringCertificate
         /// The listener for controllers is protected less than those for clients.
         case openControllers
         /// A masked topic has records with a schema id that a registration could still get.

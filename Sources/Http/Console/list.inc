@@ -81,183 +81,189 @@ static const unsigned char file27[] = {
 #embed "console/pages/access.js"
 };
 static const unsigned char file28[] = {
-#embed "console/pages/cluster.js"
+#embed "console/pages/clients.js"
 };
 static const unsigned char file29[] = {
-#embed "console/pages/group.js"
+#embed "console/pages/cluster.js"
 };
 static const unsigned char file30[] = {
-#embed "console/pages/groups.js"
+#embed "console/pages/group.js"
 };
 static const unsigned char file31[] = {
-#embed "console/pages/overview.js"
+#embed "console/pages/groups.js"
 };
 static const unsigned char file32[] = {
-#embed "console/pages/subject.js"
+#embed "console/pages/overview.js"
 };
 static const unsigned char file33[] = {
-#embed "console/pages/subjects.js"
+#embed "console/pages/subject.js"
 };
 static const unsigned char file34[] = {
-#embed "console/pages/tables.js"
+#embed "console/pages/subjects.js"
 };
 static const unsigned char file35[] = {
-#embed "console/pages/topic.js"
+#embed "console/pages/tables.js"
 };
 static const unsigned char file36[] = {
-#embed "console/pages/topics.js"
+#embed "console/pages/topic.js"
 };
 static const unsigned char file37[] = {
-#embed "console/pages/transactions.js"
+#embed "console/pages/topics.js"
 };
 static const unsigned char file38[] = {
-#embed "console/records/browser.js"
+#embed "console/pages/transactions.js"
 };
 static const unsigned char file39[] = {
-#embed "console/records/detail.js"
+#embed "console/records/browser.js"
 };
 static const unsigned char file40[] = {
-#embed "console/records/keys.js"
+#embed "console/records/detail.js"
 };
 static const unsigned char file41[] = {
-#embed "console/records/produce.js"
+#embed "console/records/keys.js"
 };
 static const unsigned char file42[] = {
-#embed "console/records/record.js"
+#embed "console/records/produce.js"
 };
 static const unsigned char file43[] = {
-#embed "console/records/redrive.js"
+#embed "console/records/record.js"
 };
 static const unsigned char file44[] = {
-#embed "console/records/scan.js"
+#embed "console/records/redrive.js"
 };
 static const unsigned char file45[] = {
-#embed "console/records/search.js"
+#embed "console/records/scan.js"
 };
 static const unsigned char file46[] = {
-#embed "console/records/sums.js"
+#embed "console/records/search.js"
 };
 static const unsigned char file47[] = {
-#embed "console/records/transfer.js"
+#embed "console/records/sums.js"
 };
 static const unsigned char file48[] = {
-#embed "console/rows/download.js"
+#embed "console/records/transfer.js"
 };
 static const unsigned char file49[] = {
-#embed "console/rows/file.js"
+#embed "console/rows/download.js"
 };
 static const unsigned char file50[] = {
-#embed "console/rows/grid.js"
+#embed "console/rows/file.js"
 };
 static const unsigned char file51[] = {
-#embed "console/rows/load.js"
+#embed "console/rows/grid.js"
 };
 static const unsigned char file52[] = {
-#embed "console/rows/pages.js"
+#embed "console/rows/load.js"
 };
 static const unsigned char file53[] = {
-#embed "console/rows/reading.js"
+#embed "console/rows/pages.js"
 };
 static const unsigned char file54[] = {
-#embed "console/rows/tab.js"
+#embed "console/rows/reading.js"
 };
 static const unsigned char file55[] = {
-#embed "console/schemas/comparison.js"
+#embed "console/rows/tab.js"
 };
 static const unsigned char file56[] = {
-#embed "console/schemas/registry.js"
+#embed "console/schemas/comparison.js"
 };
 static const unsigned char file57[] = {
-#embed "console/style/base.css"
+#embed "console/schemas/registry.js"
 };
 static const unsigned char file58[] = {
-#embed "console/style/layout.css"
+#embed "console/style/base.css"
 };
 static const unsigned char file59[] = {
-#embed "console/style/parts.css"
+#embed "console/style/layout.css"
 };
 static const unsigned char file60[] = {
-#embed "console/topics/changes.js"
+#embed "console/style/parts.css"
 };
 static const unsigned char file61[] = {
-#embed "console/topics/partitions.js"
+#embed "console/topics/changes.js"
 };
 static const unsigned char file62[] = {
-#embed "console/topics/readers.js"
+#embed "console/topics/partitions.js"
 };
 static const unsigned char file63[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/readers.js"
 };
 static const unsigned char file64[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file65[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file66[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file67[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file68[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file69[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file70[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file71[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file72[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file73[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file74[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file75[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file76[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file77[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file78[] = {
-#embed "openapi/groups.json"
+#embed "openapi/clients.json"
 };
 static const unsigned char file79[] = {
-#embed "openapi/keys.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file80[] = {
-#embed "openapi/moves.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file81[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file82[] = {
-#embed "openapi/records.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file83[] = {
-#embed "openapi/session.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file84[] = {
-#embed "openapi/storage.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file85[] = {
-#embed "openapi/tables.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file86[] = {
-#embed "openapi/topics.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file87[] = {
+#embed "openapi/tables.json"
+};
+static const unsigned char file88[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file89[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -288,64 +294,66 @@ static const asset all[] = {
     {"console/lib/units.js", file25, sizeof file25},
     {"console/main.js", file26, sizeof file26},
     {"console/pages/access.js", file27, sizeof file27},
-    {"console/pages/cluster.js", file28, sizeof file28},
-    {"console/pages/group.js", file29, sizeof file29},
-    {"console/pages/groups.js", file30, sizeof file30},
-    {"console/pages/overview.js", file31, sizeof file31},
-    {"console/pages/subject.js", file32, sizeof file32},
-    {"console/pages/subjects.js", file33, sizeof file33},
-    {"console/pages/tables.js", file34, sizeof file34},
-    {"console/pages/topic.js", file35, sizeof file35},
-    {"console/pages/topics.js", file36, sizeof file36},
-    {"console/pages/transactions.js", file37, sizeof file37},
-    {"console/records/browser.js", file38, sizeof file38},
-    {"console/records/detail.js", file39, sizeof file39},
-    {"console/records/keys.js", file40, sizeof file40},
-    {"console/records/produce.js", file41, sizeof file41},
-    {"console/records/record.js", file42, sizeof file42},
-    {"console/records/redrive.js", file43, sizeof file43},
-    {"console/records/scan.js", file44, sizeof file44},
-    {"console/records/search.js", file45, sizeof file45},
-    {"console/records/sums.js", file46, sizeof file46},
-    {"console/records/transfer.js", file47, sizeof file47},
-    {"console/rows/download.js", file48, sizeof file48},
-    {"console/rows/file.js", file49, sizeof file49},
-    {"console/rows/grid.js", file50, sizeof file50},
-    {"console/rows/load.js", file51, sizeof file51},
-    {"console/rows/pages.js", file52, sizeof file52},
-    {"console/rows/reading.js", file53, sizeof file53},
-    {"console/rows/tab.js", file54, sizeof file54},
-    {"console/schemas/comparison.js", file55, sizeof file55},
-    {"console/schemas/registry.js", file56, sizeof file56},
-    {"console/style/base.css", file57, sizeof file57},
-    {"console/style/layout.css", file58, sizeof file58},
-    {"console/style/parts.css", file59, sizeof file59},
-    {"console/topics/changes.js", file60, sizeof file60},
-    {"console/topics/partitions.js", file61, sizeof file61},
-    {"console/topics/readers.js", file62, sizeof file62},
-    {"console/ui/chart.js", file63, sizeof file63},
-    {"console/ui/dialog.js", file64, sizeof file64},
-    {"console/ui/form.js", file65, sizeof file65},
-    {"console/ui/highlight.js", file66, sizeof file66},
-    {"console/ui/icons.js", file67, sizeof file67},
-    {"console/ui/jump.js", file68, sizeof file68},
-    {"console/ui/login.js", file69, sizeof file69},
-    {"console/ui/parts.js", file70, sizeof file70},
-    {"console/ui/settings.js", file71, sizeof file71},
-    {"console/ui/shell.js", file72, sizeof file72},
-    {"console/ui/table.js", file73, sizeof file73},
-    {"console/ui/tabs.js", file74, sizeof file74},
-    {"console/ui/view.js", file75, sizeof file75},
-    {"openapi/access.json", file76, sizeof file76},
-    {"openapi/cluster.json", file77, sizeof file77},
-    {"openapi/groups.json", file78, sizeof file78},
-    {"openapi/keys.json", file79, sizeof file79},
-    {"openapi/moves.json", file80, sizeof file80},
-    {"openapi/proxy.json", file81, sizeof file81},
-    {"openapi/records.json", file82, sizeof file82},
-    {"openapi/session.json", file83, sizeof file83},
-    {"openapi/storage.json", file84, sizeof file84},
-    {"openapi/tables.json", file85, sizeof file85},
-    {"openapi/topics.json", file86, sizeof file86},
-    {"openapi/transactions.json", file87, sizeof file87},
+    {"console/pages/clients.js", file28, sizeof file28},
+    {"console/pages/cluster.js", file29, sizeof file29},
+    {"console/pages/group.js", file30, sizeof file30},
+    {"console/pages/groups.js", file31, sizeof file31},
+    {"console/pages/overview.js", file32, sizeof file32},
+    {"console/pages/subject.js", file33, sizeof file33},
+    {"console/pages/subjects.js", file34, sizeof file34},
+    {"console/pages/tables.js", file35, sizeof file35},
+    {"console/pages/topic.js", file36, sizeof file36},
+    {"console/pages/topics.js", file37, sizeof file37},
+    {"console/pages/transactions.js", file38, sizeof file38},
+    {"console/records/browser.js", file39, sizeof file39},
+    {"console/records/detail.js", file40, sizeof file40},
+    {"console/records/keys.js", file41, sizeof file41},
+    {"console/records/produce.js", file42, sizeof file42},
+    {"console/records/record.js", file43, sizeof file43},
+    {"console/records/redrive.js", file44, sizeof file44},
+    {"console/records/scan.js", file45, sizeof file45},
+    {"console/records/search.js", file46, sizeof file46},
+    {"console/records/sums.js", file47, sizeof file47},
+    {"console/records/transfer.js", file48, sizeof file48},
+    {"console/rows/download.js", file49, sizeof file49},
+    {"console/rows/file.js", file50, sizeof file50},
+    {"console/rows/grid.js", file51, sizeof file51},
+    {"console/rows/load.js", file52, sizeof file52},
+    {"console/rows/pages.js", file53, sizeof file53},
+    {"console/rows/reading.js", file54, sizeof file54},
+    {"console/rows/tab.js", file55, sizeof file55},
+    {"console/schemas/comparison.js", file56, sizeof file56},
+    {"console/schemas/registry.js", file57, sizeof file57},
+    {"console/style/base.css", file58, sizeof file58},
+    {"console/style/layout.css", file59, sizeof file59},
+    {"console/style/parts.css", file60, sizeof file60},
+    {"console/topics/changes.js", file61, sizeof file61},
+    {"console/topics/partitions.js", file62, sizeof file62},
+    {"console/topics/readers.js", file63, sizeof file63},
+    {"console/ui/chart.js", file64, sizeof file64},
+    {"console/ui/dialog.js", file65, sizeof file65},
+    {"console/ui/form.js", file66, sizeof file66},
+    {"console/ui/highlight.js", file67, sizeof file67},
+    {"console/ui/icons.js", file68, sizeof file68},
+    {"console/ui/jump.js", file69, sizeof file69},
+    {"console/ui/login.js", file70, sizeof file70},
+    {"console/ui/parts.js", file71, sizeof file71},
+    {"console/ui/settings.js", file72, sizeof file72},
+    {"console/ui/shell.js", file73, sizeof file73},
+    {"console/ui/table.js", file74, sizeof file74},
+    {"console/ui/tabs.js", file75, sizeof file75},
+    {"console/ui/view.js", file76, sizeof file76},
+    {"openapi/access.json", file77, sizeof file77},
+    {"openapi/clients.json", file78, sizeof file78},
+    {"openapi/cluster.json", file79, sizeof file79},
+    {"openapi/groups.json", file80, sizeof file80},
+    {"openapi/keys.json", file81, sizeof file81},
+    {"openapi/moves.json", file82, sizeof file82},
+    {"openapi/proxy.json", file83, sizeof file83},
+    {"openapi/records.json", file84, sizeof file84},
+    {"openapi/session.json", file85, sizeof file85},
+    {"openapi/storage.json", file86, sizeof file86},
+    {"openapi/tables.json", file87, sizeof file87},
+    {"openapi/topics.json", file88, sizeof file88},
+    {"openapi/transactions.json", file89, sizeof file89},
 };

@@ -17,6 +17,7 @@ package struct AdminPages: Sendable {
     private let disks: [PosixDisk]
     private let version: String
     private let wallTime: @Sendable () -> Timestamp
+    private let certificates: @Sendable () -> [(listener: String, seconds: Int64)]
     private let catchUp: Lock<CatchUp>
     /// When the counters began.
     package let started: Timestamp = .now()
@@ -24,6 +25,7 @@ package struct AdminPages: Sendable {
     /// The pages of a broker whose gateway is metered.
     package init(
         _ broker: LocalBroker, _ gateway: Gateway, _ disks: [PosixDisk], version: String,
+        certificates: @escaping @Sendable () -> [(listener: String, seconds: Int64)] = { [] },
         wallTime: @escaping @Sendable () -> Timestamp = { .now() }
     ) {
         self.broker = broker
@@ -31,6 +33,7 @@ package struct AdminPages: Sendable {
         self.disks = disks
         self.version = version
         self.wallTime = wallTime
+        self.certificates = certificates
         catchUp = Lock(CatchUp(node: broker.nodeID))
     }
 
@@ -136,6 +139,8 @@ package struct AdminPages: Sendable {
         page.write(broker.replication.inSyncChanges, lags: broker.replication.followerLags)
         page.begin(Metrics.repairedBatches)
         page.sample(value: Int64(broker.repair.repairedBatches))
+        page.begin(Metrics.certificateExpiry)
+        for (listener, seconds) in certificates() { page.sample(listener, value: seconds) }
         page.begin(Metrics.alerts)
         for kind in NodeAlert.Kind.allCases where !kind.isSuggestion {
             page.sample(kind.rawValue, value: Int64(broker.alerts.all(of: kind).count))

@@ -154,6 +154,9 @@ package enum Metrics {
     static let repairedBatches = Metric(
         "strom_batches_mended_total", .counter,
         help: "Damaged batches that were replaced by the copies of other brokers.")
+    static let certificateExpiry: Metric = Metric(
+        "strom_certificate_expiry_timestamp_seconds", .gauge, by: "listener",
+        help: "When the listener's certificate expires, or that of its authority if it is earlier.")
     static let alerts: Metric = Metric(
         "strom_alerts", .gauge, by: "kind",
         help: "Problems that this node reports to `strom cluster status`.")
@@ -242,7 +245,7 @@ package enum Metrics {
             quorumSilentVoters, quorumVoteLost, unreachableBrokers,
             fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
-            alerts,
+            certificateExpiry, alerts,
             replicas, offlineReplicas,
             logBytes, logStart, logEnd, highWatermark,
         ] + services + [

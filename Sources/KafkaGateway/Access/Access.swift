@@ -61,6 +61,19 @@ package struct Access {
             permission, name, client.requester, request: "\(api)", now: loop.now)
     }
 
+    /// Writes to the audit log what the request has changed.
+    func noteChange(_ message: String, _ subject: String) {
+        authorizer.audit.changed(message, subject, client.requester)
+    }
+
+    /// Writes to the audit log that the client, which is no member of the group, sets its offsets.
+    func noteReset(of group: String, to offsets: @autoclosure () -> [String]) {
+        // Calls of the HTTP API share their connections.
+        authorizer.audit.reset(
+            group, to: offsets().joined(separator: ","), client.requester,
+            series: client.isForHttp ? nil : "\(client.peerAddress)", now: loop.now)
+    }
+
     /// Whether the client may do something with any resource of a type.
     func allowsAny(_ permission: RequiredPermission) -> Bool {
         assert(permissions.contains(permission), "the row of \(api) lacks \(permission)")

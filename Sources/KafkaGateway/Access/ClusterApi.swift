@@ -91,6 +91,7 @@ extension ControllerRegistrationResponse: CodedResponse {}
 extension DescribeAclsResponse: CodedResponse {}
 extension DescribeBalanceResponse: CodedResponse {}
 extension DescribeClientQuotasResponse: CodedResponse {}
+extension DescribeClientsResponse: CodedResponse {}
 extension DescribeDiagnosticsResponse: CodedResponse {}
 extension DescribeHistoryResponse: CodedResponse {}
 extension DescribeLogDirsResponse: CodedResponse {}

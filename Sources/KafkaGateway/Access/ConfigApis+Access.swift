@@ -81,7 +81,15 @@ extension AlterClientQuotas {
     package static func authorize(
         _ request: inout AlterClientQuotasRequest, _ access: Access
     ) -> Refusal<AlterClientQuotasResponse>? {
-        guard let code = access.refusal(.cluster) else { return nil }
+        guard let code = access.refusal(.cluster) else {
+            for entry in request.entries where !request.validateOnly {
+                let words: [String] =
+                    entry.entity.map { "\($0.entityType)=\($0.entityName ?? "<default>")" }
+                    + entry.ops.map { $0.remove ? "no \($0.key)" : "\($0.key)=\($0.value)" }
+                access.noteChange("change of a quota requested", words.joined(separator: " "))
+            }
+            return nil
+        }
         var response = AlterClientQuotasResponse()
         response.entries = request.entries.map { entry in
             var answer = AlterClientQuotasResponse.Entries()

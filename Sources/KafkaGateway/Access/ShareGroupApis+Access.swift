@@ -78,6 +78,11 @@ extension AlterShareGroupOffsets {
         _ request: inout AlterShareGroupOffsetsRequest, _ access: Access
     ) -> Refusal<AlterShareGroupOffsetsResponse>? {
         if let code = access.refusal(.group, request.groupId) { return Refusal(code) }
+        access.noteReset(
+            of: request.groupId,
+            to: request.topics.flatMap { topic in
+                topic.partitions.map { "\(topic.topicName):\($0.partitionIndex)=\($0.startOffset)" }
+            })
         return access.sort(
             &request.topics, into: \.responses, refusal: { access.refusal(.topic, $0.topicName) },
             answer: { topic, code in

@@ -52,8 +52,11 @@ package final class ConnectionInfo {
     /// The clients that push their metrics over this connection.
     var instances: [ClientInstance] = []
     private(set) lazy var metricsBudget: ExpansionBudget = .ofConnection()
-    /// Whether a member of a consumer group has joined or sent heartbeats over this connection.
-    var hasGroupMember: Bool = false
+    var facts: ClientFacts = ClientFacts()
+    /// Whether it is in ``NodeLogins``.
+    var followsMetadata: Bool = false
+    /// Whether it serves calls of the HTTP API.
+    private(set) var isForHttp: Bool = false
     /// When the first heartbeat of a classic group's member came over this connection.
     var firstHeartbeat: Instant?
     /// Whether share sessions may use this connection.
@@ -102,5 +105,6 @@ package final class ConnectionInfo {
     package func act(for principal: Principal, at address: IPAddress) {
         requester = Requester(principal, at: address)
         usesToken = true
+        isForHttp = true
     }
 }

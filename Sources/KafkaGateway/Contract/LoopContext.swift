@@ -66,6 +66,10 @@ package final class LoopContext {
     var derivedCredentials = SaslDerivedCredentials()
     let security: SecurityHooks
     let diagnostics: Diagnostics
+    /// What is being counted for DescribeClients; empty while nobody asks.
+    var samples: [TrafficSample] = []
+    /// Passes a survey to all loops; nil if this loop runs without a gateway.
+    package var tellAllLoops: ((ClientSurvey) -> Void)?
     /// The brokers whose votes a recovery from this node has taken: the epochs of their registrations then, by id.
     let lostVoters: [Int32: Int64]
     /// Which metrics clients are to push.
@@ -154,6 +158,8 @@ package final class LoopContext {
     /// Ends what depends on a connection that has ended.
     package func noteEnd(of connection: ConnectionInfo) {
         connection.line?.end()
+        for sample in samples { sample.noteEnd(of: connection, now: now) }
+        security.nodes.noteEnd(of: connection)
         if let client = connection.relayed { noteEnd(of: client.info) }
         if let (id, epoch) = connection.heartbeats {
             broker.fencing.connectionEnded(ofBroker: id, epoch: epoch)
@@ -166,6 +172,9 @@ package final class LoopContext {
     /// Notes that a connection is not read for so much longer; its client cannot acknowledge records meanwhile.
     package func notePause(of connection: ConnectionInfo, milliseconds: Int64) {
         let connection: ConnectionInfo = connection.relayed?.info ?? connection
+        if !image.quotas.isEmpty {
+            connection.facts.noteThrottle(milliseconds: milliseconds, now: now)
+        }
         guard connection.hasShareSessions else { return }
         queues?.extendLocks(on: ObjectIdentifier(connection), byMilliseconds: milliseconds)
     }

@@ -10,5 +10,7 @@ package struct SecurityHooks: Sendable {
     /// Applies the settings of the current metadata.
     package var take: @Sendable (BrokerLayers) -> Void = { _ in }
 
+    let nodes: NodeLogins = NodeLogins()
+
     package init() {}
 }

@@ -9,7 +9,9 @@ import Commands
 package enum ClientCommands {
     /// The commands for topics, their records and their clients.
     package static let data: [any ParsableCommand.Type] =
-        [Topic.self] + RecordCommands.data + [Group.self, Txn.self, RecordCommands.profile]
+        [Topic.self] + RecordCommands.data + [
+            Group.self, Txn.self, Clients.self, Top.self, RecordCommands.profile,
+        ]
 
     /// The command for settings.
     package static let settings: [any ParsableCommand.Type] = [Config.self]

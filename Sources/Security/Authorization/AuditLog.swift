@@ -10,11 +10,15 @@ package final class AuditLog {
     private let log: Log
     private var refusals = LineBudget()
     private var changes = LineBudget()
+    private var resets: LineBudget = LineBudget()
+    /// Until when a series of commits goes on, by its hash.
+    private var committing: [Int: Instant] = [:]
     /// Until when a refusal is not logged again.
     private var mutedUntil: [String: Instant] = [:]
 
     private static let muteMs: Int64 = 60_000
     private static let maxMuted = 1000
+    private static let maxCommitting: Int = 20_000
 
     /// The lines of one kind in one second.
     private struct LineBudget {
@@ -73,6 +77,39 @@ package final class AuditLog {
         log.info("change requested", fields(permission, name, client, request: request))
     }
 
+    /// Logs what an administrator has changed, such as an ACL; there is no maximum, so that no change hides behind others.
+    package func changed(_ message: String, _ subject: String, _ client: Requester) {
+        log.info(
+            message,
+            [
+                "principal": cut("\(client.principal)"), "address": "\(client.address)",
+                "subject": cut(subject, toBytes: 3000),
+            ])
+    }
+
+    /// Logs that a client sets the offsets of a group without being its member.
+    ///
+    /// A consumer that assigns itself partitions commits in the same way. So of the commits that name the same
+    /// `series`, only those after a minute without one are logged.
+    package func reset(
+        _ group: String, to offsets: @autoclosure () -> String, _ client: Requester,
+        series: String?, now: Instant
+    ) {
+        if let series {
+            if committing.count >= Self.maxCommitting { committing.removeAll() }
+            let end: Instant? = committing.updateValue(
+                now.advanced(byMilliseconds: Self.muteMs), forKey: [series, group].hashValue)
+            if let end, now < end { return }
+        }
+        guard resets.take(for: "resets", now: now, log) else { return }
+        log.info(
+            "offsets set from outside the group",
+            [
+                "principal": cut("\(client.principal)"), "address": "\(client.address)",
+                "group": cut(group), "offsets": cut(offsets(), toBytes: 3000),
+            ])
+    }
+
     private func fields(
         _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String
     ) -> KeyValuePairs<String, String> {
@@ -86,8 +123,8 @@ package final class AuditLog {
     /// Shortens a name for the log, since clients can send names of any length.
     ///
     /// It counts scalars, because one `Character` can have any number of combining marks.
-    private func cut(_ text: String) -> String {
-        text.utf8.count > 300 ? "\(String(text.unicodeScalars.prefix(100)))…" : text
+    private func cut(_ text: String, toBytes limit: Int = 300) -> String {
+        text.utf8.count > limit ? "\(String(text.unicodeScalars.prefix(limit / 3)))…" : text
     }
 }
 

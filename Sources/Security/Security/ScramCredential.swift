@@ -35,6 +35,11 @@ package struct ScramCredential: Equatable, Sendable {
         self.init(saltedPassword: salted, salt: salt, iterations: iterations, function)
     }
 
+    /// Whether this is the credential of a password; it takes milliseconds.
+    package func isOf(_ password: String, _ function: HashFunction) -> Bool {
+        self == ScramCredential(password: password, salt: salt, iterations: iterations, function)
+    }
+
     /// Creates a dummy credential that matches no password, for a user who does not exist.
     ///
     /// A client sees the same salt at each attempt, as it does for a real user, so it cannot find out which users

@@ -19,6 +19,9 @@ package import Syscalls
     /// How many of the trusted certificates Java would skip.
     package private(set) var skippedByJava: Int = 0
 
+    /// The certificate that ends first, of this side's own and those of its authorities; nil without one.
+    package private(set) var term: CertificateTerm?
+
     /// Which side of a connection uses the context.
     package enum Side: Sendable {
         case server
@@ -35,7 +38,10 @@ package import Syscalls
         checksHost = configuration.checksHost
         principals = try Self.principals(configuration.principalRules)
         try identify(configuration)
-        try trust(configuration, side)
+        let trusted: String = try trust(configuration, side)
+        term = IssuedCertificate(of: self).flatMap {
+            CertificateTerm.shortest(of: $0.certificate, trusting: trusted)
+        }
         try choose(configuration)
     }
 
@@ -98,11 +104,14 @@ package import Syscalls
         }
     }
 
-    private func trust(_ configuration: TLSConfiguration, _ side: Side) throws(TLSError) {
+    /// Returns the trusted certificates as PEM.
+    private func trust(_ configuration: TLSConfiguration, _ side: Side) throws(TLSError) -> String {
+        var all: String = ""
         for source in configuration.trusted {
             let store = try KeyStore(source)
             let password = configuration.trustPassword
             let text = try store.trusted(password: password)
+            all += String(decoding: text, as: UTF8.self) + "\n"
             skippedByJava += try store.countSkippedByJava(of: text, password: password)
             let flaw = unsafe tls_trust(pointer, text, text.count)
             guard flaw == TLS_FINE else { throw TLSError(flaw, in: source) }
@@ -113,6 +122,7 @@ package import Syscalls
             let isRequired = configuration.clientAuthentication == .required
             unsafe tls_ask_for_certificate(pointer, isRequired ? 1 : 0)
         }
+        return all
     }
 
     /// Chooses versions and ciphers.

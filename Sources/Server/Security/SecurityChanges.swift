@@ -1,8 +1,10 @@
 import ClusterBroker
+import ClusterMetadata
 import ClusterPeers
 import Configuration
 import GatewayNetwork
 import KafkaGateway
+import Security
 import TLS
 import Telemetry
 
@@ -16,6 +18,7 @@ struct SecurityChanges: Sendable {
     private let certificates: NodeTLS
     private let logins: ChangedCredentials
     private let alerts: NodeAlerts
+    private let image: @Sendable () -> MetadataImage
     private let log: Log
 
     init(_ broker: LocalBroker, _ listeners: [BoundListener], _ peers: PeerSecurity, _ log: Log) {
@@ -34,6 +37,7 @@ struct SecurityChanges: Sendable {
         }
         self.started = started
         self.alerts = alerts
+        image = { broker.image }
         self.log = log
         certificates = NodeTLS(listeners: servers, peers: clients)
         logins = peers.logins.changed
@@ -55,6 +59,14 @@ struct SecurityChanges: Sendable {
                     + "with a restart"
             }
             if let problem = wanted.kerberosLockout(at: name, after: started) { return problem }
+            if let own = new?.own, own != old?.own, let function = own.mechanism.scram?.function,
+                image().credential(of: own.user, own.mechanism)?.isOf(own.password, function)
+                    == false
+            {
+                return
+                    "this node would be locked out at the listener \(name) of the other nodes: "
+                    + "the user \(own.user) has another password"
+            }
             if old?.own != nil, new?.own == nil {
                 return
                     "this node would have no credentials for the listener \(name) of the other nodes: "

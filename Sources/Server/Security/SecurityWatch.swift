@@ -23,8 +23,6 @@ final class SecurityWatch: Sendable {
     private let state = Lock(State())
 
     private static let dayMs: Int64 = 86_400_000
-    /// Certificates that expire sooner are worth a warning.
-    private static let warningSeconds: Int64 = 14 * 86_400
 
     init(
         _ broker: LocalBroker, _ listeners: [BoundListener], admin: [BoundListener],
@@ -41,15 +39,18 @@ final class SecurityWatch: Sendable {
         }
     }
 
-    private static func isDue(_ context: TLSContext) -> Bool {
-        context.secondsLeft(at: .now()) ?? .max < warningSeconds
+    /// When the certificate of each listener, or else that of its authority, expires, in seconds since 1970.
+    var expiries: [(listener: String, seconds: Int64)] {
+        certificates.compactMap { listener, tls in tls.context.term.map { (listener, $0.end) } }
     }
 
     /// Warns of a certificate that has expired, or will soon.
     static func warn(of context: TLSContext, at listener: String, _ log: Log) {
-        guard isDue(context), let seconds = context.secondsLeft(at: .now()) else { return }
+        guard let term = context.term, term.isDue(at: .now()) else { return }
+        let seconds: Int64 = term.end - Timestamp.now().rawValue / 1000
         log.warning(
-            seconds < 0 ? "the certificate has expired" : "the certificate expires soon",
+            (term.isOfAuthority ? "the authority's certificate " : "the certificate ")
+                + (seconds < 0 ? "has expired" : "expires soon"),
             ["listener": listener, "days": "\(seconds / 86_400)"])
     }
 
@@ -74,15 +75,31 @@ final class SecurityWatch: Sendable {
         }
         for (listener, tls) in certificates {
             // Files are normally reloaded for a new connection, so an idle listener would miss a renewed certificate.
-            let context = Self.isDue(tls.context) ? tls.renewed(now: now) : tls.context
+            let isDue: Bool = tls.context.term?.isDue(at: .now()) ?? false
+            let context = isDue ? tls.renewed(now: now) : tls.context
             if warns { Self.warn(of: context, at: listener, log) }
-            report(
-                context.secondsLeft(at: .now()) ?? 0 < 0
-                    ? "the certificate of the listener \(listener) has expired" : nil,
-                about: "certificate of \(listener)",
-                advice: "Replace its key store.")
+            check(context.term, at: listener)
             checkTrust(of: context, at: listener)
         }
+    }
+
+    private func check(_ term: CertificateTerm?, at listener: String) {
+        guard let term else { return }
+        let now: Timestamp = .now()
+        let end: Timestamp = Timestamp(rawValue: term.end * 1000)
+        let subject: String = "certificate of \(listener)"
+        let name: String =
+            "the certificate of the listener \(listener)"
+            + (term.isOfAuthority ? " has an authority that" : "")
+        let advice: String =
+            term.isOfAuthority
+            ? "Change to a new authority, as docs/how-to/tls.md describes."
+            : "Replace its key store."
+        report(end < now ? "\(name) has expired" : nil, about: subject, advice: advice)
+        broker.alerts.set(
+            .expiringCertificate, subject: subject,
+            problem: end >= now && term.isDue(at: now) ? "\(name) expires at \(end.iso8601)" : nil,
+            advice: advice, log: log)
     }
 
     /// Raises an alert if the trust store has certificates that Kafka would skip.

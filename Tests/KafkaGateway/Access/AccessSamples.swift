@@ -247,7 +247,7 @@ extension AccessSample {
         AccessSample(RemoveRaftVoter.self), AccessSample(UpdateRaftVoter.self),
         AccessSample(DescribeUserScramCredentials.self), AccessSample(DescribeNode.self),
         AccessSample(ActForClient.self), AccessSample(DescribeHistory.self),
-        AccessSample(DescribeDiagnostics.self),
+        AccessSample(DescribeDiagnostics.self), AccessSample(DescribeClients.self),
         AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
         AccessSample(ReportLoad.self), AccessSample(DescribeBalance.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },

@@ -217,6 +217,8 @@ extension MessageCase {
         MessageCase(ReadSourceResponse.self, "10074_ReadSource.txt", "response"),
         MessageCase(ControlTableRequest.self, "10075_ControlTable.txt", "request"),
         MessageCase(ControlTableResponse.self, "10075_ControlTable.txt", "response"),
+        MessageCase(DescribeClientsRequest.self, "10076_DescribeClients.txt", "request"),
+        MessageCase(DescribeClientsResponse.self, "10076_DescribeClients.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

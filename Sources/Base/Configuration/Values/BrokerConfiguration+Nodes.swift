@@ -51,10 +51,15 @@ extension BrokerConfiguration {
         return own
     }
 
-    /// The setting that would still let a user in after the deletion of its SCRAM credential; nil if there is none.
-    package func settingWithCredentials(of user: String, _ mechanism: SaslMechanism) -> String? {
-        logins.keys.sorted().first { nodeCredentials(of: user, mechanism, on: $0) != nil }
-            .map { SaslConfiguration.loginKey(mechanism, of: $0) }
+    /// The setting with which this node logs in to others as this user, and its credentials; nil if there is none.
+    package func nodeLogin(as user: String, _ mechanism: SaslMechanism) -> (
+        key: String, credentials: SaslCredentials
+    )? {
+        logins.keys.sorted().lazy.compactMap { listener in
+            nodeCredentials(of: user, mechanism, on: listener).map {
+                (SaslConfiguration.loginKey(mechanism, of: listener), $0)
+            }
+        }.first
     }
 
     /// What this node lacks to log in to others; nil if it lacks nothing.

@@ -10,6 +10,7 @@ const PAGES = {
     overview: () => import("./pages/overview.js"),
     topics: (name) => name ? import("./pages/topic.js") : import("./pages/topics.js"),
     groups: (name) => name ? import("./pages/group.js") : import("./pages/groups.js"),
+    clients: () => import("./pages/clients.js"),
     schemas: (name) => name ? import("./pages/subject.js") : import("./pages/subjects.js"),
     transactions: () => import("./pages/transactions.js"),
     tables: () => import("./pages/tables.js"),

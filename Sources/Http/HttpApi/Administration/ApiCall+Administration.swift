@@ -16,6 +16,7 @@ extension Endpoint {
             TransactionCalls.endpoints, UserCalls.endpoints, AclCalls.endpoints,
             QuotaCalls.endpoints,
             MoveCalls.endpoints, StorageCalls.endpoints, HistoryCalls.endpoints,
+            ClientCalls.endpoints,
         ].flatMap { $0 }
     }
 }

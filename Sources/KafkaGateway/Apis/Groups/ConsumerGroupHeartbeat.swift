@@ -16,7 +16,7 @@ package enum ConsumerGroupHeartbeat: Api {
         _ request: ConsumerGroupHeartbeatRequest, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
-        context.connection.hasGroupMember = true
+        context.connection.facts.note(group: request.groupId)
         do throws(GroupError) {
             try context.requireConsumerProtocol()
             if let problem = problem(with: request, context.version) {

@@ -41,7 +41,7 @@ struct ForwardedOffsetFetch: Waiting {
     /// A consumer sends the same bytes, so only its membership tells it apart. One that was given its partitions with
     /// `assign()` takes this way too.
     static func isNeeded(on connection: ConnectionInfo) -> Bool {
-        !connection.hasGroupMember && connection.isFromLibrdkafka
+        connection.facts.group == nil && connection.isFromLibrdkafka
     }
 
     init(

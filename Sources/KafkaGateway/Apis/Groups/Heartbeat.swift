@@ -12,7 +12,7 @@ package enum Heartbeat: Api {
     package static func begin(
         _ request: HeartbeatRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        context.connection.hasGroupMember = true
+        context.connection.facts.note(group: request.groupId)
         var response = HeartbeatResponse()
         do throws(GroupError) {
             try context.namedGroup(request.groupId).heartbeat(

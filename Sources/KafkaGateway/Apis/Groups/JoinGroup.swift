@@ -19,7 +19,7 @@ package enum JoinGroup: Api {
     package static func begin(
         _ request: JoinGroupRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        context.connection.hasGroupMember = true
+        context.connection.facts.note(group: request.groupId)
         do throws(GroupError) {
             let partition = try context.namedGroup(request.groupId)
             let reply = try partition.join(

@@ -39,6 +39,14 @@ package enum OffsetCommit: Api {
             let outcome = try partition.commit(
                 committing(request, rows, context), for: request.groupId, now: context.loop.now,
                 wallTime: context.loop.wallTime)
+            if request.memberId.isEmpty, outcome.value.contains(where: { $0 == nil }) {
+                Access(context)?.noteReset(
+                    of: request.groupId,
+                    to: zip(rows, outcome.value).filter { $1 == nil }.map { row, _ in
+                        let asked = request.topics[row.topic].partitions[row.partition]
+                        return "\(row.place.topic):\(asked.partitionIndex)=\(asked.committedOffset)"
+                    })
+            }
             return AwaitedRecords.outcome(
                 response(request, rows, outcome.value.map { $0?.code }, context),
                 after: outcome.goal, in: partition.replica,

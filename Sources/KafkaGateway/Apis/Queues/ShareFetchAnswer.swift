@@ -74,6 +74,9 @@ struct ShareFetchAnswer {
                 loop.count(
                     slice.count, of: call.context.connection,
                     in: loop.image.topics[entry.target.topicID], areRead: true)
+                loop.sample(
+                    .init(bytesOut: Int64(slice.count)), of: call.context.connection,
+                    in: loop.image.topics[entry.target.topicID], entry.target.partition)
             }
             let last = response.responses.count - 1
             response.responses[last].partitions.append(entry.partition)

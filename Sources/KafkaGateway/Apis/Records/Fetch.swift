@@ -64,7 +64,10 @@ package enum Fetch: Api {
     private static func beginForQuorum(
         _ request: FetchRequest, in context: RequestContext
     ) -> Outcome {
-        context.awaitQuorum {
+        if case let node = replicaID(request, version: context.version), node >= 0 {
+            context.loop.security.nodes.note(node, on: context.connection)
+        }
+        return context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = FetchResponse()

@@ -56,6 +56,11 @@ struct FetchAnswer {
             context.loop.count(
                 slice.count, of: context.connection, in: try? context.loop.find(target.topic).get(),
                 areRead: true)
+            if limits.replicaID < 0 {
+                context.loop.sample(
+                    .init(bytesOut: Int64(slice.count)), of: context.connection,
+                    in: try? context.loop.find(target.topic).get(), target.partition)
+            }
         }
         if context.version >= 16,
             let leader = context.leader(

@@ -350,6 +350,11 @@ extension Produce.Pending {
                 context.loop.count(
                     asked.records.byteCount, of: context.connection, in: try? found.get(),
                     areRead: false)
+                context.loop.sample(
+                    .init(
+                        bytesIn: Int64(asked.records.byteCount),
+                        recordsIn: batch.end.rawValue - batch.baseOffset.rawValue),
+                    of: context.connection, in: try? found.get(), asked.index)
                 if context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount) {
                     let sequenced: SequencedBatch? = .init(asked, of: named, found, in: frame.bytes)
                     context.noteLimits(

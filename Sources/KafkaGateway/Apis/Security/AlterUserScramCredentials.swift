@@ -18,24 +18,70 @@ package enum AlterUserScramCredentials: Api {
     package static func isRefusedByBroker(
         _ request: AlterUserScramCredentialsRequest, in context: RequestContext
     ) -> Bool {
-        refusal(of: request, in: context) != nil
+        // The check hashes a password, which only an administrator may cause.
+        Access(context)?.allows(.alter(.cluster), isAudited: false) ?? true
+            && refusal(of: request, in: context) != nil
     }
 
-    /// Refuses to delete the user as whom the nodes log in: the password of their settings would take its place.
+    /// Refuses what would lock nodes out, or would let the password in their settings take the place of a stored one.
     private static func refusal(
         of request: AlterUserScramCredentialsRequest, in context: RequestContext
     ) -> ClusterError? {
         for deletion in request.deletions {
             guard let mechanism = SaslMechanism(scramNumber: deletion.mechanism),
-                context.image.credential(of: deletion.name, mechanism) != nil,
-                let key = context.loop.configuration.settingWithCredentials(
-                    of: deletion.name, mechanism)
+                context.image.credential(of: deletion.name, mechanism) != nil
+            else { continue }
+            if let (key, _) = context.loop.configuration.nodeLogin(as: deletion.name, mechanism) {
+                return .policyViolation(
+                    "No user was changed. Nodes log in as \(deletion.name), so the password in \(key) "
+                        + "would still be accepted. Change or remove the option username there first."
+                )
+            }
+            if let refusal = refusal(toChange: deletion.name, mechanism, in: context) {
+                return refusal
+            }
+        }
+        let hasOtherNodes: Bool =
+            Set(context.image.brokers.keys).union(context.image.controllers.keys).count > 1
+        var checked: Set<SaslMechanism> = []
+        for upsertion in request.upsertions {
+            guard let mechanism = SaslMechanism(scramNumber: upsertion.mechanism),
+                let function = mechanism.scram?.function,
+                ScramCredential.iterationRange.contains(Int(upsertion.iterations))
+            else { continue }
+            guard
+                let (key, own) = context.loop.configuration.nodeLogin(as: upsertion.name, mechanism)
+            else {
+                if let refusal = refusal(toChange: upsertion.name, mechanism, in: context) {
+                    return refusal
+                }
+                continue
+            }
+            guard hasOtherNodes,
+                checked.insert(mechanism).inserted,
+                !ScramCredential(
+                    saltedPassword: upsertion.saltedPassword, salt: upsertion.salt,
+                    iterations: Int(upsertion.iterations), function
+                ).isOf(own.password, function)
             else { continue }
             return .policyViolation(
-                "No user was changed. Nodes log in as \(deletion.name), so the password in \(key) "
-                    + "would still be accepted. Change or remove the option username there first.")
+                "No user was changed. Nodes log in as \(upsertion.name) with the password in \(key), "
+                    + "so another one would lock them out. Move the nodes to a second user: see "
+                    + "\"Change the nodes' password\" in docs/how-to/security.md.")
         }
         return nil
+    }
+
+    /// Refuses to change a user that another node still logs in as, although this one does not.
+    private static func refusal(
+        toChange user: String, _ mechanism: SaslMechanism, in context: RequestContext
+    ) -> ClusterError? {
+        guard context.image.credential(of: user, mechanism) != nil else { return nil }
+        return context.loop.security.nodes.node(loggedInAs: user, by: mechanism).map { node in
+            .policyViolation(
+                "No user was changed. Node \(node) is logged in as \(user), and would be locked out. "
+                    + "Restart it with another username in its sasl.jaas.config first.")
+        }
     }
 
     package static func begin(
@@ -51,6 +97,12 @@ package enum AlterUserScramCredentials: Api {
             if let refusal = refusal(of: request, in: context) { throw refusal }
             let decision = try context.broker.controller.alterCredentials(
                 alterations, now: context.loop.wallTime)
+            let access: Access? = Access(context)
+            let changed: Set<String> = Set(decision.value.filter { $1 == nil }.map(\.user))
+            for alteration in alterations where changed.contains(alteration.user) {
+                let verb: String = if case .delete = alteration.change { "deleted" } else { "set" }
+                access?.noteChange("password \(verb)", "\(Principal(name: alteration.user))")
+            }
             return AwaitedImage.outcome(
                 response(decision.value), at: decision.offset,
                 late: response(decision.value, otherwise: .requestTimedOut), in: context)

@@ -28,6 +28,10 @@ package enum CreateAcls: Api {
         do throws(ClusterError) {
             let decision = try context.broker.controller.createAcls(
                 acls.compactMap(\.self), now: context.loop.wallTime)
+            let access: Access? = Access(context)
+            for (acl, error) in zip(acls.compactMap(\.self), decision.value) where error == nil {
+                access?.noteChange("ACL added", "\(acl)")
+            }
             var errors = decision.value[...]
             response.results = acls.map { $0 == nil ? unreadable : entry(errors.removeFirst()) }
             var late = response

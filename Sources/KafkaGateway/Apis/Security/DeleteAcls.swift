@@ -28,6 +28,10 @@ package enum DeleteAcls: Api {
         do throws(ClusterError) {
             let decision = try context.broker.controller.deleteAcls(
                 filters.compactMap(\.self), now: context.loop.wallTime)
+            let access: Access? = Access(context)
+            for acl in decision.value.flatMap(\.inOrder) {
+                access?.noteChange("ACL deleted", "\(acl)")
+            }
             var found = decision.value[...]
             response.filterResults = filters.map { filter in
                 guard filter != nil else {

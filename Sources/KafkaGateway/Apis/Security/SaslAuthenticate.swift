@@ -53,14 +53,18 @@ package enum SaslAuthenticate: Api {
         }
     }
 
-    /// Warns the operator, once a minute for each address.
+    /// Warns the operator, once a minute for each address and each of up to 32 names.
     static func tell(_ refusal: SaslRefusal, in context: RequestContext) {
         let peer = context.connection.peerAddress
+        let user: String = context.connection.login?.triedName ?? ""
+        // A client that makes up names must not use up the subjects of all other warnings.
+        let bucket: UInt8 = UInt8(truncatingIfNeeded: user.utf8.reduce(0) { $0 &* 31 &+ Int($1) })
         context.loop.warnings.warn(
-            about: "login from \(peer.ip)", now: context.loop.now, "a client could not log in",
+            about: "login \(bucket % 32) from \(peer.ip)", now: context.loop.now,
+            "a client could not log in",
             [
                 "peer": "\(peer)", "listener": context.connection.listener,
-                "reason": refusal.reason,
+                "reason": refusal.reason, "user": user,
             ])
     }
 }

@@ -48,6 +48,7 @@ enum SaslDialogue {
         switch self {
         case .plain:
             let login = try PlainMessage(token)
+            context.connection.login?.triedName = ClientFacts.cut(login.user)
             let settings = context.loop.configuration.logins[context.connection.listener]
             try login.check(against: settings?.passwords ?? [:])
             return .complete(
@@ -55,6 +56,7 @@ enum SaslDialogue {
         case .scram(let mechanism):
             let function = mechanism.scram?.function ?? .sha512
             var server = try ScramServer(token, function)
+            context.connection.login?.triedName = ClientFacts.cut(server.user)
             // Made-up salts differ for token and user logins. Otherwise an attacker could try a name both ways, and
             // recognize a real user by getting two different salts.
             let secret =

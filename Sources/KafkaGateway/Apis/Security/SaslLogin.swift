@@ -16,6 +16,9 @@ package final class SaslLogin {
     /// What the login rests on, if it began before the node had read the metadata and is not confirmed yet.
     var early: EarlyLogin?
 
+    /// The name with which the client last tried PLAIN or SCRAM; it is the client's text, and nothing has checked it.
+    var triedName: String?
+
     private enum Phase {
         /// The client chooses a mechanism next.
         case begun
@@ -39,6 +42,9 @@ package final class SaslLogin {
     package var isComplete: Bool {
         if case .complete = phase { true } else { false }
     }
+
+    /// The mechanism of the last login that succeeded.
+    var mechanism: SaslMechanism? { session?.mechanism }
 
     /// Whether a login has succeeded, even if the client is logging in again.
     package var hasSession: Bool { session != nil }
@@ -126,6 +132,7 @@ package final class SaslLogin {
             mechanism: identity.mechanism, principal: identity.principal,
             end: lifetimeMs.map { context.loop.now.advanced(byMilliseconds: $0) })
         phase = .complete
+        triedName = nil
         early?.identity = identity
         connection.principal = identity.principal
         connection.usesToken = identity.usesToken

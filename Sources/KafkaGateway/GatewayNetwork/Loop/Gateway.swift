@@ -172,6 +172,8 @@ enum GatewayEvent: Sendable {
     case stalled(StalledSearch)
     /// A request for the loop's counters.
     case report(ReportInbox)
+    /// A request to count what the loop's clients do for a while.
+    case survey(ClientSurvey)
     /// A disk is stuck: the loop shows that it runs, and ends the waits that cannot end by themselves.
     case probe
 }

@@ -17,6 +17,7 @@ extension GatewayLoop {
             case .shed(let network, let hops): shed(network, hops: hops)
             case .stalled(let search): join(search)
             case .report(let reports): addReport(to: reports)
+            case .survey(let survey): take(survey)
             case .probe: answerProbe()
             }
         }
@@ -35,6 +36,14 @@ extension GatewayLoop {
             followMemory()
             waits.wake(ObjectIdentifier(context.imageWatch))
         case .stop: stop()
+        }
+    }
+
+    private func take(_ survey: ClientSurvey) {
+        context.begin(survey)
+        events.schedule(at: events.now.advanced(byMilliseconds: survey.sampleMs)) {
+            [unowned self] in
+            self.context.end(survey, of: self.infos, loops: self.shared.inboxes.count)
         }
     }
 

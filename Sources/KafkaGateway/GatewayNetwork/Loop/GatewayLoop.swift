@@ -76,6 +76,9 @@ final class GatewayLoop {
         events = try EventLoop(wokenBy: plan.mailbox.waker)
         context = plan.makeContext(plan.mailbox)
         context.table = table
+        context.tellAllLoops = { [inboxes = plan.shared.inboxes] survey in
+            for inbox in inboxes { inbox.arrivals.post(.survey(survey)) }
+        }
         memory = context.memory
         frames = plan.shared.frames(within: memory.ledger)
         loginFrames = FrameDecoder(

@@ -8,6 +8,7 @@ import KafkaMessages
 import KafkaProtocol
 import KeyedTables
 import Security
+import Telemetry
 
 /// The checks of `strom doctor --production`, which follow docs/how-to/production.md.
 ///
@@ -62,6 +63,7 @@ struct ProductionChecklist {
             ("topics", "no topic is less safe than the brokers' settings", ownSettings),
             ("disks", "a dead broker is replaced, and a missing disk is noticed", disks),
             ("security", "listeners have TLS and authentication, and ACLs apply", security),
+            ("certificates", "no listener's certificate is about to expire", certificates),
             ("monitoring", "the brokers serve metrics", monitoring),
         ]
         let found: [Finding] = checks.flatMap { name, fine, gaps -> [Finding] in
@@ -77,7 +79,7 @@ struct ProductionChecklist {
             Finding(
                 verdict: .unchecked, check: "the rest",
                 sentence:
-                    "machines, open files, producers' settings, backups and the renewal of certificates",
+                    "machines, open files, producers' settings and backups",
                 advice: "Go through them with docs/how-to/production.md.")
         ]
     }
@@ -314,6 +316,12 @@ struct ProductionChecklist {
                 "One client can take a broker from all others.",
                 run: "quota set --default-user request_percentage=200"),
         ]
+    }
+
+    private var certificates: [Gap?] {
+        overview.problems().filter { $0.kind == NodeAlert.Kind.expiringCertificate.rawValue }.map {
+            gap(if: true, .failed, $0.sentence, $0.advice, run: "cluster status")
+        }
     }
 
     private var monitoring: [Gap?] {

@@ -17,6 +17,8 @@ struct GroupDescribe: ParsableCommand {
             and its lag leaves out the records that are acknowledged. The line "progress"
             counts records without transaction markers, and tells of records that were
             deleted unread, offsets beyond the end, and partitions never committed.
+            A line "throttled" names a member that a quota holds back, if you may
+            describe the cluster.
             The last table tells who caused the latest rebalances, and how.
 
             EXAMPLES

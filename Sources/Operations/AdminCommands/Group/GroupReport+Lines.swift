@@ -25,6 +25,10 @@ extension GroupReport {
         }
         if !partitions.isEmpty { lines.append("progress     \(progress.text)") }
         lines += progress.warnings.map { "warning      \($0)" }
+        lines += throttled.map {
+            "throttled    a quota holds back \($0.id) (user \($0.user), client \($0.clientID.orDash)) "
+                + "at broker \($0.brokers.map(String.init).joined(separator: ", "))"
+        }
         return lines + partitionLines + memberLines + taskLines + rebalanceLines
     }
 

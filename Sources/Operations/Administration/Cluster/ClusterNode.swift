@@ -96,13 +96,14 @@ package struct RestartForecast: Equatable {
 /// Something that an operator should know, with the commands that help.
 package struct ClusterProblem: Equatable {
     let node: Int32?
-    let sentence: String
+    /// What is wrong.
+    package let sentence: String
     /// What the operator can do by hand.
-    let advice: String
+    package let advice: String
     /// The commands that help, each with the situation that it is for.
     var commands: [Command] = []
     /// The kind of a node's alert; nil for what the command has found itself.
-    var kind: String?
+    package var kind: String?
 
     struct Command: Equatable {
         let purpose: String

@@ -11,6 +11,9 @@ package struct GroupReport {
     /// The newest first; nil if the coordinator does not tell them.
     package let rebalances: [GroupRebalance]?
 
+    /// The members that a quota holds back.
+    package let throttled: [ThrottledMember]
+
     /// The total time allowed for finding the lags in seconds, which takes one fetch for each lagging partition.
     private static let agesMs: Int64 = 5000
 
@@ -58,6 +61,7 @@ package struct GroupReport {
         partitions = counted[0]
         others = counted[1]
         rebalances = try poll.client.rebalances(of: group)
+        throttled = ThrottledMember.all(of: group, by: poll)
     }
 
     package var progress: GroupProgress { GroupProgress(partitions + others) }
@@ -133,6 +137,7 @@ package struct GroupReport {
             ("member", .string(member.id)), ("instance", JSON(member.instanceID)),
             ("client", .string(member.clientID)), ("host", .string(member.host)),
             ("type", .string(member.type)),
+            ("throttled", throttled.first { $0.id == member.id }?.json ?? .null),
             ("epoch", member.epoch.map { JSON($0) } ?? .null),
             (
                 "assignment",

@@ -54,9 +54,9 @@ struct BrokerConfigurationNodesTests {
         }
         #expect(accepting == ["B", "C"])
         #expect(configuration.nodeCredentials(of: "node", .scramSHA256, on: "B") == nil)
-        #expect(configuration.settingWithCredentials(of: "other", .scramSHA512) == nil)
+        #expect(configuration.nodeLogin(as: "other", .scramSHA512)?.key == nil)
         #expect(
-            configuration.settingWithCredentials(of: "node", .scramSHA512)
+            configuration.nodeLogin(as: "node", .scramSHA512)?.key
                 == "listener.name.b.scram-sha-512.sasl.jaas.config")
     }
 

@@ -68,7 +68,11 @@ function render(view, group) {
             ),
         }),
         table(view, "members", group.members, [
-            { title: "Client", value: (m) => m.client },
+            {
+                title: "Client",
+                value: (m) => m.client,
+                cell: (m) => [m.client, m.throttled && badge("held back by a quota", "warn")],
+            },
             { title: "Host", value: (m) => m.host },
             { title: "Member", value: (m) => m.instance ?? m.member, classes: "minor" },
             {

@@ -6,6 +6,7 @@ const PATHS = {
     topics: "M4 6h16M4 12h11M4 18h14",
     groups: "M3 12h18M8 12c4 0 2-7 7-7h6M8 12c4 0 2 7 7 7h6",
     schemas: "M9 4C4 4 9 12 4 12c5 0 0 8 5 8M15 4c5 0 0 8 5 8-5 0 0 8-5 8",
+    clients: "M5 20v-7M12 20V4M19 20v-11",
     transactions: "M4 8h16l-4-4M20 16H4l4 4",
     tables: "M4 5h16v14H4zM4 10h16M10 5v14",
     cluster: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1",

@@ -6,7 +6,17 @@ import { recall, remember } from "../lib/storage.js";
 import { icon } from "./icons.js";
 import { badge, button } from "./parts.js";
 
-export const SECTIONS = ["Overview", "Topics", "Groups", "Schemas", "Transactions", "Tables", "Cluster", "Access"];
+export const SECTIONS = [
+    "Overview",
+    "Topics",
+    "Groups",
+    "Clients",
+    "Schemas",
+    "Transactions",
+    "Tables",
+    "Cluster",
+    "Access",
+];
 const THEMES = ["auto", "light", "dark"];
 const { dataset } = document.documentElement;
 dataset.theme = recall("localStorage", "theme") ?? "auto";
