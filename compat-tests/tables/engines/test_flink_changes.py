@@ -84,7 +84,7 @@ def test_a_producers_own_partitioner_overrides_the_brokers(flink):
 CENTS, LARGE = logical("bytes", "decimal", precision=4, scale=2), logical("bytes", "decimal", precision=9, scale=2)
 #: The type before and after, the job's type, a value that fits it, one that does not, and words of the error.
 CHANGED_TYPES = {
-    "split": ("int", "double", "BIGINT", 20.0, 20.5, "price__2"),
+    "joined": ("int", "double", "BIGINT", 20.0, 20.5, "does not fit BIGINT"),
     "doubled": ("float", "double", "FLOAT", 20.5, 0.1, "does not fit FLOAT"),
     "digits": (CENTS, LARGE, "DECIMAL(4, 2)", Decimal("20.50"), Decimal("1000.00"), "does not fit DECIMAL"),
     "longer": ("int", "long", "INT", 20, 2**31, "does not fit INT"),
@@ -116,6 +116,3 @@ def test_a_job_gets_a_value_of_a_changed_type_exactly_or_fails(flink, is_nested,
         assert set(tuples(read(flink.api, f"{name}_copy", "price"))) == {(10,), (fits,)}
         topic.write([wrapped(misfits)])
         assert words in failure(job.until, lambda: len(read(flink.api, f"{name}_copy", "price")) > 2, "the failure")
-    if name.startswith("split"):
-        # The stored definition still lacks the new column.
-        assert words in failure(flink.batch, statement)

@@ -9,6 +9,7 @@ from lib.commands import run
 from lib.keyed import connect_json, rows
 from lib.records import create, request, write
 from lib.rows import Topic, logical, read, record, tuples
+from lib.tables import change
 
 
 def evolving(api, name, old, *settings, **options):
@@ -39,7 +40,7 @@ def test_a_read_has_a_column_that_no_sample_shows(api):
 
 
 @pytest.mark.parametrize("name, old, new, formats", [
-    ("split", {"name": "amount", "type": "long"}, {"name": "amount", "type": "double"}, "iceberg"),
+    ("joined", {"name": "amount", "type": "long"}, {"name": "amount", "type": "double"}, "iceberg"),
     ("renamed", {"name": "price", "type": "double"}, {"name": "amount", "type": "double", "aliases": ["price"]}, "iceberg"),
     ("widened", {"name": "amount", "type": "float"}, {"name": "amount", "type": "double"}, "iceberg,delta"),
 ])
@@ -55,14 +56,53 @@ def test_turning_the_lake_on_changes_no_name_and_no_type(api, name, old, new, fo
     assert value_columns(topic) == before
 
 
+def money(precision, scale):
+    return logical("bytes", "decimal", precision=precision, scale=scale)
+
+
+@pytest.mark.parametrize("old, first, new, second, common", [
+    ("long", 2**53, "double", 2.5, "double"),
+    ("double", 2.5, "int", 7, "double"),
+    ("long", 2**63 - 1, money(9, 2), Decimal("3.01"), "decimal128(21, 2)"),
+    (money(38, 2), Decimal("-1.25"), money(38, 3), Decimal("2.938"), "decimal128(38, 3)"),
+    (money(3, 1), Decimal("0.1"), "float", 100.5, "double"),
+], ids=range(5))
+def test_numbers_of_two_types_lie_in_one_column(api, request, old, first, new, second, common):
+    topic = evolving(api, name := f"numbers{request.node.callspec.id}", {"a": old})
+    topic.write([{"a": first}])
+    topic.value = topic.encoder("value", record("Row", a=new))
+    topic.write([{"a": second}])
+    wanted = [float(each) if common == "double" else Decimal(each) for each in (first, second)]
+    table = strom.sql(api.url, f"SELECT * FROM {name}")
+    assert (table.to_pydict(), str(table["a"].type)) == ({"a": wanted}, common)
+    assert rows(api, name, "a", filter=f"a = {first}")[0] == [(wanted[0],)]
+
+
+def test_no_reader_gets_a_long_that_a_double_has_rounded(api):
+    topic = evolving(api, "rounded", {"id": "long", "a": "long"})
+    topic.write([{"id": 1, "a": 2**53 + 1}])
+    topic.encoder("value", record("Row", id="long", a="double"))
+    with pytest.raises(strom.ApiError, match="offset 0 .* more digits"):
+        read(api, "rounded", "a")
+    assert rows(api, "rounded", "id")[0] == [(1,)]
+
+
+@pytest.mark.parametrize("name, settings", [("updated", ["cleanup.policy=compact", "strom.index=key"]), ("summed", ["strom.merge=aggregate:sum(price)"])])
+def test_a_change_of_a_row_converts_its_old_numbers(api, name, settings):
+    topic = evolving(api, name, {"id": "long", "price": money(9, 2), "weight": "long", "tax": "long"}, *settings, key=["id"])
+    change(api, name, {"insert": {"id": 1, "price": "1.25", "weight": 3, "tax": 4}})
+    topic.encoder("value", record("Row", id="long", price=money(10, 3), weight="double", tax=money(21, 2)))
+    if name == "updated":
+        change(api, name, {"update": {"id": 1, "weight": 3.5}})
+    else:
+        change(api, name, {"insert": {"id": 1, "price": "0.001", "weight": 3.5, "tax": "4.00"}})
+    assert rows(api, name, "price", "weight", "tax")[0] == [(Decimal("1.25" if name == "updated" else "1.251"), 3.5, Decimal(4))]
+
+
 @pytest.mark.parametrize("old, new, fitting, expected, misfit", [
-    ("long", "double", 4.0, 4, 2.5),
-    ("double", "long", 7, 7.0, 2**53 + 1),
-    ("long", logical("bytes", "decimal", precision=9, scale=2), Decimal("3.00"), 3, Decimal("3.01")),
-    (logical("bytes", "decimal", precision=3, scale=1), "double", 2.5, Decimal("2.5"), 100.0),
     ("string", "bytes", b"tea", "tea", b"\xff"),
     ("long", logical("long", "time-micros"), None, None, 5),
-], ids=range(6))
+], ids=range(2))
 def test_a_reader_gets_a_value_of_another_type_or_the_name_of_its_column(api, request, old, new, fitting, expected, misfit):
     name = f"changed{request.node.callspec.id}"
     topic = evolving(api, name, {"a": ["null", old]})
@@ -74,6 +114,9 @@ def test_a_reader_gets_a_value_of_another_type_or_the_name_of_its_column(api, re
             read(api, name, *columns, filter=condition)
     assert rows(api, name, "a", bad_records="skip") == ([(expected,)], f"1 records of {name} cannot be decoded, and were skipped")
     assert read(api, name, "a", "a__2")["a"].null_count == 2
+    with pytest.raises(strom.ApiError, match="in the column a__2"):
+        strom.sql(api.url, f"SELECT count(a) FROM {name}")
+    assert strom.sql(api.url, f"SELECT * FROM {name}").column_names == ["a", "a__2"]
     assert [each["splitFrom"] for each in topic.describe()["columns"][:2]] == [None, "a"]
 
 

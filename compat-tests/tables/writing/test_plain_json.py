@@ -2,7 +2,7 @@
 
 import json
 import warnings
-from datetime import datetime, timezone
+from datetime import date, datetime, timezone
 from pathlib import Path
 
 import build
@@ -122,16 +122,43 @@ def test_a_number_that_gets_a_fraction_keeps_its_column(api):
     assert tuples(read(api, "sales", "price", "item.kg")) == [(6, None), (4.5, 0.5)]
 
 
-def test_a_lake_table_that_cannot_widen_says_how_to_read_both_columns(api):
-    create(api, "split", 1, "strom.lake=iceberg")
-    fill(api, "split", {"price": 4})
-    adopt_schema(api, "split")
-    fill(api, "split", {"price": 4.5})
-    strom(api.broker, "lake", "flush", "split")
-    assert '"price" has a new type' in adopt_schema(api, "split")
-    both = "coalesce(price__2, price)"
-    assert both in rows(api, "split")[1] and all(both in strom(api.broker, "lake", command, "split") for command in ("status", "verify"))
-    assert in_lake(api, f"SELECT sum({both}) FROM split") == [(8.5,)]
+def test_a_lake_table_keeps_one_column_for_a_number_that_gets_a_fraction(api):
+    create(api, "widened", 1, "strom.lake=iceberg")
+    fill(api, "widened", {"price": 4})
+    adopt_schema(api, "widened")
+    fill(api, "widened", {"price": 4.5})
+    strom(api.broker, "lake", "flush", "widened")
+    adopt_schema(api, "widened")
+    assert rows(api, "widened", "price") == ([(4.0,), (4.5,)], "")
+    strom(api.broker, "lake", "flush", "widened")
+    assert in_lake(api, "SELECT sum(price), count(__error) FROM widened") == [(8.5, 0)]
+
+
+def test_any_other_type_replaces_the_column_too_and_can_be_undone(api):
+    def use(kind):
+        register(api, "retyped-value", {"type": "object", "properties": {"stay": {"type": "object", "properties": {"day": kind}}}}, "JSON")
+        found = tuples(read(api, "retyped", "stay.day", bad_records="keep"))
+        strom(api.broker, "lake", "flush", "retyped")
+        assert in_lake(api, "SELECT stay.day FROM retyped ORDER BY __offset") == found == tuples(read(api, "retyped", "stay.day", bad_records="keep"))
+        return [day for (day,) in found]
+
+    create(api, "retyped", 1, "strom.lake=iceberg", "strom.lake.value=latest")
+    strom(api.broker, "schema", "config", "retyped-value", "--compatibility", "none", "--registry", api.url)
+    use({"type": "string"})
+    fill(api, "retyped", {"stay": {"day": "2026-01-02"}}, {"stay": {"day": "soon"}})
+    trim(api, "retyped")
+    assert use({"type": "string", "format": "date"}) == [date(2026, 1, 2), None]
+    assert use({"type": "integer"}) == [None, None]
+    assert use({"type": "string", "title": "again"}) == ["2026-01-02", "soon"]
+
+
+def test_the_lake_takes_a_column_that_the_value_lacks_from_the_key(api):
+    strom(api.broker, "table", "load", "short", "-", "--primary-key=id", "--format=plain-json", "--partitions=1", "--config=strom.lake=iceberg",
+          "--config=strom.lake.key=latest", text="id,item\n1,tea\n")
+    write(api, "short", [{"key": '{"id":2}', "value": '{"item":"rice"}'}])
+    strom(api.broker, "lake", "flush", "short")
+    assert in_lake(api, "SELECT id, item FROM short ORDER BY 1") == rows(api, "short", "id", "item")[0] == [(1, "tea"), (2, "rice")]
+    strom(api.broker, "lake", "verify", "short")
 
 
 def test_a_lake_table_that_begins_after_the_widening_has_one_column(api):

@@ -48,7 +48,7 @@ def test_evolution_widens_columns_in_place(shop) -> None:
         shop.commit(topic, *records)
     # The last record has deleted half of the first file, whose other row a merge then copies.
     until(lambda: catalog(broker).load_table("strom.keyed").current_snapshot().summary["total-delete-files"] == "0", "a merge", 60)
-    for table in ("plain", "parted", "hashed", "keyed"):
+    for table in tables:
         first = int(table == "keyed")
         assert ordered(shop.sql.execute(f"FROM lake.strom.{table}").to_arrow_table(), *names) == rows[first:], table
         assert ordered(lake.read(f"http://{broker.admin}", table, live=False), *names) == rows[first:], table
@@ -59,11 +59,6 @@ def test_evolution_widens_columns_in_place(shop) -> None:
         assert (status(broker, table)["splitFields"], strom(broker, "lake", "verify", table)[0]["rows"]) == ([], 5 - first)
     (batch,) = lake.follow(f"http://{broker.admin}", "keyed__changelog", wait=False, live=False)
     assert ordered(batch.rows, *names) == [*rows[:4], rows[0], rows[4]]
-    for table, word in (("shared", "Delta"), ("first", "version 1")):
-        splits = status(broker, table)["splitFields"]
-        assert sorted(split["columns"][-1] for split in splits) == ["amount__3", "parts.fee__3", "parts.rates__2", "weight__2"], splits
-        assert all(word in split["reason"] for split in splits), splits
-    assert "shared: one field is split over weight, weight__2: " in run(broker, "lake", "status", "shared", code=0).stdout
     assert "was widened" in strom(broker, "config", "set", "--topic", "plain", FORMATS, code=1)
 
 

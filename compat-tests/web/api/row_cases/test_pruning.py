@@ -173,15 +173,15 @@ def test_a_record_is_found_although_the_lake_table_has_lost_its_row(api, cause):
     assert compare(api, cause, "day = 0") == (EACH, 0)
 
 
-def test_a_null_in_a_file_may_stand_for_a_value_in_the_other_column_of_its_field(api):
-    topic = Topic(api, "split", {"day": "long", "amount": "long"}, *LAKE)
-    topic.write({"day": 0, "amount": 1, "timestamp": FIRST_MS} for _ in range(1200))
-    with request(api, "/config/split-value", '{"compatibility": "NONE"}', method="PUT") as answer:
-        assert answer.status == 200
+def test_a_widened_column_prunes_once_its_files_are_rewritten(api):
+    topic = Topic(api, "widened", {"day": "long", "amount": "long"}, *LAKE)
+    topic.write({"day": day, "amount": day, "timestamp": FIRST_MS + day * DAY_MS} for day in (0, 1) for _ in range(2100))
+    strom(api.broker, "lake", "flush", "widened")
     topic.value = topic.encoder("value", record("Row", day="long", amount="double"))
-    topic.write({"day": 1, "amount": 7.0, "timestamp": FIRST_MS + DAY_MS} for _ in range(1200))
-    strom(api.broker, "lake", "flush", "split")
-    assert compare(api, "split", "amount = 7") == (1200, 0)
+    assert compare(api, "widened", "amount = 1") == (2100, 0)
+    topic.write([{"day": 1, "amount": 1.0, "timestamp": FIRST_MS + DAY_MS}])
+    strom(api.broker, "lake", "flush", "widened")
+    assert compare(api, "widened", "amount = 1") == (2101, 2100)
 
 
 def test_a_new_version_gives_protobuf_without_an_id_other_values(api):
