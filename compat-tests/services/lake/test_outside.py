@@ -171,6 +171,8 @@ def test_a_column_widens_and_old_rows_get_a_default_in_the_catalog(gate):
         table = outside(gate).load_table("strom.sales")
         assert str(table.schema().find_type("weight")) == "double"
         assert table.scan(row_filter="region = 'EU'").to_arrow()["weight"].to_pylist() == [1.5]
+        shop.commit("sales", (None, shop.framed("Sale", record("Sale", weight="long"), {"weight": 2})))
+        assert sorted(outside(gate).load_table("strom.sales").scan().to_arrow()["weight"].drop_null().to_pylist()) == [1.5, 1.5, 2.0]
 
 
 def test_a_table_of_others_is_left_alone_and_a_dropped_one_stays_in_the_catalog(gate, broker):

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import Fields
 import Iceberg
 import KafkaProtocol
@@ -62,9 +63,12 @@ struct ColumnJoin {
             }
         }
         columns = joined(except: obstacles.flatMap(\.ids))
-        columns.setApart(Set(obstacles.filter(\.changesValues).flatMap(\.ids)))
+        columns.setApart(apartIDs)
         isNeeded = columns.lastFieldID > split.lastFieldID
     }
+
+    /// The columns that nobody may join.
+    var apartIDs: Set<Int> { Set(obstacles.filter(\.changesValues).flatMap(\.ids)) }
 
     /// Names a number that the joined column would round, as far as the bounds of the files show one.
     private static func misfit(of new: JoinedColumn, in table: TableMetadata, _ folder: TableFolder)
@@ -104,6 +108,11 @@ extension LakeError {
     var isInexact: Bool { code == .invalidRecord }
 }
 
+extension MetadataImage {
+    /// Whether all leaders can write joined columns, and those that a key fills.
+    var joinsColumns: Bool { clusterVersion >= 5 }
+}
+
 extension TableMetadata {
     /// Why fields stay split; nil until the committer has tried to join them, and empty if they have no common type.
     var splitReason: String? {
@@ -113,8 +122,8 @@ extension TableMetadata {
 }
 
 extension TableDraft {
-    /// Takes the columns of a join, and returns the rewrites that must be part of their commit.
-    mutating func take(_ join: ColumnJoin) throws(LakeError) -> [MergeJob.Piece] {
+    /// Takes the columns of a join; if it is needed, only ``MergeJob/join()`` may commit them.
+    mutating func take(_ join: ColumnJoin) {
         evolve { $0 = join.columns }
         metadata.splitReason =
             columns.splitFields.isEmpty
@@ -122,10 +131,5 @@ extension TableDraft {
         // A split that has been settled must not hide a later event.
         let settled: Int64 = exchange(&metadata[.settledEvents], with: 0)
         metadata[.settledEvents] = min(settled, divergence?.count ?? 0)
-        do throws(TableError) {
-            return join.isNeeded ? try rewrites { _, _ in true } : []
-        } catch {
-            throw LakeError(error)
-        }
     }
 }

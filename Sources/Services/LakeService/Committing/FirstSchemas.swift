@@ -33,11 +33,11 @@ struct FirstSchemas {
         }
     }
 
-    func addColumns(to draft: inout TableDraft) {
+    func addColumns(to draft: inout TableDraft, joinsColumns: Bool) {
         for (part, all) in versions {
             let taken = draft.takenNames
             let widens: Bool = draft.formats.isEmpty
-            let joins: Bool = draft.joinsColumns && draft.columns[part].isEmpty
+            let joins: Bool = joinsColumns && draft.columns[part].isEmpty
             draft.evolve {
                 $0.follow(all, of: part, beginningWith: all.count - 1, taken: taken, widens: widens)
                 $0.begin(part, with: all[all.count - 1], taken: taken)

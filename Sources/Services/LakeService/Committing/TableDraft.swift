@@ -117,7 +117,7 @@ struct TableDraft {
             self.columns.placeholder = led.settings.placeholder
             self.columns.numericScale = led.settings.numericScale
             self.columns.fillsFromKey =
-                lake.broker.image.clusterVersion >= 5 && led.topic.definition.isCreatedTable
+                lake.broker.image.joinsColumns && led.topic.definition.isCreatedTable
                 && modes.value == .latest && lake.broker.configuration(of: led.topic).isKeyed
             let vectors: String = led.settings.vectors.joined(separator: ",")
             metadata.properties["strom.vectors"] = vectors.isEmpty ? nil : vectors
@@ -156,9 +156,6 @@ struct TableDraft {
                 problems.first.map { "strom.lake.partition.by is not followed: \($0)" } ?? pinning
         }
     }
-
-    /// Whether all leaders can write joined columns.
-    var joinsColumns: Bool { lake.broker.image.clusterVersion >= 5 }
 
     /// The URL of the folder for new files.
     var dataLocation: String {

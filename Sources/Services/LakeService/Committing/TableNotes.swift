@@ -39,8 +39,8 @@ struct TableNotes: Sendable {
     /// The split fields of ``version``, and those that the last ``ColumnJoin`` has left.
     var splitFields: [SplitField] = []
     var unjoinedFields: [SplitField] = []
-    /// Why the files could not be rewritten for a join, until a commit has noted that.
-    var joinFailure: LakeError?
+    /// Whether the feature level allowed that join.
+    var couldJoin: Bool = false
     /// A random number that distinguishes this committer's snapshots from those of a backup or a copy.
     var mark: UInt64
 
@@ -64,6 +64,11 @@ struct TableNotes: Sendable {
             settled[index].lostFrom = nil
         }
         return settled == positions ? nil : settled
+    }
+
+    /// Whether a join of these fields may give something else than the last one.
+    func isJoinDue(of fields: [SplitField], on image: MetadataImage) -> Bool {
+        fields != unjoinedFields || !fields.isEmpty && couldJoin != image.joinsColumns
     }
 
     /// The warning that the status shows for a table that is written without a failure.

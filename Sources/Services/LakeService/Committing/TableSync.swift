@@ -48,6 +48,8 @@ final class TableSync {
     private var result = Result()
     /// The schemas that split a field, whose columns the next round adds and joins in one commit.
     private var splittingUses: [SchemaUse] = []
+    /// Why the files could not be rewritten for a join, until the next round has noted that in the table.
+    private var joinFailure: LakeError?
     /// How many partitions have failed a round of their leader.
     private var culpritCount: Int = 0
 
@@ -72,7 +74,7 @@ final class TableSync {
             repeat {
                 next = try await lake.rounds.withPermit(isUrgent: isUrgent) { try await runRound() }
                 if next == .maintenance { try await maintenance.runBetweenRounds() }
-            } while next != .end && !goals.isEmpty
+            } while next != .end && (!goals.isEmpty || joinFailure != nil)
         } catch let error as LakeError {
             note(error)
         }
@@ -136,7 +138,7 @@ final class TableSync {
             known.version == led.table?.pointer.version && known.settings == led.settings
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
-            && (known.splitFields == known.unjoinedFields || lake.broker.image.clusterVersion < 5)
+            && !known.isJoinDue(of: known.splitFields, on: lake.broker.image)
             && !(isUrgent && !led.partsOfNewestSchema.isEmpty)
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
@@ -159,7 +161,7 @@ final class TableSync {
         if let count = draft.divergence?.count, count == notes.withLock({ $0.settledEvents }) {
             draft.metadata[.settledEvents] = count
         }
-        firstSchemas.addColumns(to: &draft)
+        firstSchemas.addColumns(to: &draft, joinsColumns: lake.broker.image.joinsColumns)
         let missed = draft.missedPositions
         let present: [LakeTable.Position] = missed ?? draft.led.table?.pointer.positions ?? []
         if let positions = notes.withLock({ $0.settle(present) }) ?? missed {
@@ -183,7 +185,7 @@ final class TableSync {
             plainJSON[part] = try await addColumnsOfPlainJSON(in: part, to: &draft)
         }
         if draft.external != nil { try lake.store.markShared(draft.dataLocation) }
-        if draft.joinsColumns, draft.columns.splitFields != notes.withLock({ $0.unjoinedFields }) {
+        if notes.withLock({ $0 }).isJoinDue(of: draft.columns.splitFields, on: lake.broker.image) {
             return try await join(draft, plainJSON)
         }
         splittingUses = []
@@ -201,7 +203,9 @@ final class TableSync {
         if !round.neededSchemas.isEmpty {
             var evolved: TableDraft = draft
             try await addColumns(for: round.neededSchemas, to: &evolved)
-            if draft.joinsColumns, evolved.columns.splitFields != draft.columns.splitFields {
+            if lake.broker.image.joinsColumns,
+                evolved.columns.splitFields != draft.columns.splitFields
+            {
                 splittingUses = round.neededSchemas
             } else {
                 draft = evolved
@@ -223,38 +227,36 @@ final class TableSync {
         -> Next
     {
         var draft: TableDraft = split
+        let mayJoin: Bool = lake.broker.image.joinsColumns
         let join: ColumnJoin = try ColumnJoin(
             draft.columns, schemas: plainJSON.mapValues(\.schema), of: draft.metadata,
-            in: draft.folder, after: notes.withLock { $0.joinFailure })
-        let files: [MergeJob.Piece] = try draft.take(join)
-        var outcome: TableDraft.Outcome = TableDraft.Outcome(hasCommitted: true)
-        if join.isNeeded {
+            in: draft.folder, after: joinFailure.take())
+        // Readers of rows join at any level, so they must know where that would change a value.
+        if mayJoin { draft.take(join) } else { draft.evolve { $0.setApart(join.apartIDs) } }
+        if mayJoin, join.isNeeded {
             try checkRoom(for: draft)
             // Decoding plain JSON again is what fills its joined columns.
             for (part, version) in plainJSON {
                 try draft.noteColumns(of: part, byJSONSchema: version.id)
             }
             do {
-                outcome = try await MergeJob(of: draft, in: lake) { false }.join(files)
+                let job: MergeJob = MergeJob(of: draft, in: lake) { false }
+                if let fault = try await job.join().fault { throw fault }
             } catch let error as LakeError where error.isInexact || error.isForeignForm {
-                notes.withLock { $0.joinFailure = error }
+                joinFailure = error
                 return .round
             }
         } else if draft.hasChanged {
-            outcome = try await draft.commit(TableChange())
+            if let fault = try await draft.commit(TableChange()).fault { throw fault }
         } else {
             draft.keep()
         }
-        if outcome.hasCommitted {
-            result.counts.commits += draft.hasChanged ? 1 : 0
-            notes.withLock { [columns = draft.columns] in
-                $0.unjoinedFields = columns.splitFields
-                $0.joinFailure = nil
-                $0.settledEvents = 0
-            }
-        }
-        if let fault = outcome.fault { throw fault }
+        if draft.hasChanged { result.counts.commits += 1 }
         splittingUses = []
+        notes.withLock {
+            ($0.unjoinedFields, $0.couldJoin) = ($0.splitFields, mayJoin)
+            $0.settledEvents = 0
+        }
         return .round
     }
 
@@ -371,7 +373,7 @@ final class TableSync {
                 columns.follow(
                     lineage.versions, of: use.part, beginningWith: lineage.own, taken: taken,
                     widens: draft.formats.isEmpty)
-                if draft.joinsColumns { columns.joinNumbers(of: use.part) }
+                if lake.broker.image.joinsColumns { columns.joinNumbers(of: use.part) }
             }
             try columns.evolve(
                 for: use, by: schemas.supplier(of: use.part), taken: taken,

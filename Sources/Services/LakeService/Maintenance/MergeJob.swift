@@ -77,7 +77,11 @@ final class MergeJob {
     }
 
     /// Rewrites all files for the columns of a ``ColumnJoin``, however long that takes.
-    func join(_ files: [Piece]) async throws -> TableDraft.Outcome {
+    func join() async throws -> TableDraft.Outcome {
+        let files: [Piece]
+        do throws(TableError) { files = try draft.rewrites { _, _ in true } } catch {
+            throw LakeError(error)
+        }
         stored = draft.columns.withFormer
         formerLeaves = draft.columns.formerLeaves
         do {

@@ -31,7 +31,7 @@ def cells(price):
 
 
 def values(table):
-    rows = table.sort_by("__offset").to_pylist(maps_as_pydicts="strict")
+    rows = sorted(table.to_pylist(maps_as_pydicts="strict"), key=lambda row: row["__offset"])
     return [{name: value for name, value in row.items() if not name.startswith("__")} for row in rows]
 
 
@@ -119,6 +119,9 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         for topic, rows in joined.items():
             assert columns(topic) == ["price", "price__2"]
             assert values(own_rows(broker, topic)) == rows, topic
+        strom(broker, "lake", "flush", "large")
+        apart = {"price": [2**53 + 1, None], "price__2": [None, 2.5]}
+        assert package.read(f"http://{broker.admin}", "large", columns=list(apart)).to_pydict() == apart
         until(lambda: run(broker, "cluster", "upgrade").returncode == 0, "the upgrade")
         for topic, rows in joined.items():
             strom(broker, "lake", "flush", topic)
@@ -128,4 +131,4 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         strom(broker, "lake", "flush", "large")
         assert "the table of large" in alert(broker) and "would not keep" in status(broker, "large")["splitFields"][0]["reason"]
         assert columns("large") == ["price", "price__2"]
-        assert own_rows(broker, "large").select(["price", "price__2"]).to_pydict() == {"price": [2**53 + 1, None], "price__2": [None, 2.5]}
+        assert own_rows(broker, "large").select(["price", "price__2"]).to_pydict() == apart
