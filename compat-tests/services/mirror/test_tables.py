@@ -5,17 +5,20 @@ import json
 from lib.commands import said, strom
 from lib.keyed import rows
 from lib.mirror.steps import catch_up, copy, finish
-from lib.records import served, write
+from lib.records import register, served, write
 from lib.tables import change, consumed
 
 
 def test_a_table_is_read_written_and_protected_as_its_original_is():
     settings = {"strom.lake.key": "latest", "strom.changes": "true", "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.deletion.protection": "true"}
-    columns = [{"name": name, "type": "long"} for name in ("id", "n")]
+    columns = [{"name": name, "type": "long"} for name in ("id", "n", "gone")]
     with served() as source, served() as target:
         source.put("/topics/stock/table", {"columns": columns, "key": ["id"], "format": "plain-json", "partitions": 2, "configs": settings}, 201)
         write(source, "stock", [{"key": json.dumps({"id": id}), "value": json.dumps({"id": id, "n": 0})} for id in range(4)])
         copy(source.broker, target.broker)
+        source.patch("/topics/stock/table", {"drop": ["gone"]})
+        # The copy must name the declared version, since this one would otherwise look like it.
+        register(source, "stock-value", {"type": "object", "properties": {"gone": {}}, "strom.dropped": []}, "JSON")
         # A setting that the original lacks is the copy's own.
         strom(target.broker, "config", "set", "--topic", "stock", "strom.lake.numeric.scale=2")
         copy(source.broker, target.broker)
@@ -24,6 +27,7 @@ def test_a_table_is_read_written_and_protected_as_its_original_is():
         assert all(f"{name}={value}" in described for name, value in (settings | {"strom.lake.numeric.scale": 2}).items()), described
         change(target, "stock", {"update": {"id": 1, "n": 1}})
         assert rows(target, "stock", "id", "n") == ([(0, 0), (1, 1), (2, 0), (3, 0)], "")
+        assert [each["name"] for each in target.get("/topics/stock/table")["droppedColumns"]] == ["gone"]
         assert all(json.loads(each.value()) for each in consumed(target.broker, "stock"))
         assert "protect" in said(target.broker, "topic", "delete", "stock", succeeds=False)
 

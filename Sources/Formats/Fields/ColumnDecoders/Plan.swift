@@ -63,6 +63,11 @@ package final class Plan {
     /// About the memory that it takes.
     package var byteCount: Int { steps.count * MemoryLayout<Step>.stride + texts.count }
 
+    /// Whether a JSON Schema gives 32 bits to the integers of a leaf.
+    package func hasShortIntegers(in leaf: Int) -> Bool {
+        steps.contains { $0.leaf == leaf && $0.action == .long && $0.isShort }
+    }
+
     /// The letter of the unwrapped change event that was filled last, or 0, and whether it had a row.
     package func change(in cells: borrowing Cells) -> (op: UInt8, hasRow: Bool) {
         (cells.tape.bytes.count == 1 ? cells.tape.bytes.bytes[at: 0] : 0, cells.hasRow)

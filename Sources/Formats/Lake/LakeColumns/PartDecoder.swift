@@ -84,6 +84,9 @@ struct PartDecoder: ~Copyable {
     /// Whether the record that was prepared last has a plan, so that its columns say something about it.
     var hasPlan: Bool { plan != nil }
 
+    /// See `Plan.hasShortIntegers(in:)`.
+    func hasShortIntegers(in leaf: Int) -> Bool { plan?.hasShortIntegers(in: leaf) ?? false }
+
     /// See ``VersionChoice/rivalID``.
     var rivalID: Int32? { versions?.rivalID }
 

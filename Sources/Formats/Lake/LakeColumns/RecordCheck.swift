@@ -73,6 +73,12 @@ package final class RecordCheck {
                 guard cells.rows.hasValues(in: twin.key) else {
                     return (.key, DataError.nullKey.inside(field: twin.name))
                 }
+                // Only the value's schema tells an int from a long, and a value need not repeat its key.
+                if !cells.rows.hasValues(in: twin.value), cells.rows.exceedsInt(in: twin.key),
+                    value.hasShortIntegers(in: twin.value)
+                {
+                    return (.key, cells.rows.leaves[twin.value].misfit)
+                }
                 guard cells.rows.hasValues(in: twin.value),
                     !cells.rows.hasSameBytes(twin.key, twin.value)
                 else { continue }

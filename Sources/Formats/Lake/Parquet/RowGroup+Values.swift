@@ -40,6 +40,13 @@ extension RowGroup {
     /// Whether a leaf has a value that is not null, also in a row that has not ended.
     package func hasValues(in leaf: Int) -> Bool { !self[leaf].values.bytes.isEmpty }
 
+    /// Whether the first value of a leaf is a long that does not fit into 32 bits.
+    package func exceedsInt(in leaf: Int) -> Bool {
+        let bytes: RawSpan = self[leaf].values.bytes
+        return leaves[leaf].type == .long && !bytes.isEmpty
+            && Int32(exactly: Int64(truncatingIfNeeded: bytes.word(at: 0))) == nil
+    }
+
     /// Gives some rows other values, which must fit the leaf's type.
     package mutating func replaceValues(of leaf: Int, by values: [Int: Bound]) {
         let type: ColumnType = leaves[leaf].type

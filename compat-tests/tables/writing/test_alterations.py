@@ -1,0 +1,208 @@
+"""A table's one definition beside its producers' schemas, and what ALTER checks. Each test follows the advice of its errors."""
+
+import json
+import re
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+
+import pyarrow
+import pytest
+from lib.commands import strom
+from lib.keyed import rows
+from lib.records import register, request, served, write
+from lib.rows import read, read_lake
+from lib.tables import change, follow
+
+from .test_definitions import alter, column, create_table, newest
+
+
+def columns_of(api, name):
+    return [each["name"] for each in api.get(f"/topics/{name}/table")["columns"] if each["part"] == "value" and each["kind"] != "extra"]
+
+
+def insert(api, name, status=200, **row):
+    return change(api, name, {"insert": row}, status=status)
+
+
+def register_with_city(api, name, text):
+    """Registers the next version of a producer that began with this schema."""
+    schema = json.loads(text)
+    if "fields" in schema:
+        return register(api, f"{name}-value", schema | {"fields": [*schema["fields"], {"name": "city", "type": ["null", "string"], "default": None}]})
+    return register(api, f"{name}-value", schema | {"properties": schema["properties"] | {"city": {"type": ["null", "string"]}}}, "JSON")
+
+
+def level_of(api, name):
+    with request(api, f"/config/{name}-value") as answer:
+        return json.load(answer).get("compatibilityLevel")
+
+
+@pytest.mark.smoke
+@pytest.mark.parametrize("format", ["avro", "plain-json"])
+def test_the_next_schema_of_a_producer_undoes_no_alteration(api, format):
+    create_table(api, name := f"customers_{format}", column("email", "string"), format=format)
+    insert(api, name, id=1, email="ann@example.org")
+    first = newest(api, f"{name}-value")["schema"]
+    alter(api, name, add=[column("score", "long")], drop=["email"])
+    insert(api, name, id=2, score=2)
+    register_with_city(api, name, first)
+    described = api.get(f"/topics/{name}/table")
+    assert described["needsSchema"] and ("city" in " ".join(described["warnings"])) == (format == "plain-json")
+    assert "email" not in columns_of(api, name) and rows(api, name, "id", "score")[0] == [(1, None), (2, 2)]
+    insert(api, name, id=3, score=3, city="Oslo")
+    assert columns_of(api, name) == ["id", "score", "city"]
+    assert rows(api, name, "id", "score", "city") == ([(1, None, None), (2, 2, None), (3, 3, "Oslo")], "")
+    assert alter(api, name)["schemaVersion"] == newest(api, f"{name}-value")["version"] == 4
+
+
+def test_a_producer_cannot_take_a_column_from_a_table_that_was_never_altered(api):
+    create_table(api, "untouched", column("n", "long"))
+    schema = json.loads(newest(api, "untouched-value")["schema"])
+    register_with_city(api, "untouched", json.dumps(schema | {"fields": schema["fields"][:1]}))
+    assert alter(api, "untouched")["schemaVersion"] == 3
+    insert(api, "untouched", id=1, n=1, city="Oslo")
+    assert rows(api, "untouched", "id", "n", "city")[0] == [(1, 1, "Oslo")]
+
+
+def test_a_table_that_names_no_version_keeps_its_alterations(api):
+    """The tables of 0.5.0 are such."""
+    create_table(api, "released", column("email", "string"))
+    first = newest(api, "released-value")["schema"]
+    alter(api, "released", add=[column("score", "long")], drop=["email"])
+    strom(api.broker, "config", "delete", "--topic", "released", "strom.table.schema")
+    register_with_city(api, "released", first)
+    insert(api, "released", id=1, score=1, city="Oslo")
+    assert columns_of(api, "released") == ["id", "score", "city"]
+
+
+def test_a_write_names_the_field_with_which_the_registry_refuses_the_joined_schema(api):
+    create_table(api, "opened", column("n", "long"), format="json")
+    register(api, "opened-value", {"type": "object", "properties": {"id": {"type": ["null", "integer"]}, "city": {}}}, "JSON")
+    refusal = insert(api, "opened", 409, id=1, n=1)
+    assert "refuses one with" in refusal["message"] and "city" in refusal["message"]
+    follow(api, refusal["advice"], "opened")
+    insert(api, "opened", id=1, n=1)
+
+
+@pytest.mark.parametrize("format", ["avro", "plain-json"])
+def test_concurrent_statements_all_have_their_effect(api, format):
+    create_table(api, name := f"busy_{format}", *(column(f"old{n}", "long") for n in range(4)), format=format)
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda n: alter(api, name, add=[column(f"new{n}", "long")], drop=[f"old{n}"]), range(4)))
+    insert(api, name, id=1, **{f"new{n}": n for n in range(4)})
+    assert sorted(columns_of(api, name)) == ["id", "new0", "new1", "new2", "new3"]
+
+
+def test_a_column_that_a_setting_uses_stays_until_the_setting_lets_it_go(api):
+    flink = {"schema.3.expr": "`seen` + `inner`.`free`", "schema.watermark.0.rowtime": "late"}
+    create_table(api, "used", *(column(name, "long") for name in ("total", "indexed", "day", "seen", "late", "free")), index=["indexed"],
+                 configs={"strom.merge": "aggregate:sum(total)", "strom.lake.partition.by": "day", "strom.table.definition": json.dumps(flink)})
+    for name, user in {"day": "strom.lake.partition.by", "seen": "Flink"}.items():
+        assert user in alter(api, "used", 409, modify=[column(name, "double")])["message"]
+    alter(api, "used", drop=["free"])
+    assert "watermark" in alter(api, "used", 409, drop=["late"])["message"]
+    for name, user, value in [("total", "strom.merge", "partial"), ("indexed", "strom.index", "key"), ("day", "strom.lake.partition.by", "none"), ("seen", "Flink", "")]:
+        refusal = alter(api, "used", 409, drop=[name])
+        assert user in refusal["message"] and name in columns_of(api, "used")
+        follow(api, refusal["advice"].replace("=...", f"={value}"), "used")
+        alter(api, "used", drop=[name])
+
+
+def test_plain_json_takes_any_type_that_its_records_fit_and_each_change_can_be_undone(api):
+    create_table(api, "sampled", column("n", "long"), format="plain-json", key=[], partitions=1, configs={"strom.lake": "iceberg"})
+    write(api, "sampled", [json.dumps({"id": 1, "n": 1, "zip": 150}), json.dumps({"id": 2, "n": 2**40, "zip": "N1"})])
+    read_lake(api, "sampled")
+    for changes in {"add": [column("zip", "long")]}, {"modify": [column("n", "int")]}:
+        assert "offset 1 of partition 0" in alter(api, "sampled", 409, **changes)["message"]
+    for kind in "double", "long", "double", "long":
+        alter(api, "sampled", modify=[column("n", kind)])
+        assert [each["type"] for each in api.get("/topics/sampled/table")["columns"] if each["name"].startswith("n")] == [kind]
+    alter(api, "sampled", add=[column("note", "long")])
+    alter(api, "sampled", drop=["note"])
+    write(api, "sampled", [json.dumps({"id": 3, "note": "text"})])
+    alter(api, "sampled", add=[column("note", "string")])
+    expected = [(1, 1, None), (2, 2**40, None), (3, None, "text")]
+    assert rows(api, "sampled", "id", "n", "note") == (expected, "")
+    assert [(row["id"], row["n"], row["note"]) for row in read_lake(api, "sampled").to_pylist()] == expected
+
+
+def test_a_sample_tells_nothing_about_a_masked_member():
+    with served("strom.api.masked.fields=cards:value.pin") as api:
+        create_table(api, "cards", format="plain-json", key=[])
+        write(api, "cards", [json.dumps({"id": 1, "pin": "secret", "bank": "b"})])
+        alter(api, "cards", add=[column("pin", "long")])
+        alter(api, "cards", 409, add=[column("bank", "long")])
+
+
+def test_a_dropped_column_of_avro_comes_back_only_when_it_is_asked_for(api):
+    create_table(api, "undone", column("email", "string", required=True))
+    insert(api, "undone", id=1, email="ann@example.org")
+    alter(api, "undone", drop=["email"])
+    insert(api, "undone", id=2)
+    for member in "add", "widen":
+        assert "`restore`" in alter(api, "undone", 409, **{member: [column("email", "string")]})["advice"]
+    alter(api, "undone", restore=["email"])
+    assert rows(api, "undone", "id", "email")[0] == [(1, "ann@example.org"), (2, None)]
+
+
+def test_a_long_becomes_a_double_only_if_no_row_would_change(api):
+    create_table(api, "ids", column("n", "long"), column("small", "long"), column("all", "list", fields=[column("each", "long")]))
+    insert(api, "ids", id=1, n=2**53 + 1, small=2**53 + 1, all=[1, -2**53 - 1])
+    change(api, "ids", {"update": {"id": 1, "small": 2**53}})
+    version = alter(api, "ids", modify=[column("small", "double")])["schemaVersion"]
+    follow(api, f"`strom schema delete ids-value --schema-version {version}`", "ids")
+    assert read(api, "ids", "small").schema.types == [pyarrow.int64()]
+    alter(api, "ids", modify=[column("small", "double")])
+    assert str(-2**53 - 1) in alter(api, "ids", 409, modify=[column("all", "list", fields=[column("each", "double")])])["message"]
+    refusal = alter(api, "ids", 409, widen=[column("n", "double")])
+    precision, scale = map(int, re.search(r"decimal\((\d+), (\d+)\)", refusal["advice"]).groups())
+    exact = [column("n", "decimal", precision=precision, scale=scale)]
+    follow(api, alter(api, "ids", 409, modify=exact)["advice"], "ids")
+    alter(api, "ids", modify=exact)
+    insert(api, "ids", id=2, n=0.5, small=0.5)
+    assert rows(api, "ids", "id", "n", "small")[0] == [(1, Decimal(2**53 + 1), 2.0**53), (2, Decimal("0.5"), 0.5)]
+
+
+def test_widening_adds_and_widens_only_what_is_needed_and_leaves_the_compatibility(api):
+    def decimal(name, precision, scale):
+        return column(name, "decimal", precision=precision, scale=scale)
+
+    create_table(api, "prices", decimal("price", 18, 2), decimal("large", 38, 2), column("n", "int", required=True), column("code", "string"))
+    insert(api, "prices", id=1, price=10.25, large=1, n=1, code="a")
+    fitting = [column("id", "long"), decimal("price", 4, 1), column("n", "int"), column("code", "long")]
+    assert alter(api, "prices", widen=fitting) == {"topic": "prices", "schemaVersion": 1, "warning": None}
+    answer = alter(api, "prices", widen=[decimal("price", 4, 3), decimal("large", 4, 3), column("n", "long"), column("city", "string", required=True)])
+    assert "fixed schema" in answer["warning"] and level_of(api, "prices") is None
+    insert(api, "prices", id=2, price=2.938, large=0.125, n=2**40, city="Oslo")
+    insert(api, "prices", 422, id=3)
+    assert rows(api, "prices", "price", "large", "n", "city")[0] == [(Decimal("10.25"), 1, 1, None), (Decimal("2.938"), Decimal("0.125"), 2**40, "Oslo")]
+    change(api, "prices", {"update": {"id": 1, "large": 10**34}})
+    assert "cannot hold" in alter(api, "prices", 409, widen=[decimal("large", 5, 4)])["message"]
+
+
+def test_declaring_columns_needs_only_write_and_a_greater_scale_more():
+    with served("allow.everyone.if.no.acl.found=true", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as api:
+        strom(api.broker, "acl", "add", "--allow-principal", "User:ANONYMOUS", *(word for each in ("create", "read", "write") for word in ("--operation", each)), "--topic", "own")
+        create_table(api, "own", column("n", "long"), column("m", "long"))
+        alter(api, "own", drop=["m"])
+        assert "ALTER_CONFIGS" in alter(api, "own", 403, widen=[column("n", "decimal", precision=4, scale=2)])["advice"]
+        assert columns_of(api, "own") == ["id", "n"] and newest(api, "own-value")["version"] == 2
+
+
+@pytest.mark.parametrize("format", ["json", "plain-json"])
+def test_every_writer_checks_the_range_of_an_int(api, format):
+    create_table(api, name := f"ints_{format}", column("n", "int"), column("all", "list", fields=[column("each", "int")]), format=format, key=[])
+    insert(api, name, n=2**31 - 1, all=[-2**31])
+    frame = newest(api, f"{name}-value")["id"].to_bytes(5, "big") * (format == "json")
+    for row in {"n": 3_000_000_000}, {"all": [1, -2**31 - 1]}:
+        assert "does not fit" in insert(api, name, 422, **row)["message"]
+        with pytest.raises(AssertionError, match="INVALID_RECORD"):
+            write(api, name, [frame + json.dumps(row).encode()])
+    write(api, name, [frame + b'{"n": 1}'])
+
+
+def test_so_does_a_producer_whose_value_leaves_the_int_to_its_key(api):
+    create_table(api, "int_keys", column("n", "int"), format="plain-json", partitions=1, configs={"strom.lake.key": "latest"})
+    write(api, "int_keys", [{"key": '{"id":-2147483648}', "value": '{"n":1}'}])
+    with pytest.raises(AssertionError, match="INVALID_RECORD"):
+        write(api, "int_keys", [{"key": '{"id":3000000000}', "value": '{"n":1}'}])
