@@ -7,21 +7,24 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from datetime import date
 from decimal import Decimal
+from types import SimpleNamespace
 
 import pytest
 from lib.api import Api
 from lib.cluster import until
 from lib.keyed import rows
 from lib.records import base64_of, create, register, request, write
-from lib.rows import Topic, read
+from lib.rows import Topic, read, record
 from lib.tables import adopt_schema, change, current, open_transaction
 
 from tables.writing.formats import FORMATS
 from tables.writing.generated import AvroTypes, JsonTypes
 from tables.writing.model import Command, Owner, Refused, Rows, Table, Writer
+from tables.writing.test_alterations import register_with_city
+from tables.writing.test_definitions import newest
 from tables.writing.test_rows import ORDER, orders
 
-from .producers import COMPACT, fill, keyed
+from .producers import COMPACT, allow_any_schema, fill, keyed
 from .shells import EngineError, Flink, brokers, failure
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
@@ -203,15 +206,40 @@ def test_an_insert_into_keyed_json_replaces_the_rows_of_flinks_kafka_connector(e
 def test_alter_table_has_its_effect_for_every_reader(engine, format):
     name, is_flink = f"people_{format[0]}", isinstance(engine, Flink)
     create_table(engine, name, "id INT, n INT, email STRING", format=format)
+    first = newest(engine.api, f"{name}-value")["schema"]
     engine.batch(f"INSERT INTO {name} VALUES (1, 1, 'old@example.org')")
     for clause in "MODIFY n BIGINT" if is_flink else "ALTER COLUMN n TYPE BIGINT", "DROP email" if is_flink else "DROP COLUMN email":
         engine.batch(f"ALTER TABLE {name} {clause}")
-    assert "had a column email" in failure(engine.batch, f"ALTER TABLE {name} ADD {'' if is_flink else 'COLUMN'} email STRING")
-    engine.api.patch(f"/topics/{name}/table", {"add": [{"name": "city", "type": "string"}]})
-    engine.batch(f"INSERT INTO {name} VALUES (2, 3000000000, 'Oslo')")
-    engine.batch(f"UPDATE {name} SET n = 2 WHERE id = 1")
-    assert sorted(engine.batch(f"SELECT * FROM {name}")) == [[1, 2, None], [2, 3000000000, "Oslo"]]
+    if format == "avro":
+        assert "had a column email" in failure(engine.batch, f"ALTER TABLE {name} ADD {'' if is_flink else 'COLUMN'} email STRING")
+    engine.api.patch(f"/topics/{name}/table", {"add": [{"name": "zip", "type": "string"}]})
+    allow_any_schema(SimpleNamespace(api=engine.api, name=name))
+    register_with_city(engine.api, name, first)
+    if format == "plain-json":
+        engine.api.patch(f"/topics/{name}/table", {})
+    engine.batch(f"INSERT INTO {name} VALUES (2, 3000000000, '0150', 'Oslo')")
+    engine.batch(f"ALTER TABLE {name} {'MODIFY n' if is_flink else 'ALTER COLUMN n TYPE'} DOUBLE")
+    engine.batch(f"UPDATE {name} SET n = 2.5 WHERE id = 1")
+    assert sorted(engine.batch(f"SELECT * FROM {name}")) == [[1, 2.5, None, None], [2, 3000000000, "0150", "Oslo"]]
     assert "email" not in read(engine.api, name).column_names
+
+
+def test_flink_follows_the_fields_that_producers_add_and_guards_its_expressions(flink):
+    topic = Topic(flink.api, "followed", {"id": "long", "n": "int"}, COMPACT, key=["id"])
+    flink.sql("ALTER TABLE followed SET ('scan.parallelism' = '1')")
+    defaults = {"tier": ("string", "basic"), "rates": ({"type": "map", "values": {"type": "array", "items": "double"}}, {"a": [0.5, 2]})}
+    schema = record("Row", id="long", n="double")
+    schema["fields"] += [{"name": name, "type": kind, "default": default} for name, (kind, default) in defaults.items()]
+    topic.value = topic.encoder("value", schema)
+    topic.write([{"id": 1, "n": 0.5, "tier": "gold", "rates": {}}])
+    flink.batch("INSERT INTO followed SELECT * FROM followed")
+    flink.batch("INSERT INTO followed (id, n) VALUES (2, 2)")
+    assert rows(flink.api, "followed", "id", "n", "tier", "rates")[0] == [(1, 0.5, "gold", []), (2, 2.0, "basic", [("a", [0.5, 2.0])])]
+
+    flink.sql("CREATE TABLE computed (id INT PRIMARY KEY NOT ENFORCED, a INT, b INT, twice AS a * 2) WITH ('immutable' = 'b')")
+    assert "computed column" in flink.api.patch("/topics/computed/table", {"drop": ["a"]}, 409)["message"]
+    flink.api.patch("/topics/computed/table", {"drop": ["b"], "add": [{"name": "twice", "type": "int"}]})
+    assert [row[0] for row in flink.batch("DESCRIBE computed")] == ["id", "a", "twice"]
 
 
 def test_show_create_table_has_the_types_and_the_key_that_another_engine_has_declared(engine):

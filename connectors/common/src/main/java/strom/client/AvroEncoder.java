@@ -24,8 +24,16 @@ final class AvroEncoder {
     /** The named types by their simple names. */
     private final Map<String, Json> named = new HashMap<>();
 
-    static Writer compile(Json schema, Column column) {
-        return new AvroEncoder().writer(schema, column);
+    private boolean usesDefaults;
+
+    /**
+     * Engines give null for a column that an INSERT does not name. With `usesDefaults`, a field
+     * that cannot be null then gets its default.
+     */
+    static Writer compile(Json schema, Column column, boolean usesDefaults) {
+        AvroEncoder encoder = new AvroEncoder();
+        encoder.usesDefaults = usesDefaults;
+        return encoder.writer(schema, column);
     }
 
     private static StromException misfit(Column column, String reason) {
@@ -185,10 +193,18 @@ final class AvroEncoder {
 
     private static Writer bytes(Json schema, Column column) {
         int size = schema.has("size") ? (int) schema.get("size").number() : -1;
+        int scale = (int) schema.get("scale").number();
         long precision =
                 schema.has("precision") ? schema.get("precision").number() : column.precision;
         return (value, out) -> {
             BigDecimal decimal = value instanceof BigDecimal ? (BigDecimal) value : null;
+            // The column has the greatest scale that a version of its field has had.
+            if (decimal != null && schema.has("scale") && decimal.scale() != scale) {
+                if (decimal.stripTrailingZeros().scale() > scale) {
+                    throw misfit(column, decimal + " does not fit its field, " + schema);
+                }
+                decimal = decimal.setScale(scale);
+            }
             byte[] bytes = decimal == null ? (byte[]) value : decimal.unscaledValue().toByteArray();
             if (decimal == null
                     ? size >= 0 && bytes.length != size
@@ -240,7 +256,19 @@ final class AvroEncoder {
             unused.remove(source);
             int position = column.fields.indexOf(source);
             Writer writer = writer(field.get("type"), source);
-            writers.add((value, out) -> writer.accept(((Object[]) value)[position], out));
+            boolean takesDefault =
+                    usesDefaults
+                            && field.get("default").value != null
+                            && !field.get("type").texts().contains("null");
+            writers.add(
+                    (value, out) -> {
+                        Object own = ((Object[]) value)[position];
+                        if (own == null && takesDefault) {
+                            AvroDefault.write(field.get("default"), field.get("type"), this, out);
+                        } else {
+                            writer.accept(own, out);
+                        }
+                    });
         }
         int[] dropped = unused.stream().mapToInt(column.fields::indexOf).toArray();
         return (value, out) -> {
@@ -282,7 +310,7 @@ final class AvroEncoder {
         out.write((int) folded);
     }
 
-    private static void fixed(long bits, int count, ByteArrayOutputStream out) {
+    static void fixed(long bits, int count, ByteArrayOutputStream out) {
         for (int index = 0; index < count; index++) {
             out.write((int) (bits >> 8 * index));
         }

@@ -233,9 +233,7 @@ public final class TopicTable implements Serializable {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Whether its values have no schema id, and are read by the newest version of their subject.
-     */
+    /** Whether its values have no schema id, and are read by a version of their subject. */
     public boolean isPlainJson() {
         return get("valueMode").text().equals("latest");
     }
@@ -245,9 +243,30 @@ public final class TopicTable implements Serializable {
         return !name.equals("__extra") && Column.find(columns("value"), name) >= 0;
     }
 
-    /** Whether ALTER TABLE has ever changed its schema through a broker. */
-    public boolean wasAltered() {
-        return get("droppedColumns").value != null;
+    /** Whether a statement or a producer has changed the schema that it was created with. */
+    public boolean hasLaterSchema() {
+        return get("droppedColumns").value != null
+                || get("schemaVersion").number() > 1
+                || get("needsSchema").isTrue();
+    }
+
+    /** Whether its values have columns, and are not only bytes. */
+    public boolean hasSchema() {
+        return !columns("value").isEmpty();
+    }
+
+    /**
+     * The version of its value subject that writers use, as the registry's path names it. If no
+     * version has all columns, the broker first registers one.
+     */
+    String schemaVersion() {
+        String path = Api.topicPath(topic()) + "/table?topicId=" + id();
+        Json known =
+                get("needsSchema").isTrue()
+                        ? api().call("PATCH", path, Map.of())
+                        : new Json(description);
+        Json version = known.get("schemaVersion");
+        return version.value == null ? "latest" : String.valueOf(version.number());
     }
 
     /** The columns that were dropped, whose fields the schema still has. */
@@ -257,11 +276,20 @@ public final class TopicTable implements Serializable {
 
     /**
      * The broker gives plain names to columns, but a table in plain JSON keeps those that it was
-     * declared with.
+     * declared with. The second column of a field keeps its suffix.
      */
     Column shown(Column column) {
         List<String> names = column.sourceNames;
-        return format().equals("plain-json") ? column.named(names.get(names.size() - 1)) : column;
+        return format().equals("plain-json") && !isSecond(column)
+                ? column.named(names.get(names.size() - 1))
+                : column;
+    }
+
+    private boolean isSecond(Column column) {
+        return column.name.contains("__")
+                && get("columns").items().stream()
+                        .filter(each -> each.get("name").text().equals(column.name))
+                        .anyMatch(each -> each.get("splitFrom").value != null);
     }
 
     /** Shows a warning about this topic, once in each process. */

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Turns rows into the values of a topic's records, with the newest schema of its subject. */
+/** Turns rows into the values of a topic's records, with the table's schema. */
 final class ValueEncoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -30,6 +30,9 @@ final class ValueEncoder implements Serializable {
 
     /** Whether the id of the schema precedes each value. */
     private final boolean hasFrame;
+
+    /** In a table that merges columns, a default would replace the stored value. */
+    private final boolean usesDefaults;
 
     /** Reads the schema for rows that have these fields, and throws if it cannot be written. */
     ValueEncoder(TopicTable table, List<TableField> fields) {
@@ -50,21 +53,24 @@ final class ValueEncoder implements Serializable {
                         .collect(Collectors.toList()));
         String mode = table.get("valueMode").text();
         hasEnvelope = mode.equals("debezium");
+        usesDefaults = !table.mergesColumns();
         hasFrame = !mode.equals("latest");
         boolean isPlain =
                 decoded.isEmpty() && !hasEnvelope
                         || mode.matches("string|json|variant") && decoded.size() == 1;
-        version = isPlain ? null : (Serializable) newestVersion(table, mode).value;
+        version = isPlain ? null : (Serializable) version(table, mode).value;
         compile();
     }
 
-    private static Json newestVersion(TopicTable table, String mode) {
+    private static Json version(TopicTable table, String mode) {
         Json version =
                 table.api()
                         .find(
                                 "GET",
                                 Tables.subjectPath(table.topic(), "value")
-                                        + "/versions/latest?format=resolved")
+                                        + "/versions/"
+                                        + table.schemaVersion()
+                                        + "?format=resolved")
                         .orElse(new Json(null));
         String format = version.get("schemaType").text();
         boolean isAvro = version.value != null && format.matches("|AVRO");
@@ -108,7 +114,7 @@ final class ValueEncoder implements Serializable {
                         ? jsonWriter(root, schema)
                         : hasEnvelope
                                 ? AvroEnvelope.compile(schema, root)
-                                : AvroEncoder.compile(schema, root);
+                                : AvroEncoder.compile(schema, root, usesDefaults);
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);

@@ -83,6 +83,16 @@ final class Converter implements Serializable {
                 getters, index -> RowData.createFieldGetter(types.get(index).copy(true), index));
     }
 
+    /** Whether a column can be declared with a type. */
+    static boolean canConvert(LogicalType type, Column column) {
+        try {
+            new Converter(type, column);
+            return true;
+        } catch (ValidationException misfit) {
+            return false;
+        }
+    }
+
     /** The converter of rows that begin with these fields, in this order. */
     static Converter ofRows(List<LogicalType> types, List<TableField> fields) {
         Column whole =

@@ -39,14 +39,19 @@ final class DefinitionText {
         if (plain.getBytes(UTF_8).length <= MAX_BYTES) {
             return plain;
         }
-        String packed = new Json(Map.of(PACKED, pack(properties))).toString();
-        if (packed.length() > MAX_BYTES) {
+        // Brokers read the expressions, so that they drop no column which one of them uses.
+        Map<String, String> members = new TreeMap<>(properties);
+        members.keySet().removeIf(name -> !name.matches("schema\\..*\\.(expr|rowtime)"));
+        members.put(PACKED, pack(properties));
+        String packed = new Json(members).toString();
+        int byteCount = packed.getBytes(UTF_8).length;
+        if (byteCount > MAX_BYTES) {
             throw new ValidationException(
                     String.format(
                             "The table's definition takes %d bytes when it is compressed, and a"
                                     + " topic keeps %d. Shorten the names or the comments of its"
                                     + " columns.",
-                            packed.length(), MAX_BYTES));
+                            byteCount, MAX_BYTES));
         }
         return packed;
     }

@@ -130,9 +130,7 @@ final class Definitions {
             return derive(table);
         }
         Map<String, String> text = DefinitionText.read(table.definition());
-        if (table.wasAltered()) {
-            followSchema(text, table);
-        }
+        followSchema(text, table);
         return text;
     }
 
@@ -189,37 +187,64 @@ final class Definitions {
         return required;
     }
 
-    /** Gives a definition the changes that another engine has made to the table's columns. */
+    /** Gives a definition the changes that other engines and producers have made to the columns. */
     private static void followSchema(Map<String, String> text, TopicTable table) {
-        List<Map<String, String>> columns = takeColumns(text);
-        List<Column> dropped = table.dropped();
-        columns.removeIf(each -> isPhysical(each) && Column.find(dropped, each.get("name")) >= 0);
+        if (!table.hasSchema()) {
+            return;
+        }
         List<Column> stored =
-                table.format().isEmpty()
-                        ? List.of()
-                        : table.fields().stream()
-                                .map(field -> field.column)
-                                .collect(Collectors.toList());
+                table.fields().stream().map(field -> field.column).collect(Collectors.toList());
+        List<Column> dropped = table.dropped();
         List<Column> missing = new ArrayList<>(stored);
         Set<String> required = required(table);
-        for (Map<String, String> column : columns) {
+        boolean isStrict = !table.format().isEmpty() && table.hasLaterSchema();
+        List<Map<String, String>> columns = new ArrayList<>();
+        for (Map<String, String> column : takeColumns(text)) {
             String name = column.get("name");
             int position = isPhysical(column) ? Column.find(stored, name) : -1;
             if (position >= 0) {
                 Column own = stored.get(position);
                 LogicalType type = type(column);
-                boolean isSame = FlinkTypes.column(name, type).hasTypeOf(own);
+                // Flink may narrow a producer's types, and tables of old jars have wider schemas.
+                boolean suits =
+                        isStrict
+                                ? FlinkTypes.column(name, type).hasTypeOf(own)
+                                : Converter.canConvert(type, own);
                 column.putAll(
                         column(
                                 name,
-                                isSame ? type : FlinkTypes.of(own).getLogicalType(),
-                                required.contains(own.name)));
+                                suits ? type : FlinkTypes.of(own).getLogicalType(),
+                                isStrict ? required.contains(own.name) : !type.isNullable()));
                 missing.remove(own);
+            } else if (isPhysical(column)
+                    && (!table.format().isEmpty() || Column.find(dropped, name) >= 0)) {
+                forget(name, text);
+                continue;
             }
+            // A computed column hides a new field of its name.
+            missing.removeIf(own -> own.name.equals(name));
+            columns.add(column);
         }
         missing.forEach(
                 own -> columns.add(column(own.name, FlinkTypes.of(own).getLogicalType(), false)));
         putColumns(columns, text);
+    }
+
+    /** Removes what names a column that the table has lost, since Flink would refuse that. */
+    private static void forget(String column, Map<String, String> text) {
+        List<String> keys =
+                text.keySet().stream()
+                        .filter(name -> name.startsWith("partition.keys."))
+                        .collect(Collectors.toList());
+        if (keys.stream().map(text::get).anyMatch(column::equals)) {
+            keys.forEach(text::remove);
+        }
+        text.computeIfPresent(
+                StromOptions.IMMUTABLE.key(),
+                (option, names) ->
+                        Tables.names(names).stream()
+                                .filter(name -> !name.equals(column))
+                                .collect(Collectors.joining(",")));
     }
 
     /** The properties of a topic without a definition. */

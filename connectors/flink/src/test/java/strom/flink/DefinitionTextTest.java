@@ -30,7 +30,9 @@ public class DefinitionTextTest {
             properties.put("schema." + position + ".name", "feature_" + position * 7919);
             properties.put("schema." + position + ".data-type", "DECIMAL(9, " + position % 7 + ")");
         }
+        properties.put("schema.9.expr", "`feature_0` * 2");
         String text = DefinitionText.write(properties);
+        assertTrue(text.contains("\"schema.9.expr\":\"`feature_0` * 2\""));
         assertTrue(text.length() < 32_000);
         assertEquals(properties, DefinitionText.read(text));
     }

@@ -1,0 +1,79 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/** Writes the default of a field, which its schema has as JSON, in Avro's binary form. */
+final class AvroDefault {
+    private AvroDefault() {}
+
+    /** Appends a value of a type; `names` knows the schema's named types. */
+    static void write(Json value, Json given, AvroEncoder names, ByteArrayOutputStream out) {
+        Json type = names.resolve(given);
+        // The default of a union is that of its first branch.
+        if (type.value instanceof List) {
+            out.write(0);
+            write(value, type.items().get(0), names, out);
+            return;
+        }
+        switch (AvroEncoder.typeOf(type)) {
+            case "null":
+                break;
+            case "boolean":
+                out.write(value.isTrue() ? 1 : 0);
+                break;
+            case "int":
+            case "long":
+                AvroEncoder.number(value.number(), out);
+                break;
+            case "float":
+                AvroEncoder.fixed(Float.floatToIntBits(Float.parseFloat("" + value.value)), 4, out);
+                break;
+            case "double":
+                AvroEncoder.fixed(
+                        Double.doubleToLongBits(Double.parseDouble("" + value.value)), 8, out);
+                break;
+            case "string":
+                counted(value.text().getBytes(UTF_8), out);
+                break;
+            case "bytes":
+                counted(value.text().getBytes(ISO_8859_1), out);
+                break;
+            case "fixed":
+                out.writeBytes(value.text().getBytes(ISO_8859_1));
+                break;
+            case "enum":
+                AvroEncoder.number(type.get("symbols").texts().indexOf(value.text()), out);
+                break;
+            case "array":
+                for (Json item : value.items()) {
+                    AvroEncoder.number(1, out);
+                    write(item, type.get("items"), names, out);
+                }
+                out.write(0);
+                break;
+            case "map":
+                for (String key : value.textMembers().keySet()) {
+                    AvroEncoder.number(1, out);
+                    counted(key.getBytes(UTF_8), out);
+                    write(value.get(key), type.get("values"), names, out);
+                }
+                out.write(0);
+                break;
+            default:
+                for (Json field : type.get("fields").items()) {
+                    String name = field.get("name").text();
+                    Json own = value.has(name) ? value.get(name) : field.get("default");
+                    write(own, field.get("type"), names, out);
+                }
+        }
+    }
+
+    private static void counted(byte[] bytes, ByteArrayOutputStream out) {
+        AvroEncoder.number(bytes.length, out);
+        out.writeBytes(bytes);
+    }
+}
