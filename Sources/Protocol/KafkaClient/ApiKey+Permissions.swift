@@ -41,7 +41,8 @@ extension ApiKey {
             .consumerGroupDescribe, .shareGroupDescribe, .streamsGroupDescribe,
             .describeShareGroupOffsets, .describeAcls, .describeLogDirs,
             .listPartitionReassignments, .describeUserScramCredentials, .describeQuorum,
-            .describeTransactions, .describeTopicPartitions, .describeNode, .describeHistory:
+            .describeTransactions, .describeTopicPartitions, .describeNode, .describeHistory,
+            .describeClients:
             .describe
         default: nil
         }
