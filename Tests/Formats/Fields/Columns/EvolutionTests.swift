@@ -119,6 +119,42 @@ struct EvolutionTests {
         #expect(try TableColumns(.avro, schemas).splitFields.map(\.columns) == [["a", "b"]])
     }
 
+    static let joins: [(types: [String], outline: String)] = [
+        (["long", "string", "float"], "a double, a__2 string"),
+        ([decimal(9), decimal(12, 3), "int"], "a decimal(22,3)"),
+        ([decimal(38, 0), decimal(38, 20)], "a double"),
+        ([list(#""int""#), list(decimal(4))], "a [decimal(21,2)]"),
+        (["int", list(#""double""#)], "a long, a__2 [double]"),
+    ]
+
+    @Test(arguments: joins)
+    func `a joined column takes all the numbers of its field`(types: [String], outline: String)
+        throws
+    {
+        let texts: [String] = types.map { avroRecord(["a": $0]) }
+        var columns: TableColumns = try TableColumns(.avro, texts)
+        columns.joinNumbers(of: .value)
+        #expect(columns.outline == outline)
+        #expect(TableColumns(columns.json) == columns)
+        var again: TableColumns = columns
+        for text in texts {
+            let schema = try SchemaType.avro.parse(text, references: [])
+            again.evolve(for: SchemaUse(.value, nil), schema: schema)
+            again.joinNumbers(of: .value)
+        }
+        #expect(again == columns)
+    }
+
+    @Test func `a field that takes over the alias of another is not joined with it`() throws {
+        let schemas = [
+            avroRecord(["a": "int"]), avroRecord(["b": #""int","aliases":["a"]"#]),
+            avroRecord(["a": "int", "b": "double"]),
+        ]
+        var columns: TableColumns = try TableColumns(.avro, schemas)
+        columns.joinNumbers(of: .value)
+        #expect(columns.outline == "a long, b double")
+    }
+
     @Test func `no new column takes the name of a partition field`() throws {
         let inner = avroRecord(["at_day": "int", "b_day": "int"], name: "S")
         let text = avroRecord(["at_day": "int", "b_day": "int", "s": inner])

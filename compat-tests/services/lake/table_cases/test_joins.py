@@ -59,8 +59,8 @@ def test_each_snapshot_has_all_values_of_a_widened_field(shop, settings):
     assert shop.offsets("t", "price > 5") == [1, 5]
     table = catalog(broker).load_table("strom.t")
     for snapshot in table.snapshots():
-        assert table.scan(snapshot_id=snapshot.snapshot_id).to_arrow()["price"].null_count == 0
-    assert all("__2" not in str(table.schemas()[snapshot.schema_id]) for snapshot in table.snapshots())
+        for row in values(table.scan(snapshot_id=snapshot.snapshot_id).to_arrow()):
+            assert row["price"] is not None and row == cells(row["price"]), snapshot
     if is_upsert:
         assert shop.sql.execute("SELECT sum(price) FROM lake.strom.t__changelog").fetchall() == [(pytest.approx(23.6),)]
         assert shop.sql.execute("SELECT before.price, after.price FROM lake.strom.t__binlog WHERE __change = 'update'").fetchall() == [(1.0, 2.0)]
