@@ -29,16 +29,24 @@ package enum SampleCheck {
         func lineage(of identifier: SchemaIdentifier, recordName: String?) -> Lineage? { nil }
     }
 
-    /// Throws if a record that the old schema decodes would be bad; the members at the `masked` paths are not looked at.
+    /// Throws if a record that the old schema decodes would be bad; the members with `masked` paths are not looked at.
     package static func run(
-        on topic: TopicLeaders, from old: CompiledSchema, to new: CompiledSchema, mapping: Int,
-        masked: [[String]]
+        on topic: TopicLeaders, from old: TableSchema, to new: TableSchema, mapping: Int,
+        masked: [[String]], _ catalog: SchemaCatalog
     ) throws {
-        let checks: [RecordCheck] = try [old, new].map { version in
-            let supplier: OneVersion = OneVersion(version.schema)
+        let paths: [[String]] = masked.filter { $0[0] == RecordPart.value.rawValue }
+        let checks: [RecordCheck] = try [old, new].map { schema in
+            // A dropped member may have any type.
+            var open: TableSchema = schema
+            for (position, field) in schema.fields.enumerated()
+            where paths.contains(where: { $0.count == 1 || $0[1] == "*" || $0[1] == field.name }) {
+                open.setDropped(true, at: position)
+            }
+            let supplier: OneVersion = OneVersion(
+                try catalog.compile(open.registered(), named: "table \(topic.name)").schema)
             return try RecordCheck(
                 TableColumns(mapping: mapping), modes: ColumnModes(key: .bytes, value: .latest),
-                exempt: masked, isKeyed: false
+                isKeyed: false
             ) { _ in supplier }
         }
         try topic.sample(maxRecords) { partition, offset, record in

@@ -126,13 +126,14 @@ struct TableChange {
                 try change.check(row[0])
             }
         }
-        guard schema.generator == .plainJSON, let old = table.versions?.current,
-            ["add", "modify", "widen"].contains(where: { json[$0]?.items?.isEmpty == false })
+        guard schema.generator == .plainJSON,
+            ["add", "modify", "widen"].contains(where: { json[$0]?.items?.isEmpty == false }),
+            let old = TableSchema(table.versions?.current, in: table.modes.value)
         else { return }
         try SampleCheck.run(
-            on: TopicLeaders(of: topic, by: call.client), from: old,
-            to: OwnRegistry(call).catalog.compile(schema.registered(), named: "table \(topic)"),
-            mapping: table.columns.mapping, masked: call.masks(of: topic))
+            on: TopicLeaders(of: topic, by: call.client), from: old, to: schema,
+            mapping: table.columns.mapping, masked: call.masks(of: topic), OwnRegistry(call).catalog
+        )
     }
 
     private mutating func register(
