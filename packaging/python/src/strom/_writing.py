@@ -288,10 +288,12 @@ class _Import:
 
     def replace(self) -> None:
         """Has the broker make the table anew, if the rows are in a temporary topic."""
-        step: Dict[str, Optional[str]] = {"from": self._stage}
+        if not self._stage:
+            return
+        position = None
         try:
-            while self._stage and step.get("next", True):
-                step["next"] = self._ask("POST", f"{_path(self._topic)}/replacement", step)["next"]
+            while position := self._ask("POST", f"{_path(self._topic)}/replacement", {"from": self._stage, "next": position})["next"]:
+                pass
         except ApiError as error:
             raise ApiError(error.status, f"{error}. The new rows are in the topic {self._stage}, unless the table has them. "
                                          "Repeat the call to finish the replacement") from None
