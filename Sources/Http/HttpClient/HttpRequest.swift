@@ -3,7 +3,7 @@ package struct HttpRequest {
     package var method: String
     package var url: String
     package var headers: [(name: String, value: String)]
-    /// Sent with PUT and POST.
+    /// Sent with PUT, POST and PATCH.
     package var body: [UInt8]
     /// The most bytes that the reply may have.
     package var room: Int

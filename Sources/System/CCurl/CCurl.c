@@ -222,7 +222,7 @@ static void prepare(web_session *session, web_timeouts timeouts, const char *met
     prepare_tls(session);
     if (session->ignores_proxy) curl.setopt(handle, NOPROXY, "*");
     if (!strcmp(method, "HEAD")) curl.setopt(handle, NOBODY, 1L);
-    if (strcmp(method, "PUT") && strcmp(method, "POST")) return;
+    if (strcmp(method, "PUT") && strcmp(method, "POST") && strcmp(method, "PATCH")) return;
     curl.setopt(handle, UPLOAD, 1L);
     curl.setopt(handle, UPLOAD_BUFFERSIZE, (long)BUFFER);
     curl.setopt(handle, INFILESIZE_LARGE, (int64_t)session->body_count);

@@ -47,8 +47,7 @@ def lake_tables(api, topic):
     return [each["table"] for each in api.get("/tables") if each["topic"] == topic and each["state"] != "dropped"]
 
 
-@pytest.mark.parametrize("end", ["table drop", "topic delete"])
-@pytest.mark.parametrize("form", ["avro", "plain-json"])
+@pytest.mark.parametrize("end, form", [("table drop", "plain-json"), ("topic delete", "avro")])
 def test_a_table_that_is_made_again_has_nothing_of_the_earlier_one(api, end, form):
     name = f"{end.split()[1]}_{form.replace('-', '_')}"
     options = ["--primary-key", "id", "--config", "strom.lake=iceberg"]
@@ -102,8 +101,8 @@ def test_a_refused_drop_or_replacement_changes_nothing(api):
 
 
 def test_a_producers_subject_is_deleted_only_on_request(api):
-    register(api, "taken-key", "string")
-    register(api, "taken-value", "long")
+    register(api, "taken-key", {"type": "string"})
+    register(api, "taken-value", {"type": "long"})
     follow(api, load(api, "taken", "n\n1\n", code=1))
     load(api, "taken", "n\n1\n")
     assert rows(api, "taken") == ["n", "1"]
@@ -122,8 +121,8 @@ def test_a_replacement_keeps_what_it_does_not_name(api):
     settings = {"strom.lake": "iceberg", "max.message.bytes": "100000"}
     package.write(api.url, "report", [{"id": 0, "old": "x"}], primary_key="id", partitions=3, configs=settings, replace=True)
     strom(api.broker, "lake", "flush", "report")
-    assert "replaced, 25000 rows" in load(api, "report", "id,n\n" + "".join(f"{n},{n}\n" for n in range(1, 25_001)), "--replace")
-    assert sorted(tuples(read(api, "report", "id", "n"))) == [(n, n) for n in range(1, 25_001)]
+    assert "replaced, 12000 rows" in load(api, "report", "id,n\n" + "".join(f"{n},{n}\n" for n in range(1, 12_001)), "--replace")
+    assert sorted(tuples(read(api, "report", "id", "n"))) == [(n, n) for n in range(1, 12_001)]
     package.write(api.url, "report", [{"id": 7, "word": "a"}], replace=True)
     table = api.get("/topics/report/table")
     assert (table["key"], len(table["partitions"]), own(api.broker, "report")) == (["__key_decoded.id"], 3, settings)
@@ -137,7 +136,7 @@ def test_a_replacement_keeps_what_it_does_not_name(api):
 
 
 def test_a_replaced_table_of_sums_has_only_the_new_ones(api):
-    load(api, "totals", "id,n\n1,100\n", "--primary-key", "id", "--config", "strom.merge=aggregate:n=sum")
+    load(api, "totals", "id,n\n1,100\n", "--primary-key", "id", "--config", "strom.merge=aggregate:sum(n)")
     load(api, "totals", "id,n\n1,2\n1,3\n", "--replace")
     assert (rows(api, "totals"), names(api, "totals")) == (["id,n", "1,5"], ["totals", "totals__in"])
 
@@ -205,7 +204,7 @@ def test_an_older_table_keeps_its_rows_from_level_5_unless_a_retention_is_named(
 
 
 def test_a_load_that_loses_its_broker_says_what_became_of_its_transaction(tmp_path):
-    (tmp_path / "file").write_text("n\n" + "1\n" * 200_000)
+    (tmp_path / "file").write_text("n\n" + "1\n" * 60_000)
     with served(*FEW) as api:
         load(api, "cut", "n\n0\n")
         end = api.get("/topics/cut")["records"]

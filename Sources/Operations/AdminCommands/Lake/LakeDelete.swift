@@ -87,6 +87,7 @@ struct LakeDelete: ParsableCommand {
         if let lack { reports[0].problems.append(lack) }
         for earlier in try client.list()
         where earlier.topic == status.topic && earlier.name != status.name
+            && earlier.state != "dropped"
             && TableHistory(rawValue: earlier.mode) == nil && status.name == status.topic
         {
             reports[0].problems.append(

@@ -38,7 +38,7 @@ enum {
 
 /// Makes a request, and returns the status of the reply or one of the negative numbers.
 ///
-/// `headers` has lines such as `name: value`, with a newline after each. `body` is sent with PUT and POST. The body of a
+/// `headers` has lines such as `name: value`, with a newline after each. `body` is sent with PUT, POST and PATCH. The body of a
 /// reply with a status below 300 goes to `room`, and `received` says how much it was.
 int web_perform(web_session *session, web_timeouts timeouts, const char *method, const char *url,
                 const char *headers, const void *body, size_t count, void *room, size_t size,

@@ -68,10 +68,10 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
             writer.open_table(frames.get("insert"), key, options)
         if rows is not None and frames["insert"].schema.names and not add_to_sums:
             writer.check_sums()
-        if rows is not None and widen:
-            frames["insert"] = writer.widen(frames["insert"])
         if rows is not None and not last_row_wins:
             frames["insert"] = writer.refusing_repeats(frames["insert"])
+        if rows is not None and widen:
+            frames["insert"] = writer.widen(frames["insert"])
         count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
         writer.commit()
     except BaseException as error:
