@@ -179,7 +179,7 @@ diskless: $(PROGRAM) clients ## Tests diskless topics, and then kills, pauses an
 	$(PYTEST) compat-tests/services/diskless $(ARGS)
 
 operator: $(PROGRAM) clients ## Follows the manual's procedures on three to five nodes under load, once or for MINUTES.
-	$(PYTEST) compat-tests/operations/procedures/test_procedures.py $(ARGS)
+	$(PYTEST) compat-tests/operations/procedures/test_procedures.py compat-tests/operations/procedures/test_password.py $(ARGS)
 
 BEFORE = $(or $(STROM_BEFORE),.build-$(RELEASED)/strom)
 upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of the last release under load; builds it unless STROM_BEFORE=PATH names it.

@@ -24,7 +24,7 @@ FORMATS = ("bytes", "avro", "protobuf", "json")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
-         "calls": 2, "few": 4}
+         "calls": 2, "clients": 200, "few": 4}
 
 
 def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
@@ -45,6 +45,7 @@ def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: 
 FEATURES = [
     *(feature(f"avro-{shape}", "avro:measure", "decoding Avro to JSON, beside fastavro", dict(shape=shape, seconds=0.3), 5)
       for shape in ("events", "orders", "readings")),
+    feature("clients", "clients:measure", "what `strom top` costs a Produce, and memory with many clients", dict(clients=10_000, seconds=2), 5),
     feature("console", "console:measure", "the console's size, first page and long lists", dict(topics=10_000, groups=1000, samples=7)),
     *(feature(f"copies-{count}", "copies:measure", "four partitions with a copy on each broker", dict(seconds=4), 3, brokers=count)
       for count in (1, 3)),

@@ -132,6 +132,8 @@ def test_a_quota_for_an_id_holds_with_a_zone(cluster, name, form, broker):
             return pauses
 
         assert until(is_throttled, "a pause")[0].broker_id == broker
+        (paused,) = [each for each in cluster.json("clients --throttled --sample 100ms")["clients"] if each["clientId"] == form.format(name)]
+        assert (paused["broker"], paused["relay"]) == (2, None if broker == 2 else 1)
     finally:
         cluster.strom(f"quota delete --client {name}")
 

@@ -41,6 +41,7 @@ TOUR = [
     ("group", "groups/billing", "Unread records"),
     ("reset", "groups/warehouse-export", "records again", "Reset offsets", "Preview"),
     ("queue", "groups/label-printers", "are delivered again", "Reset offsets"),
+    ("clients", "clients", "Requests/s"),
     ("schemas", "schemas", "Protobuf"),
     ("schema", "schemas/orders-value", "Compared with"),
     ("transactions", "transactions", "checkout-1"),
