@@ -43,8 +43,9 @@ def check_settings(site, name, table):
 
 def check_description(site, name, table):
     """Rule 8. The only retention that a step names is 30 days."""
-    text = site.command("table", "describe", name)
-    assert re.search(r"(?i)keeps|kept", text) and ("30 days" in text) == ("retention.ms" in table.settings and not table.has_lake), text
+    text, retention = site.command("table", "describe", name), site.call("GET", f"/topics/{name}/table")["retention"]
+    is_limited = "retention.ms" in table.settings and not table.has_lake
+    assert retention["text"] in text and ("30 days" in text) == is_limited and (retention["ms"] is not None) == is_limited, text
 
 
 def check_topics(site, name, table):

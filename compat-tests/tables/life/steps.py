@@ -232,6 +232,20 @@ def send_records(history, dice, table, fields, schema_id):
         table.write(batch.rows, is_whole=True)
 
 
+def join_versions(history, dice, table, fields):
+    """One version decodes all plain JSON. If the producer's lacks something, /table warns until a writer has joined the versions."""
+    site, name = history.site, history.name
+    if not (described := site.call("GET", f"/topics/{name}/table"))["needsSchema"]:
+        return
+    assert described["warnings"], "/table does not warn of the newer version"
+    assert table.dropped or not all(own in fields and fields[own].holds(kind) for own, kind in table.columns.items()), "a whole version is not used"
+    rules.check_reader(readers.http, site, name, table)
+    if dice.random() < 0.3:
+        history.attempt("join the versions by an empty PATCH", lambda: site.call("PATCH", f"/topics/{name}/table", {}))
+    else:
+        send(history, dice, table, {own: kind for own, kind in table.columns.items() if fields.get(own, kind) == kind})
+
+
 @step(12)
 def new_producer(history, dice, table):
     """Its schema lacks some columns, and may have dropped fields, a new field, and a wider or narrower number."""
@@ -247,6 +261,8 @@ def new_producer(history, dice, table):
             fields[name] = kind
     ids = []
     if history.attempt(f"register {fields}", lambda: ids.append(writers.register(history.site, history.name, fields, table.is_json)), table.refuses_schema(fields)):
+        if table.is_json:
+            join_versions(history, dice, table, fields)
         table.register(fields)
         table.producers.append((fields, *ids))
         if dice.random() < 0.8:
@@ -297,7 +313,14 @@ def modify_column(history, dice, table):
     kind = dice.choice([choices.wider(dice, table, old), choices.wider(dice, table, old), longer, None]) or other
     if kind == old or may_miss(table, name, kind):
         return False
-    if alter(history, "modify", name, kind, table.refuses_modify(name, kind)):
+    refusal = table.refuses_modify(name, kind)
+    if alter(history, "modify", name, kind, refusal):
+        table.define(name, kind)
+    elif "--compatibility" in refusal.words:
+        configure = functools.partial(history.site.command, "schema", "config", f"{history.name}-value", "--compatibility")
+        configure("none")
+        alter(history, "modify", name, kind, None)
+        configure("backward")
         table.define(name, kind)
 
 
@@ -306,6 +329,14 @@ def drop_column(history, dice, table):
     name = dice.choice([name for name in table.columns if name != "id"] * 3 + ["id"] * table.is_keyed)
     if alter(history, "drop", name, None, table.refuses_drop(name)):
         table.drop(name)
+
+
+@step(8, when=lambda table: not table.is_json and table.dropped - table.unsure)
+def undo_drop(history, dice, table):
+    """In plain JSON, `add_column` does that."""
+    name = dice.choice(sorted(table.dropped - table.unsure))
+    history.attempt(f"restore {name}", lambda: history.site.call("PATCH", f"/topics/{history.name}/table", {"restore": [name]}))
+    table.define(name, table.hidden[name])
 
 
 # The operator
