@@ -16,8 +16,8 @@ def new_table(dice, is_json):
         settings["strom.merge"] = dice.choice(["last", "partial", f"aggregate:sum({USED})", f"aggregate:sum({USED})"])
     if is_keyed and dice.random() < 0.2:
         settings["strom.index"] = f"key,value.{USED}"
-    if is_keyed and is_json and dice.random() < 0.7:
-        settings["strom.lake.key"] = "latest"
+    if is_keyed and is_json and dice.random() < 0.3:
+        settings["strom.lake.key"] = "auto"
     # The log must keep the records of a lake table until a step removes them.
     if not is_keyed and (has_lake or dice.random() < 0.2):
         settings["retention.ms"] = str(30 * 86400_000)

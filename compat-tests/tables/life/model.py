@@ -87,8 +87,8 @@ class Table:
         return [{name: row.get(name) for name in self.columns} for row in self.rows.values()]
 
     def emptied(self):
-        """What stays when the table is replaced."""
-        return Table(self.is_json, self.is_keyed, self.partitions, self.settings)
+        """What stays when the table is replaced: all settings but the one that says how the old keys were encoded."""
+        return Table(self.is_json, self.is_keyed, self.partitions, {name: value for name, value in self.settings.items() if name != "strom.lake.key"})
 
     def write(self, rows, is_whole=False):
         """Strom's writers set the columns that they name. A producer's record is whole, unless the table merges its fields."""

@@ -99,7 +99,7 @@ def produce(site, name, batch, table, schema_id, has_spaces):
     def key_of(row):
         if not table.is_json:
             return avro(json.loads(version["schema"]), version["id"], {"id": row["id"]}, batch.columns)
-        frame = b"" if "strom.lake.key" in table.settings else version["id"].to_bytes(5, "big")
+        frame = version["id"].to_bytes(5, "big") if "strom.lake.key" in table.settings else b""
         return frame + to_json({"id": row["id"]}, separators=(",", ": " if has_spaces else ":")).encode()
 
     producer = Producer({"bootstrap.servers": site.broker.bootstrap, "partitioner": "murmur2_random", "linger.ms": 0, "log_level": 0})
