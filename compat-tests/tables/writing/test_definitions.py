@@ -7,7 +7,7 @@ import pytest
 from lib.commands import strom
 from lib.keyed import rows
 from lib.records import request, served, write
-from lib.rows import Topic, read
+from lib.rows import Topic, read, read_lake
 from lib.tables import change
 
 ID = {"name": "id", "type": "int"}
@@ -64,6 +64,16 @@ def test_decimals_floats_and_structs_grow_in_their_columns(api):
     alter(api, "grown", modify=[column("price", "decimal", precision=9, scale=1), column("kg", "double"), spot | {"fields": [column("x", "long"), column("y", "int")]}])
     change(api, "grown", {"update": {"id": 1, "price": 12345.5, "spot": {"y": 2}}})
     assert rows(api, "grown", "id", "price", "kg", "spot")[0] == [(1, Decimal("12345.5"), 0.5, {"x": 1, "y": 2})]
+
+
+@pytest.mark.parametrize("format", ["avro", "json"])
+def test_the_lake_table_shows_an_alter_before_the_next_record(api, format):
+    create_table(api, name := f"shown_{format}", column("n", "long"), format=format, configs={"strom.lake": "iceberg"})
+    change(api, name, {"insert": {"id": 1, "n": 7}})
+    read_lake(api, name)
+    alter(api, name, add=[column("city", "string")], modify=[column("n", "double")])
+    found = read_lake(api, name).select(["n", "city"])
+    assert found.to_pylist() == [{"n": 7, "city": None}] and found.schema.field("n").type == "double"
 
 
 def test_a_change_without_its_effect_is_refused_and_changes_nothing(api):

@@ -139,7 +139,7 @@ final class TableSync {
             && known.settle(led.table?.pointer.positions ?? []) == nil
             && known.settledEvents != known.divergence?.count
             && !known.isJoinDue(of: known.splitFields, on: lake.broker.image)
-            && !(isUrgent && !led.partsOfNewestSchema.isEmpty)
+            && !(isUrgent && (!led.partsOfNewestSchema.isEmpty || led.hasDeclaredColumns))
         guard !goals.isEmpty || !isKnown || !firstSchemas.isEmpty else { return false }
         // Any other table fails at its own metadata.
         if led.table == nil || led.table?.outsideName != nil { try lake.checkMounted() }
@@ -180,6 +180,7 @@ final class TableSync {
         }
         if !goals.isEmpty { try checkRoom(for: draft) }
         if !splittingUses.isEmpty { try await addColumns(for: splittingUses, to: &draft) }
+        if draft.led.hasDeclaredColumns { try await addDeclaredColumns(to: &draft) }
         var plainJSON: [RecordPart: SubjectVersion] = [:]
         for part in draft.led.partsOfNewestSchema {
             plainJSON[part] = try await addColumnsOfPlainJSON(in: part, to: &draft)
@@ -332,18 +333,30 @@ final class TableSync {
         }
     }
 
+    private func versions(of part: RecordPart, for draft: TableDraft) async throws
+        -> [SubjectVersion]
+    {
+        let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
+        return try await schemas.use {
+            do { return try schemas.supplier(of: part).versions() } catch is SchemaError {
+                return []
+            }
+        }
+    }
+
+    /// Adds the columns of all versions, as readers of rows have them, so that an ALTER TABLE shows before its first record.
+    private func addDeclaredColumns(to draft: inout TableDraft) async throws {
+        let all: [SubjectVersion] = try await versions(of: .value, for: draft)
+        try await addColumns(for: all.map { SchemaUse(.value, .id($0.id)) }, to: &draft)
+    }
+
     /// Adds the columns of the newest JSON Schema at once, since it also describes the rows that the table has already.
     ///
     /// It returns that schema, or nil if the part is no plain JSON.
     private func addColumnsOfPlainJSON(in part: RecordPart, to draft: inout TableDraft) async throws
         -> SubjectVersion?
     {
-        let schemas = TableSchemas(of: topicID, for: draft.columns, in: lake)
-        let newest: SubjectVersion? = try await schemas.use {
-            do { return try schemas.supplier(of: part).versions().last } catch is SchemaError {
-                return nil
-            }
-        }
+        let newest: SubjectVersion? = try await versions(of: part, for: draft).last
         guard let newest, draft.modes[part].isPlainJSON(newest: newest.schema) else { return nil }
         guard newest.id != draft.jsonSchemaID(of: part) else { return newest }
         try await addColumns(for: [SchemaUse(part, .id(newest.id))], to: &draft)
@@ -448,6 +461,12 @@ final class TableSync {
 }
 
 extension LedTable {
+    /// Whether a statement has declared the columns of values that name their schemas.
+    fileprivate var hasDeclaredColumns: Bool {
+        topic.definition.declaredVersion != nil && !settings.unwraps
+            && settings.value == ColumnMode.auto.rawValue
+    }
+
     /// The parts for which a new version of the subject may give columns to older rows.
     fileprivate var partsOfNewestSchema: [RecordPart] {
         guard !settings.unwraps else { return [] }
