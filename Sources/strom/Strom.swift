@@ -48,6 +48,7 @@ enum Strom {
         let text = Root.fullMessage(for: answer)
         let code = Root.exitCode(for: answer).rawValue
         guard code == 0 else {
+            if Failure.areJSON { end(Failure(Root.message(for: answer), exitCode: code)) }
             try? StandardStream.error.write(text.printable + "\n")
             Process.end(code)
         }
@@ -86,6 +87,7 @@ struct Root: ParsableCommand {
             EXIT CODES
               0   success
               1   failure; standard error says why, and what to do next
+              2   diff and apply: the cluster differs from the file
               64  invalid command line
             """,
         version: "strom \(Version.number)",

@@ -27,6 +27,29 @@ struct StromTests {
         #expect((command as? LogDumpCommand)?.paths.map(\.text) == ["a", "b"])
     }
 
+    /// Commands that change nothing, or whose job is to pass records: a new command belongs here, or has ``DryRun``.
+    private static let unchanging: Set<String> = Set(
+        """
+        serve, produce, consume, get, export, diff, clients, top, doctor, topic list, topic describe, topic offsets, \
+        table list, table read, table describe, schema list, schema get, schema check, schema infer, schema export, \
+        group list, group describe, txn list, txn describe, txn producers, txn find-hanging, profile list, \
+        profile show, cluster status, cluster info, cluster quorum, cluster log-dirs, cluster api-versions, \
+        cluster features, config describe, user list, acl list, quota list, storage random-uuid, migrate check, \
+        migrate status, log dump, log check, tier status, tier test, tier verify, lake status, lake verify, \
+        perf produce, perf consume, debug bundle
+        """.split(separator: ", ").map(String.init))
+
+    @Test func `every command that changes something has the shared option for a dry run`() {
+        for noun in Root.configuration.subcommands {
+            for command in Self.all(from: noun) where command.configuration.subcommands.isEmpty {
+                let name = noun._commandName + (command == noun ? "" : " \(command._commandName)")
+                let help = Root.helpMessage(for: command, columns: 200)
+                let hasOption = help.contains("Only check, and show what would change.")
+                #expect(hasOption != Self.unchanging.contains(name), "\(name)")
+            }
+        }
+    }
+
     private static func all(from command: any ParsableCommand.Type) -> [any ParsableCommand.Type] {
         [command] + command.configuration.subcommands.flatMap(all)
     }

@@ -13,8 +13,10 @@ package enum ClientCommands {
             Group.self, Txn.self, Clients.self, Top.self, RecordCommands.profile,
         ]
 
-    /// The command for settings.
-    package static let settings: [any ParsableCommand.Type] = [Config.self]
+    /// The commands for settings, and for a cluster in a file.
+    package static let settings: [any ParsableCommand.Type] = [
+        Config.self, Export.self, Diff.self, Apply.self,
+    ]
 
     /// The commands that control access.
     package static let access: [any ParsableCommand.Type] = [

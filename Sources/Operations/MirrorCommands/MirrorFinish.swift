@@ -36,6 +36,8 @@ struct MirrorFinish: ParsableCommand {
     @Flag(help: "Open the topics also if records are missing, or the other cluster is gone.")
     var force = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     private static let copying = "`strom mirror --until-caught-up` with the same options"
@@ -90,7 +92,7 @@ struct MirrorFinish: ParsableCommand {
         var torn: [String] = []
         let aborted = try MirrorOpener(
             target, timeoutMs: Int64(options.timeout.milliseconds), isForced: force
-        ).open(copies, with: validation?.settings ?? [:]) { producers in
+        ).open(copies, with: validation?.settings ?? [:], onlyChecking: dryRun.isOn) { producers in
             if force {
                 torn = TornTransactions(target: target, producers: producers).find()
             } else {
@@ -223,11 +225,17 @@ struct MirrorFinish: ParsableCommand {
             ]
             return try Output.print(.object(members + gaps.map { ($0, JSON(names: $1)) }))
         }
-        var lines = ["\(Count.of(topics.count, "topic")) can be written to"]
-        if aborted > 0 { lines.append("\(Count.of(aborted, "open transaction")) aborted") }
+        var lines = [
+            "\(Count.of(topics.count, "topic")) \(dryRun.isOn ? "would be opened" : "can be written to")"
+        ]
+        if aborted > 0 {
+            lines.append("\(Count.of(aborted, "open transaction")) \(dryRun.words("aborted"))")
+        }
         lines += gaps.flatMap(\.sentences).map { "warning: \($0)" }
         let brokers = options.brokers(try options.properties())
-        lines.append("set bootstrap.servers=\(brokers) in all clients, and start them again")
+        dryRun.perform {
+            lines.append("set bootstrap.servers=\(brokers) in all clients, and start them again")
+        }
         if !names.isEmpty {
             lines.append(
                 "passwords cannot be copied; add the users with `strom user add`: "

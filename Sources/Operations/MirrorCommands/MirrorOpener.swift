@@ -39,11 +39,13 @@ struct MirrorOpener {
     /// - Returns: how many copied transactions were open, and are aborted.
     func open(
         _ copies: [Copy], with settings: [String: [(key: String, value: String?)]],
-        confirm: ([ActiveProducer]) throws -> Void
+        onlyChecking: Bool, confirm: ([ActiveProducer]) throws -> Void
     ) throws -> Int {
         let closed: [Copy] = copies.filter(\.mark.isClosed)
         let copied: [ActiveProducer] = try producers(in: closed.flatMap(\.partitions))
         try confirm(copied)
+        let openCount: Int = copied.count { $0.transactionStart != nil }
+        guard !onlyChecking else { return openCount }
         try reserveProducerIDs(above: copied)
         for copy in closed {
             // In one change, so that no record gets in unchecked.
@@ -56,7 +58,7 @@ struct MirrorOpener {
         try resumeTables(among: copies)
         try target.reset(MirrorMark.flag, ofTopics: copies.map(\.name))
         try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
-        return copied.count { $0.transactionStart != nil }
+        return openCount
     }
 
     /// The transactional producers, and of each partition the one with the largest id.

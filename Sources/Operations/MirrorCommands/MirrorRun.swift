@@ -1,6 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
+import Encoding
 import KafkaClient
 import Scheduling
 import Syscalls
@@ -46,6 +47,8 @@ struct MirrorRun: ParsableCommand {
     @Flag(help: "End when everything is copied.")
     var untilCaughtUp = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     private static let reportMs: Int64 = 5000
@@ -66,6 +69,9 @@ struct MirrorRun: ParsableCommand {
         // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
         _ = try source.forBrokers()
         try target.client().requireClusterVersion()
+        guard !dryRun.isOn else {
+            return try preview(from: source.connected(), to: target.client())
+        }
         try follower.update()
         try mirror.check(gaps: follower.gaps)
         // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
@@ -89,6 +95,24 @@ struct MirrorRun: ParsableCommand {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
         }
         try report(progress)
+    }
+
+    /// Shows which topics would be copied, and what the new cluster lacks so far.
+    private func preview(from source: KafkaClient, to target: KafkaClient) throws {
+        let outcomes: [(topic: String, outcome: String)] = try MirroredTopics(
+            from: source, to: target
+        ).preview(mirror)
+        let gaps: [String] =
+            try MirroredProtections(source: source, target: target).otherGaps()
+            + mirror.hiddenTopics(in: source)
+        try options.json
+            ? Output.print(
+                .object([
+                    ("topics", .object(outcomes.map { ($0, .string($1)) })),
+                    ("gaps", JSON(names: gaps)),
+                ]))
+            : Output.print(outcomes.map { "\($0): \($1)" })
+        try mirror.check(gaps: gaps, refused: true)
     }
 
     /// Reports the progress until a signal comes, everything is copied, or the copying has failed.

@@ -34,6 +34,30 @@ struct MirroredTopics {
     /// A sentence for each way in which a copy's settings or partitions could not follow its original.
     var gaps: [String] { differences.sorted { $0.key < $1.key }.flatMap(\.value) }
 
+    /// Says for each topic what an update would do with it, and changes nothing.
+    func preview(_ options: MirrorOptions) throws(ClientError) -> [(topic: String, outcome: String)]
+    {
+        let present = try target.topicsByName()
+        let originals = try source.topicsByName()
+        var outcomes: [(topic: String, outcome: String)] = options.topics.filter {
+            originals[$0] == nil
+        }.map {
+            ($0, "the other cluster has no such topic")
+        }
+        for (name, topic) in originals.sorted(by: { $0.key < $1.key })
+        where !topic.isInternal && options.includes(name) {
+            let obstacle: String? = try obstacle(to: topic, copy: present[name], options)
+            outcomes.append(
+                (
+                    name,
+                    obstacle
+                        ?? (present[name] == nil
+                            ? "would be created and copied" : "would be copied")
+                ))
+        }
+        return outcomes
+    }
+
     /// Returns the topics to copy; one that a cluster refuses is left out, and tried again by the next call.
     ///
     /// `risks` names the gaps that a new copy would have, and is told whether no other copy exists.

@@ -1,4 +1,5 @@
 package import KafkaMessages
+import KafkaProtocol
 
 /// The resource whose settings are read or changed.
 package enum ConfigResource: Equatable, Sendable {
@@ -73,8 +74,10 @@ extension KafkaClient {
     }
 
     /// Returns the settings in `keys`, or all if it is nil, for each of the topics that this client may describe.
+    ///
+    /// With `requiringAll` it throws for one that exists and is not described.
     package func configs(
-        _ keys: [String]?, ofTopics topics: [String]
+        _ keys: [String]?, ofTopics topics: [String], requiringAll: Bool = false
     ) throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]] {
         var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
         for batch in topics.batches {
@@ -87,8 +90,14 @@ extension KafkaClient {
                 resource.configurationKeys = keys
                 return resource
             }
-            for result in try ask(request).results where result.errorCode == 0 {
-                found[result.resourceName] = result.configs
+            for result in try ask(request).results {
+                if result.errorCode == 0 {
+                    found[result.resourceName] = result.configs
+                } else if requiringAll,
+                    result.errorCode != ErrorCode.unknownTopicOrPartition.rawValue
+                {
+                    try checkTopic(result.errorCode, result.resourceName, result.errorMessage)
+                }
             }
         }
         return found
@@ -120,7 +129,7 @@ extension KafkaClient {
             onlyValidating: false)
     }
 
-    private enum ConfigOperation: Int8 {
+    fileprivate enum ConfigOperation: Int8 {
         case set, delete, append, subtract
     }
 
@@ -131,19 +140,7 @@ extension KafkaClient {
     ) throws(ClientError) {
         guard let resource = resources.first else { return }
         var request = IncrementalAlterConfigsRequest()
-        request.resources = resources.map { resource in
-            var target = IncrementalAlterConfigsRequest.Resources()
-            target.resourceType = resource.type
-            target.resourceName = resource.name
-            target.configs = changes.map { key, operation, value in
-                var config = IncrementalAlterConfigsRequest.Resources.Configs()
-                config.name = key
-                config.configOperation = operation.rawValue
-                config.value = value
-                return config
-            }
-            return target
-        }
+        request.resources = resources.map { .init($0, operations: changes) }
         request.validateOnly = onlyValidating
         var destination = resource.destination
         // If the node is down, the request goes to the active controller instead.
@@ -164,5 +161,29 @@ extension KafkaClient {
     ) throws(ClientError) {
         if case .topic(let name) = resource { try checkTopic(code, name, message) }
         try check(code, resource.words, message)
+    }
+}
+
+extension IncrementalAlterConfigsRequest.Resources {
+    /// Sets the settings that have a value, and resets those that have none.
+    package init(_ resource: ConfigResource, _ changes: [(key: String, value: String?)]) {
+        self.init(
+            resource,
+            operations: changes.map { ($0.key, $0.value == nil ? .delete : .set, $0.value) })
+    }
+
+    fileprivate init(
+        _ resource: ConfigResource, operations: [(String, KafkaClient.ConfigOperation, String?)]
+    ) {
+        self.init()
+        resourceType = resource.type
+        resourceName = resource.name
+        configs = operations.map { key, operation, value in
+            var config = Configs()
+            config.name = key
+            config.configOperation = operation.rawValue
+            config.value = value
+            return config
+        }
     }
 }

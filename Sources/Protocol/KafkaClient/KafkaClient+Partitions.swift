@@ -9,6 +9,13 @@ package struct PartitionOutcome: Equatable, Sendable {
     package let message: String?
 }
 
+extension PartitionOutcome {
+    /// What a dry run expects a broker to answer.
+    package init(expecting code: ErrorCode, for name: PartitionName) {
+        self.init(topic: name.topic, partition: name.index, code: code, message: nil)
+    }
+}
+
 extension KafkaClient {
     /// Elects the preferred leader of partitions, of all for nil; or any leader if `unclean` is set.
     ///

@@ -1,7 +1,7 @@
-import KafkaMessages
+package import KafkaMessages
 
 /// One part of the entity that quotas apply to: a user, a client ID or an address.
-package struct QuotaPart: Equatable, Sendable {
+package struct QuotaPart: Hashable, Sendable {
     package let kind: Kind
     /// nil for the default, which applies to every name without a quota of its own.
     package let name: String?
@@ -69,26 +69,32 @@ extension KafkaClient {
     package func changeQuotas(
         of entity: [QuotaPart], _ changes: [(key: String, value: Double?)]
     ) throws(ClientError) {
-        var entry = AlterClientQuotasRequest.Entries()
-        entry.entity = entity.map { part in
+        var request = AlterClientQuotasRequest()
+        request.entries = [.init(entity, changes)]
+        try retrying { () throws(ClientError) in
+            for result in try ask(request).entries {
+                try check(result.errorCode, "quotas", result.errorMessage)
+            }
+        }
+    }
+}
+
+extension AlterClientQuotasRequest.Entries {
+    /// Sets the quotas that have a value, and deletes those that have none.
+    package init(_ parts: [QuotaPart], _ changes: [(key: String, value: Double?)]) {
+        self.init()
+        entity = parts.map { part in
             var wire = AlterClientQuotasRequest.Entries.Entity()
             wire.entityType = part.kind.rawValue
             wire.entityName = part.name
             return wire
         }
-        entry.ops = changes.map { key, value in
+        ops = changes.map { key, value in
             var change = AlterClientQuotasRequest.Entries.Ops()
             change.key = key
             change.value = value ?? 0
             change.remove = value == nil
             return change
-        }
-        var request = AlterClientQuotasRequest()
-        request.entries = [entry]
-        try retrying { () throws(ClientError) in
-            for result in try ask(request).entries {
-                try check(result.errorCode, "quotas", result.errorMessage)
-            }
         }
     }
 }

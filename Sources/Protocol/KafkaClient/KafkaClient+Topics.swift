@@ -1,5 +1,5 @@
 package import Bytes
-import KafkaMessages
+package import KafkaMessages
 import KafkaProtocol
 package import Security
 
@@ -14,24 +14,12 @@ extension KafkaClient {
         assignment: [[Int32]] = [], configs: [(key: String, value: String)] = [],
         onlyValidating: Bool = false
     ) throws(ClientError) -> Uuid {
-        var topic = CreateTopicsRequest.Topics()
-        topic.name = name
-        topic.numPartitions = partitions
-        topic.replicationFactor = replicas
-        topic.assignments = assignment.enumerated().map { index, brokers in
-            var partition = CreateTopicsRequest.Topics.Assignments()
-            partition.partitionIndex = Int32(index)
-            partition.brokerIds = brokers
-            return partition
-        }
-        topic.configs = configs.map { key, value in
-            var config = CreateTopicsRequest.Topics.Configs()
-            config.name = key
-            config.value = value
-            return config
-        }
         var request = CreateTopicsRequest()
-        request.topics = [topic]
+        request.topics = [
+            .init(
+                name, partitions: partitions, replicas: replicas, assignment: assignment,
+                configs: configs)
+        ]
         request.timeoutMs = answerTimeoutMs
         request.validateOnly = onlyValidating
         var existed: Bool?
@@ -113,8 +101,33 @@ extension KafkaClient {
     }
 
     /// Throws the error that a broker answered with for a topic, if it is one.
-    func checkTopic(_ code: Int16, _ name: String, _ message: String?) throws(ClientError) {
+    package func checkTopic(_ code: Int16, _ name: String, _ message: String?) throws(ClientError) {
         if ErrorCode(rawValue: code) == .unknownTopicOrPartition { throw .noSuchTopic(name) }
         try check(code, "topic \(name)", message)
+    }
+}
+
+extension CreateTopicsRequest.Topics {
+    /// -1 partitions or replicas take the broker's default.
+    package init(
+        _ name: String, partitions: Int32, replicas: Int16, assignment: [[Int32]] = [],
+        configs: [(key: String, value: String)]
+    ) {
+        self.init()
+        self.name = name
+        self.numPartitions = partitions
+        self.replicationFactor = replicas
+        self.assignments = assignment.enumerated().map { index, brokers in
+            var partition = CreateTopicsRequest.Topics.Assignments()
+            partition.partitionIndex = Int32(index)
+            partition.brokerIds = brokers
+            return partition
+        }
+        self.configs = configs.map { key, value in
+            var config = CreateTopicsRequest.Topics.Configs()
+            config.name = key
+            config.value = value
+            return config
+        }
     }
 }

@@ -26,6 +26,8 @@ struct AclAdd: ParsableCommand {
 
     @OptionGroup var resources: AclResources
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -40,7 +42,12 @@ struct AclAdd: ParsableCommand {
         let acls = try entries.acls(for: resources)
         for acl in acls where !KafkaTool.isCalled { try acl.requireEffect() }
         let client: KafkaClient = try options.client()
-        try client.createAcls(acls)
+        if dryRun.isOn {
+            try StepSender(client: client, onlyValidates: true).send(acls.map { Step(.addAcl($0)) })
+            Notice.print("these ACLs would be added")
+        } else {
+            try client.createAcls(acls)
+        }
         let added: [Acl] = try client.withWarnings(acls)
         try AclList.print(added, asJSON: options.json)
         AclList.warn(of: added)

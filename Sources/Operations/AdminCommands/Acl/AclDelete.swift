@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import Commands
 import KafkaClient
@@ -26,6 +27,8 @@ struct AclDelete: ParsableCommand {
         help: ArgumentHelp("All ACLs of this user; can be repeated.", valueName: "principal"))
     var principal: [AclPrincipal] = []
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -40,11 +43,20 @@ struct AclDelete: ParsableCommand {
 
     func run() throws {
         try options.announceCluster()
-        let deleted = try options.client().deleteAcls(matching: try filters())
+        let client: KafkaClient = try options.client()
+        let deleted: [Acl] =
+            try dryRun.isOn ? preview(by: client) : client.deleteAcls(matching: filters())
         guard !deleted.isEmpty || options.json else {
             return try Output.print(["nothing to do: no ACL matches"])
         }
         try AclList.print(deleted, asJSON: options.json)
+    }
+
+    private func preview(by client: KafkaClient) throws -> [Acl] {
+        try client.require(onCluster: .alter)
+        let found: [Acl] = Set(try filters().flatMap(client.acls)).inOrder
+        if !found.isEmpty { Notice.print("these ACLs would be deleted") }
+        return found
     }
 
     /// What is deleted.

@@ -52,6 +52,8 @@ struct CertCreate: ParsableCommand {
     @Flag(help: "Replace the file and its private key, such as to renew a certificate.")
     var force = false
 
+    @OptionGroup var dryRun: DryRun
+
     private var stem: String { name ?? client ?? "broker" }
     private var path: String { "\(dir)/\(stem).pem" }
 
@@ -81,6 +83,11 @@ struct CertCreate: ParsableCommand {
                 advice:
                     "--name NAME writes another file. --force replaces this one and its private key."
             )
+        }
+        guard !dryRun.isOn else {
+            return try Output.print([
+                "\(path): \(dryRun.words(FileSystem.exists(path) ? "replaced" : "created"))"
+            ])
         }
         do throws(TLSError) {
             try create()

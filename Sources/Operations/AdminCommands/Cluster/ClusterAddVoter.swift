@@ -30,8 +30,7 @@ struct ClusterAddVoter: ParsableCommand {
         transform: { try VoterAddress($0) })
     var endpoint: VoterAddress?
 
-    @Flag(help: "Check the nodes, but change nothing.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
@@ -50,13 +49,13 @@ struct ClusterAddVoter: ParsableCommand {
                 advice: "Name its ID, or its properties file with --command-config.",
                 exitCode: ExitStatus.usage)
         }
-        let voters = VoterChanges(client: try options.client(), isDryRun: dryRun)
+        let voters = VoterChanges(client: try options.client(), isDryRun: dryRun.isOn)
         var added: [JSON] = []
         try Each.of(nodes) { node in
             let isNew = try voters.add(node, at: endpoint)
             added.append(JSON(node))
             if !options.json {
-                let result = !isNew ? "votes already" : dryRun ? "can be added" : "votes now"
+                let result = !isNew ? "votes already" : dryRun.isOn ? "can be added" : "votes now"
                 try Output.print(["node \(node): \(result)"])
             }
         } end: {

@@ -53,8 +53,8 @@ struct ClusterDowngrade: ParsableCommand {
             )
         }
         if !steps.isEmpty {
-            try client.update(steps, unsafe: unsafe, onlyValidating: levels.dryRun)
+            try client.update(steps, unsafe: unsafe, onlyValidating: levels.dryRun.isOn)
         }
-        try FeatureStep.report(steps, isDryRun: levels.dryRun, asJSON: options.json)
+        try FeatureStep.report(steps, isDryRun: levels.dryRun.isOn, asJSON: options.json)
     }
 }

@@ -14,7 +14,7 @@ struct ClusterLogDirs: ParsableCommand {
             EXAMPLES
               strom cluster log-dirs
               strom cluster log-dirs --broker 1 --topic orders
-              strom cluster log-dirs --json
+              strom cluster log-dirs --by-topic
             """)
 
     @Option(help: ArgumentHelp("Only this broker; can be repeated.", valueName: "id"))
@@ -25,6 +25,9 @@ struct ClusterLogDirs: ParsableCommand {
         help: ArgumentHelp(
             "Only the partitions of this topic; can be repeated.", valueName: "topic"))
     var topic: [String] = []
+
+    @Flag(help: "Show the total size of all replicas of each topic, the largest first.")
+    var byTopic: Bool = false
 
     @OptionGroup var options: ClientOptions
 
@@ -39,6 +42,7 @@ struct ClusterLogDirs: ParsableCommand {
                     .sorted { $0.partition < $1.partition }
             )
         }
+        guard !byTopic else { return try printTotals(of: shown.flatMap(\.1)) }
         guard !options.json else {
             return try Output.print(.array(shown.map { $0.json(with: $1) }))
         }
@@ -46,6 +50,25 @@ struct ClusterLogDirs: ParsableCommand {
             return try Output.print(verbatim: KafkaOutput.lines(of: directories, topics: topics))
         }
         try Output.print(blocks: shown.map { lines(of: $0, $1) })
+    }
+
+    private func printTotals(of replicas: [LogDirectory.Replica]) throws {
+        let totals: [(topic: String, replicas: Int, bytes: Int64)] =
+            Dictionary(grouping: replicas, by: \.partition.topic)
+            .map { (topic: $0, replicas: $1.count, bytes: $1.reduce(0) { $0 + $1.byteCount }) }
+            .sorted { ($1.bytes, $0.topic) < ($0.bytes, $1.topic) }
+        guard !options.json else {
+            return try Output.print(
+                .array(
+                    totals.map {
+                        .object([
+                            ("topic", .string($0)), ("replicas", JSON($1)), ("bytes", .int($2)),
+                        ])
+                    }))
+        }
+        var table: Table = Table("TOPIC", "REPLICAS", "SIZE")
+        for (topic, count, bytes) in totals { table.add(topic, "\(count)", ByteCount.text(bytes)) }
+        try Output.print(table.lines)
     }
 
     private func lines(of directory: LogDirectory, _ replicas: [LogDirectory.Replica]) -> [String] {

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 import KafkaClient
 import KafkaProtocol
+import Security
 
 /// `strom cluster move-dir`.
 struct ClusterMoveDir: ParsableCommand {
@@ -32,18 +33,38 @@ struct ClusterMoveDir: ParsableCommand {
     @Flag(help: "Wait until the partitions have moved.")
     var wait = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         let client = try options.client()
         let named = try partitions.flatMap { try $0.places(by: client) }
-        let outcomes = try client.move(named, to: to, on: broker)
+        let outcomes =
+            try dryRun.isOn ? preview(named, by: client) : client.move(named, to: to, on: broker)
         let moving = Set(
             outcomes.filter { $0.code == .none }.map { PartitionName($0.topic, $0.partition) })
-        if wait { try complete(moving, by: client) }
+        if wait, !dryRun.isOn { try complete(moving, by: client) }
         try PartitionOutcome.report(
-            outcomes, done: wait ? "moved" : "started", unneeded: .none, because: "",
+            outcomes, done: dryRun.words(wait || dryRun.isOn ? "moved" : "started"),
+            unneeded: .none, because: "",
             nothing: "nothing to do", asJSON: options.json)
+    }
+
+    /// What the broker would answer, as far as its directories tell.
+    private func preview(_ partitions: [PartitionName], by client: KafkaClient) throws
+        -> [PartitionOutcome]
+    {
+        try client.require(onCluster: .alter)
+        let directories: [LogDirectory] = try client.logDirectories(of: [broker])
+        let held: Set<PartitionName> = Set(directories.flatMap(\.replicas).map(\.partition))
+        let refusal: ErrorCode =
+            directories.first { $0.path == to }.map {
+                $0.isCordoned ? .invalidReplicaAssignment : $0.error
+            } ?? .logDirNotFound
+        return partitions.map {
+            PartitionOutcome(expecting: held.contains($0) ? refusal : .replicaNotAvailable, for: $0)
+        }
     }
 
     private func complete(_ partitions: Set<PartitionName>, by client: KafkaClient) throws {

@@ -26,21 +26,20 @@ struct ClusterRemoveVoter: ParsableCommand {
     )
     var directory: String?
 
-    @Flag(help: "Check the nodes, but change nothing.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
-        let voters = VoterChanges(client: try options.client(), isDryRun: dryRun)
+        if !dryRun.isOn { try options.announceCluster() }
+        let voters = VoterChanges(client: try options.client(), isDryRun: dryRun.isOn)
         var removed: [JSON] = []
         try Each.of(nodes) { node in
             let hasVoted = try voters.remove(node, directory: directory)
             if hasVoted { removed.append(JSON(node)) }
             if !options.json {
                 let result =
-                    !hasVoted ? "does not vote" : dryRun ? "can be removed" : "votes no more"
+                    !hasVoted ? "does not vote" : dryRun.isOn ? "can be removed" : "votes no more"
                 try Output.print(["node \(node): \(result)"])
             }
         } end: {

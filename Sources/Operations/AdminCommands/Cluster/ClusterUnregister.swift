@@ -4,6 +4,8 @@ import Commands
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Security
+import Syscalls
 
 /// `strom cluster unregister`.
 struct ClusterUnregister: ParsableCommand {
@@ -21,6 +23,11 @@ struct ClusterUnregister: ParsableCommand {
     @Argument(help: "The IDs of the brokers.")
     var brokers: [Int32]
 
+    @Flag(help: "If a broker is not registered, succeed.")
+    var ifExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -28,9 +35,17 @@ struct ClusterUnregister: ParsableCommand {
         let client = try options.client()
         var removed: [JSON] = []
         try Each.of(brokers) { broker in
-            try client.unregister(broker: broker)
+            if dryRun.isOn || ifExists,
+                try !client.cluster().brokers.contains(where: { $0.brokerId == broker })
+            {
+                guard ifExists else { throw Failure("broker \(broker) is not registered") }
+                return try Output.print(options.json ? [] : ["broker \(broker): is not registered"])
+            }
+            try dryRun.isOn ? client.require(onCluster: .alter) : client.unregister(broker: broker)
             removed.append(JSON(broker))
-            if !options.json { try Output.print(["broker \(broker): unregistered"]) }
+            if !options.json {
+                try Output.print(["broker \(broker): \(dryRun.words("unregistered"))"])
+            }
             warnOfReplicas(on: broker, by: client)
         } end: {
             if options.json { try Output.print(.array(removed)) }
@@ -55,13 +70,15 @@ struct ClusterUnregister: ParsableCommand {
                 }
             }
         }
+        let had: String = dryRun.isOn ? "has" : "had"
         let drain = "`strom cluster drain \(broker) --execute`"
         if !shared.isEmpty {
-            Notice.print("broker \(broker) had a replica of \(words(shared)); \(drain) replaces it")
+            Notice.print(
+                "broker \(broker) \(had) a replica of \(words(shared)); \(drain) replaces it")
         }
         if !sole.isEmpty {
             Notice.print(
-                "broker \(broker) had the only replica of \(words(sole)); "
+                "broker \(broker) \(had) the only replica of \(words(sole)); "
                     + "to keep the records, start it again and run \(drain)")
         }
     }

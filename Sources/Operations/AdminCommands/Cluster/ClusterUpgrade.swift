@@ -38,8 +38,8 @@ struct ClusterUpgrade: ParsableCommand {
                 advice: "Run `strom migrate finish` first.")
         }
         let steps = Self.steps(levels, from: features)
-        if !steps.isEmpty { try client.update(steps, onlyValidating: levels.dryRun) }
-        try FeatureStep.report(steps, isDryRun: levels.dryRun, asJSON: options.json)
+        if !steps.isEmpty { try client.update(steps, onlyValidating: levels.dryRun.isOn) }
+        try FeatureStep.report(steps, isDryRun: levels.dryRun.isOn, asJSON: options.json)
     }
 
     /// What changes: --feature may also lower a level, the others only raise them.

@@ -35,8 +35,7 @@ struct FeatureOptions: ParsableArguments {
         transform: { try KafkaRelease($0) })
     var releaseVersion: KafkaRelease?
 
-    @Flag(help: "Check the request, but change nothing.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     func validate() throws {
         guard feature.isEmpty || releaseVersion == nil else {

@@ -17,13 +17,15 @@ struct ConfigDelete: ParsableCommand {
     @Argument(help: "The settings.")
     var keys: [String]
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try options.announceCluster(ifChanging: keys)
         try SettingChanges(
             set: [], reset: keys, of: target.resource, checkedBy: try options.client()
-        ).apply()
-        try ConfigSet.report(keys, of: target.resource, "reset", asJSON: options.json)
+        ).apply(onlyValidating: dryRun.isOn)
+        try ConfigSet.report(keys, of: target.resource, dryRun.words("reset"), asJSON: options.json)
     }
 }

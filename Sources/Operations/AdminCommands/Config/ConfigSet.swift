@@ -36,6 +36,8 @@ struct ConfigSet: ParsableCommand {
             "Set the settings in this properties file.", valueName: "file", visibility: .hidden))
     var addConfigFile: FilePath?
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -52,17 +54,19 @@ struct ConfigSet: ParsableCommand {
         let changes = try SettingChanges(
             set: set, reset: unset, of: target.resource, checkedBy: client)
         do {
-            try changes.apply()
+            try changes.apply(onlyValidating: dryRun.isOn)
         } catch {
             throw file?.locate(Failure(error)) ?? Failure(error)
         }
-        client.warnOfTable(of: target.resource, after: set)
-        try ConfigSet.report(set.map(\.key) + unset, of: target.resource, asJSON: options.json)
+        dryRun.perform { client.warnOfTable(of: target.resource, after: set) }
+        try ConfigSet.report(
+            set.map(\.key) + unset, of: target.resource, dryRun.words("changed"),
+            asJSON: options.json)
     }
 
     /// Prints the settings that were changed.
     static func report(
-        _ keys: [String], of resource: ConfigResource, _ result: String = "changed", asJSON: Bool
+        _ keys: [String], of resource: ConfigResource, _ result: String, asJSON: Bool
     ) throws {
         guard !asJSON else { return try Output.print(.array(keys.map(JSON.string))) }
         let names = keys.isEmpty ? "nothing" : keys.joined(separator: ", ")

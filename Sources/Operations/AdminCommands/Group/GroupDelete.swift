@@ -21,14 +21,19 @@ struct GroupDelete: ParsableCommand {
     @Flag(help: "If a group does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
-        try Each.delete(try groups.resolved(by: client), asJSON: options.json) { name in
+        try Each.delete(try groups.resolved(by: client), dryRun, asJSON: options.json) { name in
             do {
-                try client.deleteGroup(name)
+                if dryRun.isOn, try !client.describeGroup(name).isEmpty {
+                    throw Failure.hasMembers(name)
+                }
+                try dryRun.perform { try client.deleteGroup(name) }
                 return true
             } catch ClientError.noSuchGroup where ifExists {
                 return false

@@ -13,6 +13,7 @@ struct GroupList: ParsableCommand {
         discussion: """
             EXAMPLES
               strom group list
+              strom group list --lag
               strom group list --state Stable --state Empty
               strom group list --type consumer --json
             """)
@@ -29,14 +30,48 @@ struct GroupList: ParsableCommand {
             valueName: "type"))
     var type: [String] = []
 
+    @Flag(help: "Show the members and the lag of each group, the largest lag first.")
+    var lag: Bool = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         let client: KafkaClient = try options.client()
-        try print(
-            client.groups().filter { Self.matches($0.state, state) && Self.matches($0.type, type) })
+        try lag ? printLags(by: client) : print(client.groups().filter(isWanted))
         guard !KafkaTool.isCalled else { return }
         try client.requireCoordinators(in: TopicName.consumerOffsets, or: "groups may be missing")
+    }
+
+    private func isWanted(_ group: GroupListing) -> Bool {
+        Self.matches(group.state, state) && Self.matches(group.type, type)
+    }
+
+    /// Prints the summaries that the console has too.
+    private func printLags(by client: KafkaClient) throws {
+        let poll: BrokerPoll = try BrokerPoll(client, topics: [])
+        let summaries: [GroupSummary] = GroupSummary.all(reading: nil, by: poll).filter {
+            isWanted($0.listing)
+        }
+        try poll.findLeaders(of: Array(Set(summaries.flatMap(\.topics))))
+        let groups: [JSON] = try GroupSummary.json(of: summaries, by: poll).sorted {
+            $0["lag"]?.integer ?? -1 > $1["lag"]?.integer ?? -1
+        }
+        guard !options.json else { return try Output.print(.array(groups)) }
+        guard !groups.isEmpty else { return }
+        var table: Table = Table("GROUP", "TYPE", "STATE", "MEMBERS", "LAG", "SECONDS", "PROGRESS")
+        for group in groups {
+            table.add(
+                ["group", "type", "state", "members", "lag", "unreadSeconds", "progress"].map {
+                    name in
+                    switch group[name] {
+                    case .string(let text)?: text.orDash
+                    case .int(let number)?: "\(number)"
+                    case .double(let seconds)?: PartitionLag.seconds(Int64(seconds * 1000))
+                    default: "-"
+                    }
+                })
+        }
+        try Output.print(table.lines)
     }
 
     private func print(_ groups: [GroupListing]) throws {

@@ -30,6 +30,11 @@ struct GroupOffsets: ParsableCommand {
     @Flag(help: "Delete the offsets given by --topic or --all-topics.")
     var delete = false
 
+    @Flag(help: "If the group has no offset for a partition, succeed.")
+    var ifExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -43,7 +48,7 @@ struct GroupOffsets: ParsableCommand {
         let client = try options.client()
         let group = try client.describeGroup(name)
         let committed = try client.committedOffsets(of: group.id, isShare: group.isShare)
-        if let missing = topics.missing(in: committed) {
+        if !ifExists, let missing = topics.missing(in: committed) {
             throw Failure(
                 "group \(name) has no committed offset for \(missing)",
                 advice: "`\(commandLine("group offsets", name))` shows all its offsets.")
@@ -84,7 +89,9 @@ struct GroupOffsets: ParsableCommand {
     private func delete(
         _ offsets: [CommittedOffset], of group: GroupDescription, by client: KafkaClient
     ) throws {
-        if !offsets.isEmpty { try client.deleteOffsets(offsets, of: name, isShare: group.isShare) }
+        if !offsets.isEmpty, !dryRun.isOn {
+            try client.deleteOffsets(offsets, of: name, isShare: group.isShare)
+        }
         guard !options.json else {
             return try Output.print(
                 .array(
@@ -95,6 +102,6 @@ struct GroupOffsets: ParsableCommand {
                         ])
                     }))
         }
-        try Output.print(offsets.map { "\($0.topic):\($0.partition): deleted" })
+        try Output.print(offsets.map { "\($0.topic):\($0.partition): \(dryRun.words("deleted"))" })
     }
 }

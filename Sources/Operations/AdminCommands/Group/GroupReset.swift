@@ -70,15 +70,16 @@ struct GroupReset: ParsableCommand {
     @Flag(help: "Print the new offsets as lines TOPIC,PARTITION,OFFSET, for --from-file.")
     var export = false
 
+    @Flag(help: "If the group does not exist, create it.")
+    var create: Bool = false
+
     @Flag(help: "If the group does not exist, create it as a share group.")
     var share = false
 
     @Flag(help: "Commit the new offsets.")
     var execute = false
 
-    @Flag(
-        help: ArgumentHelp("Only show the new offsets, as without --execute.", visibility: .hidden))
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
@@ -104,7 +105,7 @@ struct GroupReset: ParsableCommand {
         if let toOffset, toOffset < 0 {
             throw ValidationError("--to-offset cannot be negative; --shift-by can.")
         }
-        guard !execute || !dryRun else {
+        guard !execute || !dryRun.isOn else {
             throw ValidationError("--execute and --dry-run cannot be used together.")
         }
     }
@@ -125,8 +126,20 @@ struct GroupReset: ParsableCommand {
         try Each.of(names) { name in
             // The present offsets can be saved while the group works.
             let onlySaves = export && !execute
-            let reset = try OffsetReset(
-                of: name, mayBeNew: onlySaves || !topics.allTopics, asShare: share, by: client)
+            let reset: OffsetReset
+            do {
+                reset = try OffsetReset(
+                    of: name,
+                    mayBeNew: create || share
+                        || KafkaTool.isCalled && (onlySaves || !topics.allTopics), asShare: share,
+                    by: client)
+            } catch ClientError.noSuchGroup {
+                throw Failure(
+                    "group \(name) does not exist",
+                    advice:
+                        "`strom group list` shows all groups. --create creates it with these offsets."
+                )
+            }
             if reset.hasMembers, !onlySaves { throw Failure.hasMembers(name) }
             let steps = try plan(reset, target, file, client)
             if execute { try reset.commit(steps) }

@@ -26,15 +26,20 @@ extension LakeClient {
 
     /// Runs an operation on each topic's table, and prints `outcome` for each, or their reports as JSON.
     func run(
-        _ operation: LakeOperation, on topics: [String], printing outcome: String, asJSON: Bool
+        _ operation: LakeOperation, on topics: [String], printing outcome: String, _ dryRun: DryRun,
+        asJSON: Bool
     ) throws {
         var reports: [JSON] = []
         try Each.of(topics) { name in
-            guard let report = try ask(operation, about: name)?.tables.first else {
+            let found: TableReport? =
+                try dryRun.isOn
+                ? status(of: name).flatMap { $0.formats.isEmpty ? nil : $0 }
+                : ask(operation, about: name)?.tables.first
+            guard let report = found else {
                 throw Failure.noFilledTable(name)
             }
             reports.append(report.json)
-            if !asJSON { try Output.print(["\(name): \(outcome)"]) }
+            if !asJSON { try Output.print(["\(name): \(dryRun.words(outcome))"]) }
         } end: {
             if asJSON { try Output.print(.array(reports)) }
         }

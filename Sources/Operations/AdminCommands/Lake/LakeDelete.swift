@@ -51,8 +51,7 @@ struct LakeDelete: ParsableCommand {
             valueName: "duration"), transform: LengthOfTime.inSeconds)
     var grace: LengthOfTime?
 
-    @Flag(help: "Only count the rows.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
@@ -67,7 +66,7 @@ struct LakeDelete: ParsableCommand {
     }
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
+        if !dryRun.isOn { try options.announceCluster() }
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
         let lack: String? = try flush(status, by: client)
@@ -77,7 +76,7 @@ struct LakeDelete: ParsableCommand {
         deletion.nowMs = Timestamp.now().rawValue
         deletion.keyFormat = keyFormat?.rawValue ?? ""
         deletion.graceMs = grace?.milliseconds ?? 3_600_000
-        deletion.isDryRun = dryRun
+        deletion.isDryRun = dryRun.isOn
         var reports = try client.delete(deletion, from: table)
         for (index, report) in reports.enumerated() where report.undecodedRows > 0 {
             reports[index].problems.append(
@@ -154,7 +153,7 @@ struct LakeDelete: ParsableCommand {
         }
         let time: String = Timestamp(rawValue: reports[0].purgeTimeMs).iso8601
         return list.lines + [
-            dryRun
+            dryRun.isOn
                 ? "these rows would be erased"
                 : "erased; earlier snapshots and their files are due for deletion at \(time)"
         ]
@@ -165,7 +164,7 @@ struct LakeDelete: ParsableCommand {
             ("table", .string(report.table)), ("rows", .int(report.rows)),
             ("hiddenRows", .int(report.hiddenRows)),
             ("undecodedRows", .int(report.undecodedRows)), ("files", .int(report.files)),
-            ("purgeTimeMs", dryRun ? .null : .int(report.purgeTimeMs)),
+            ("purgeTimeMs", dryRun.isOn ? .null : .int(report.purgeTimeMs)),
             ("problems", .array(report.problems.map(JSON.string))),
         ])
     }

@@ -26,8 +26,7 @@ struct LakeDrop: ParsableCommand {
     @Argument(help: "The tables.")
     var tables: [String]
 
-    @Flag(help: "Only show what would be deleted.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "If a table does not exist, succeed.")
     var ifExists = false
@@ -38,7 +37,7 @@ struct LakeDrop: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
+        if !dryRun.isOn { try options.announceCluster() }
         let client = try LakeClient(options)
         var dropped: [JSON] = []
         try Each.of(tables) { name in
@@ -49,7 +48,7 @@ struct LakeDrop: ParsableCommand {
             try report.requireUnfilled()
             try confirm(report)
             // If the table is already gone, an earlier attempt has dropped it and its response was lost.
-            if !dryRun { _ = try client.ask(.drop, about: name) }
+            if !dryRun.isOn { _ = try client.ask(.drop, about: name) }
             dropped.append(report.json)
             if !options.json { try Output.print([line(report)]) }
         } end: {
@@ -71,13 +70,13 @@ struct LakeDrop: ParsableCommand {
                 "warning: rows were erased from \(report.name); a new table gets those again that the topic still has"
             )
         }
-        guard mayBeShared, !yes, !dryRun, StandardStream.input.isTerminal else { return }
+        guard mayBeShared, !yes, !dryRun.isOn, StandardStream.input.isTerminal else { return }
         Notice.print("type yes to drop it")
         try Confirmation.read()
     }
 
     private func line(_ report: TableReport) -> String {
-        let start = "\(report.name): \(dryRun ? "would be " : "")"
+        let start = "\(report.name): \(dryRun.isOn ? "would be " : "")"
         if let external = report.outsideName {
             return "\(start)forgotten; it stays in the catalog as \(external), with its files"
                 + (report.mode == "upsert"

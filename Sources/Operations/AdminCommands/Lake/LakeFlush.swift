@@ -20,10 +20,12 @@ struct LakeFlush: ParsableCommand {
     @Argument(help: "The topics.")
     var topics: [String]
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try LakeClient(options).run(
-            .flush, on: topics, printing: "up to date", asJSON: options.json)
+            .flush, on: topics, printing: "up to date", dryRun, asJSON: options.json)
     }
 }

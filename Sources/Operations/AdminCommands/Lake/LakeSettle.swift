@@ -22,9 +22,12 @@ struct LakeSettle: ParsableCommand {
     @Argument(help: "The topics.")
     var topics: [String]
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        try LakeClient(options).run(.settle, on: topics, printing: "settled", asJSON: options.json)
+        try LakeClient(options).run(
+            .settle, on: topics, printing: "settled", dryRun, asJSON: options.json)
     }
 }

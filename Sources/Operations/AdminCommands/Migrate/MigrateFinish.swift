@@ -23,8 +23,7 @@ struct MigrateFinish: ParsableCommand {
     @Flag(help: "Do not ask.")
     var yes = false
 
-    @Flag(help: "Check the cluster, but change nothing.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: MigrateOptions
 
@@ -39,7 +38,7 @@ struct MigrateFinish: ParsableCommand {
         Notice.print(
             "this closes the way back: Apache Kafka can never join cluster \(migration.clusterID) again"
         )
-        guard !dryRun else { return try report("can be done", .open, isExecuted: false) }
+        guard !dryRun.isOn else { return try report("can be done", .open, isExecuted: false) }
         if !yes {
             Notice.print("type yes to continue:")
             try Confirmation.read()

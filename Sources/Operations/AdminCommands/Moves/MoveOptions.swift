@@ -143,6 +143,8 @@ struct PlanOptions: ParsableArguments {
 
     @OptionGroup var moves: MoveOptions
 
+    @OptionGroup var dryRun: DryRun
+
     func validate() throws {
         guard execute || !moves.isAwaited else {
             throw ValidationError("--wait, --at-once and --throttle need --execute.")
@@ -155,11 +157,14 @@ struct PlanOptions: ParsableArguments {
     /// Shows a plan, or carries it out.
     func run(_ plan: MovePlan, by client: KafkaClient, asJSON: Bool) throws {
         guard !export else { return try Output.print(plan.file) }
-        guard execute, !plan.steps.isEmpty else {
+        guard execute, !dryRun.isOn, !plan.steps.isEmpty else {
             guard !asJSON else { return try Output.print(plan.json) }
             let advice =
                 plan.steps.isEmpty || plan.isUnderWay
-                ? [] : ["nothing has moved yet; --execute moves them"]
+                ? []
+                : [
+                    "nothing has moved yet; --execute\(dryRun.isOn ? " without --dry-run" : "") moves them"
+                ]
             return try Output.print(plan.lines + advice)
         }
         guard !plan.isUnderWay else {

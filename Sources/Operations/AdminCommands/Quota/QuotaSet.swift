@@ -34,6 +34,8 @@ struct QuotaSet: ParsableCommand {
     /// kafka-configs sets passwords with the same options as quotas.
     @Option(help: .hidden) var scram: [KeyValue] = []
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -55,15 +57,21 @@ struct QuotaSet: ParsableCommand {
         }
         let client = try options.client()
         let changes = quotas.map { ($0.key, $0.value as Double?) } + deleted.map { ($0, nil) }
-        if !changes.isEmpty { try client.changeQuotas(of: target.parts, changes) }
-        try passwords.apply(by: client)
+        if !changes.isEmpty {
+            try StepSender(client: client, onlyValidates: dryRun.isOn).send([
+                Step(.limit(target.parts, changes))
+            ])
+        }
+        try dryRun.perform { try passwords.apply(by: client) }
         if !quotas.isEmpty { for part in target.parts { part.warnOfName() } }
-        try Self.report(quotas.map(\.key) + scram.map(\.key) + unset, asJSON: options.json)
+        try Self.report(
+            quotas.map(\.key) + scram.map(\.key) + unset, dryRun.words("changed"),
+            asJSON: options.json)
     }
 
     /// Prints the quotas that were changed.
     static func report(
-        _ keys: [String], _ result: String = "changed", asJSON: Bool
+        _ keys: [String], _ result: String, asJSON: Bool
     ) throws {
         guard !asJSON else { return try Output.print(.array(keys.map(JSON.string))) }
         try Output.print(

@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import ClusterMetadata
 import Commands
 import KafkaClient
 import Syscalls
@@ -73,6 +74,8 @@ struct ReassignPartitions: ParsableCommand {
     @Flag(help: "With --verify and --cancel: do not remove throttles.")
     var preserveThrottles = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     /// Kafka's tool takes -1 for no throttle.
@@ -111,12 +114,29 @@ struct ReassignPartitions: ParsableCommand {
             return try Output.print(Reassignment.lines(of: client.moves()))
         }
         let plan = try Reassignment(reassignmentJsonFile, by: client)
+        guard !dryRun.isOn else { return try preview(plan, by: client) }
         switch action {
         case .execute: try execute(plan, by: client)
         case .cancel:
             try plan.cancel()
             if !preserveThrottles { try plan.clearThrottles() }
         default: if try plan.verify(), !preserveThrottles { try plan.clearThrottles() }
+        }
+    }
+
+    private func preview(_ plan: Reassignment, by client: KafkaClient) throws {
+        switch action {
+        case .execute:
+            try Output.print(
+                MovePlan(
+                    try ClusterLayout.present(by: client).moving(plan.targets.mapValues { $0 })
+                ).lines)
+        case .cancel:
+            let moving: [PartitionName] = try client.moves().map(\.name).filter {
+                plan.targets[$0] != nil
+            }
+            try Output.print(moving.map { "\($0): \(dryRun.words("cancelled"))" })
+        default: _ = try plan.verify()
         }
     }
 

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 
 /// `strom topic alter`.
 struct TopicAlter: ParsableCommand {
@@ -35,6 +36,8 @@ struct TopicAlter: ParsableCommand {
     @Flag(help: "If the topic does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -52,15 +55,22 @@ struct TopicAlter: ParsableCommand {
             return try Output.print(["\(name): does not exist"])
         }
         guard !options.json else { return try Output.print(.object([("topic", .string(name))])) }
-        try Output.print(["\(name): changed"])
+        try Output.print(["\(name): \(dryRun.words("changed"))"])
     }
 
     private func change(by client: KafkaClient) throws {
         let changes = try SettingChanges(
             set: set, reset: unset, of: .topic(name), checkedBy: client)
         if !changes.isEmpty { try changes.apply(onlyValidating: true) }
-        if let partitions {
-            try client.addPartitions(to: name, count: partitions)
+        let growth: Int32? = try partitions.flatMap {
+            try client.topic(name).partitions.count == $0 && !KafkaTool.isCalled ? nil : $0
+        }
+        guard !dryRun.isOn else {
+            let steps: [Step] = growth.map { [Step(.grow(name, to: $0))] } ?? []
+            return try StepSender(client: client, onlyValidates: true).send(steps)
+        }
+        if let growth {
+            try client.addPartitions(to: name, count: growth)
             if let warning = try LakeClient(beside: client)?.splitWarning(for: name) {
                 Notice.print(warning)
             }

@@ -4,6 +4,7 @@ import Commands
 import Configuration
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import UserInput
 
@@ -44,11 +45,10 @@ struct TopicCreate: ParsableCommand {
         transform: { try ReplicaAssignment($0) })
     var replicaAssignment: ReplicaAssignment?
 
-    @Flag(help: "If a topic already exists, succeed.")
+    @Flag(help: "If a topic already exists, say what differs, and succeed.")
     var ifNotExists = false
 
-    @Flag(help: "Check the request, but create nothing.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
@@ -67,29 +67,53 @@ struct TopicCreate: ParsableCommand {
                 let id = try client.createTopic(
                     name, partitions: partitions ?? -1, replicas: replicas ?? -1,
                     assignment: replicaAssignment?.brokers ?? [], configs: configs,
-                    onlyValidating: dryRun)
+                    onlyValidating: dryRun.isOn)
                 results.append(.object([("topic", .string(name)), ("id", .string("\(id)"))]))
                 if replicas ?? 1 > 1, isDiskless(name, configs, by: client) {
                     Notice.print(
                         "\(name) is diskless, so it gets one replica; the object store keeps its records"
                     )
                 }
-                if !dryRun { client.warnOfTable(of: .topic(name), after: config) }
-                if !dryRun, partitions == nil, replicaAssignment == nil,
+                if !dryRun.isOn { client.warnOfTable(of: .topic(name), after: config) }
+                if !dryRun.isOn, partitions == nil, replicaAssignment == nil,
                     let warning = client.warningOfDefaultSize(of: name, configs: config.map(\.key))
                 {
                     Notice.print("\(name): \(warning)")
                 }
-                if KafkaOutput.isWanted, !dryRun {
+                if KafkaOutput.isWanted, !dryRun.isOn {
                     try notify("Created topic \(name).")
                 } else {
-                    try notify("\(name): \(dryRun ? "can be created" : "created")")
+                    try notify("\(name): \(dryRun.isOn ? "can be created" : "created")")
                 }
             } catch ClientError.refused(.topicAlreadyExists, _, _) where ifNotExists {
-                try notify("\(name): already exists")
+                let differences: [String] = differences(of: name, configs, by: client)
+                try notify((["\(name): already exists"] + differences).joined(separator: "; "))
+                if options.json { for text in differences { Notice.print("\(name): \(text)") } }
             }
         } end: {
             if options.json { try Output.print(.array(results)) }
+        }
+    }
+
+    /// Says where a topic is not as the options would have made it.
+    private func differences(of name: String, _ configs: [(String, String)], by client: KafkaClient)
+        -> [String]
+    {
+        guard !KafkaTool.isCalled else { return [] }
+        let wanted: DeclaredTopic = DeclaredTopic(
+            name: name, partitions: replicaAssignment.map { Int32($0.brokers.count) } ?? partitions,
+            replicas: replicaAssignment?.brokers.first.map { Int16(clamping: $0.count) }
+                ?? replicas,
+            configs: Dictionary(configs) { $1 })
+        do {
+            let topic: MetadataResponse.Topics = try client.topic(name, fresh: true)
+            let present: PresentTopic =
+                configs.isEmpty
+                ? PresentTopic(topic, [])
+                : try PresentTopic(topic, client.configs(of: .topic(name)))
+            return present.mismatches(with: wanted)
+        } catch {
+            return ["it cannot be compared: \(error.message)"]
         }
     }
 

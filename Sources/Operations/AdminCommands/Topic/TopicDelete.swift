@@ -30,6 +30,8 @@ struct TopicDelete: ParsableCommand {
     @Flag(help: "If a topic does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -50,8 +52,12 @@ struct TopicDelete: ParsableCommand {
             ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
         let tables = try LakeClient(beside: client)?.filledTables() ?? [:]
-        try Each.delete(names, asJSON: options.json) { name in
+        try Each.delete(names, dryRun, asJSON: options.json) { name in
             do {
+                guard !dryRun.isOn else {
+                    try StepSender(client: client, onlyValidates: true).send([Step(.delete(name))])
+                    return true
+                }
                 try client.deleteTopic(name)
                 if tables[name] != nil { Notice.print(LakeClient.notice(ofDeleted: name)) }
                 return true

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import RecordText
 
@@ -43,6 +44,8 @@ struct TopicDeleteRecords: ParsableCommand {
     @Flag(help: "Also delete records that the topic's lake table does not have yet.")
     var skipLakeFlush: Bool = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -60,15 +63,42 @@ struct TopicDeleteRecords: ParsableCommand {
         if case .time(let time)? = before { Notice.print(time, for: "--before") }
         var kept: [(partition: PartitionName, first: Offset)] = []
         let steps = try steps(client)
-        if !skipLakeFlush {
+        if !skipLakeFlush, !dryRun.isOn {
             try LakeClient(beside: client)?.flush(before: steps, orElse: "--skip-lake-flush")
         }
         try Each.of(steps) { step in
-            kept.append(
-                (step.partition, try client.deleteRecords(before: step.offset, of: step.partition)))
+            let first: Offset =
+                try dryRun.isOn
+                ? preview(step.partition, before: step.offset, client)
+                : client.deleteRecords(before: step.offset, of: step.partition)
+            kept.append((step.partition, first))
         } end: {
             try report(kept)
         }
+    }
+
+    /// The first offset that would be left; a negative one stands for the end, as in Kafka's files.
+    private func preview(_ partition: PartitionName, before offset: Offset, _ client: KafkaClient)
+        throws(ClientError) -> Offset
+    {
+        try client.requireDeletion(ofTopics: [partition.topic], orOnCluster: false)
+        let policy: String? = try? client.configs(
+            of: .topic(partition.topic), keys: ["cleanup.policy"]
+        ).first?.value
+        guard policy != "compact" else { throw .keptByCompaction(partition.topic) }
+        let start: Offset = try OffsetSpecifier.beginning.offset(
+            in: partition, .readUncommitted, by: client)
+        let end: Offset = try OffsetSpecifier.end.offset(
+            in: partition, .readUncommitted, by: client)
+        guard offset <= end else {
+            throw .refused(
+                .offsetOutOfRange, subject: "partition \(partition.index) of \(partition.topic)",
+                message: nil)
+        }
+        let first: Offset = offset < .zero ? end : max(start, offset)
+        Notice.print(
+            "\(partition): up to \(Count.of(start.distance(to: first), "record")) would be deleted")
+        return first
     }
 
     /// The partitions with the first offset to keep.

@@ -3,7 +3,9 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
+import Security
 import Syscalls
 
 /// `strom topic elect`.
@@ -37,6 +39,8 @@ struct TopicElect: ParsableCommand {
     @Option(help: ArgumentHelp("Read the partitions from this file.", valueName: "file"))
     var fromFile: FilePath?
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -52,13 +56,45 @@ struct TopicElect: ParsableCommand {
         let listed =
             try fromFile.map { try PartitionsFile.entries(of: $0, reading: []).map(\.partition) }
             ?? []
-        let outcomes = try client.electLeaders(
-            of: partitions.isEmpty && fromFile == nil ? nil : named + listed, unclean: unclean)
+        let chosen: [PartitionName]? = partitions.isEmpty && fromFile == nil ? nil : named + listed
+        let outcomes =
+            try dryRun.isOn
+            ? preview(chosen, by: client) : client.electLeaders(of: chosen, unclean: unclean)
         try PartitionOutcome.report(
-            outcomes, done: "elected", unneeded: .electionNotNeeded,
+            outcomes, done: dryRun.words("elected"), unneeded: .electionNotNeeded,
             because: "already the leader",
             nothing: "nothing to do: the preferred replica leads every partition",
             asJSON: options.json)
+    }
+
+    /// What the controller would answer, as far as the metadata tells.
+    private func preview(_ chosen: [PartitionName]?, by client: KafkaClient) throws
+        -> [PartitionOutcome]
+    {
+        try client.require(onCluster: .alter)
+        var codes: [PartitionName: ErrorCode] = [:]
+        for topic in try client.metadata(of: nil).topics {
+            for partition in topic.partitions {
+                let live: [Int32] = partition.replicaNodes.filter {
+                    !partition.offlineReplicas.contains($0)
+                }
+                let preferred: Int32 = partition.replicaNodes.first ?? -1
+                codes[PartitionName(topic.name ?? "", partition.partitionIndex)] =
+                    if unclean {
+                        partition.leaderId >= 0
+                            ? .electionNotNeeded
+                            : live.isEmpty ? .eligibleLeadersNotAvailable : ErrorCode.none
+                    } else if partition.leaderId == preferred {
+                        .electionNotNeeded
+                    } else {
+                        live.contains(preferred) && partition.isrNodes.contains(preferred)
+                            ? ErrorCode.none : .preferredLeaderNotAvailable
+                    }
+            }
+        }
+        return (chosen ?? codes.filter { $0.value != .electionNotNeeded }.map(\.key)).map {
+            PartitionOutcome(expecting: codes[$0] ?? .unknownTopicOrPartition, for: $0)
+        }
     }
 }
 

@@ -4,6 +4,8 @@ import Commands
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Syscalls
+import Telemetry
 
 /// `strom topic list`.
 struct TopicList: ParsableCommand {
@@ -14,7 +16,8 @@ struct TopicList: ParsableCommand {
             On a terminal, and with --long, it shows the partitions of each topic, its
             records, the size of one copy, and the groups that have committed offsets.
             If a topic is tiered or diskless, SIZE is what a disk has, and STORED is what
-            the object store has. In a pipe it prints the names alone.
+            the object store has. LAST-WRITE is the largest timestamp of its records.
+            In a pipe it prints the names alone.
 
             EXAMPLES
               strom topic list
@@ -26,7 +29,8 @@ struct TopicList: ParsableCommand {
         help: "List only these topics; a name can be a regular expression (RE2).")
     var names: [String] = []
 
-    @Flag(name: [.short, .long], help: "Show partitions, records, size and groups.")
+    @Flag(
+        name: [.short, .long], help: "Show partitions, records, size, groups and the last write.")
     var long = false
 
     @Flag(help: "Include the broker's own topics, and the inputs of merged tables.")
@@ -61,7 +65,8 @@ struct TopicList: ParsableCommand {
     ) -> Table {
         let showsStored: Bool = usages.values.contains { $0.storedByteCount != nil }
         var table = Table(
-            ["TOPIC", "PARTITIONS", "RECORDS", "SIZE", "GROUPS"] + (showsStored ? ["STORED"] : []))
+            ["TOPIC", "PARTITIONS", "RECORDS", "SIZE", "GROUPS"] + (showsStored ? ["STORED"] : [])
+                + ["LAST-WRITE"])
         for topic in topics {
             let usage = usages[topic.name ?? ""]
             let cells: [String] = [
@@ -71,7 +76,8 @@ struct TopicList: ParsableCommand {
                 usage?.groups.joined(separator: ",").orDash ?? "-",
             ]
             table.add(
-                cells + (showsStored ? [usage?.storedByteCount.map(ByteCount.text) ?? "-"] : []))
+                cells + (showsStored ? [usage?.storedByteCount.map(ByteCount.text) ?? "-"] : [])
+                    + [usage?.lastWriteMs.map { Timestamp(rawValue: $0).iso8601 } ?? "-"])
         }
         return table
     }

@@ -52,8 +52,7 @@ struct TopicReassign: ParsableCommand {
     @Flag(help: "Cancel the moves and their throttle, and leave the partitions where they were.")
     var cancel = false
 
-    @Flag(help: "Only show what would move.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Only print what would move, as a file for --from-file.")
     var export = false
@@ -85,7 +84,7 @@ struct TopicReassign: ParsableCommand {
             throw ValidationError(
                 "--throttle needs --to, --replicas or --from-file, without --cancel.")
         }
-        guard !cancel || (!dryRun && !export) else {
+        guard !cancel || !export else {
             throw ValidationError("--cancel has no plan to show.")
         }
     }
@@ -102,7 +101,16 @@ struct TopicReassign: ParsableCommand {
         let targets = try targets(of: entries, by: client)
         let directories: DirectoryMoves = try DirectoryMoves(entries, by: client)
         if replicas == nil, !cancel { MoveOptions.warnOfFullDisks(targets, options) }
-        guard !dryRun, !export else {
+        if cancel, dryRun.isOn {
+            let moving: Set<PartitionName> = Set(try client.moves().map(\.name))
+            return try PartitionOutcome.report(
+                targets.keys.map {
+                    PartitionOutcome(
+                        expecting: moving.contains($0) ? .none : .noReassignmentInProgress, for: $0)
+                }, done: dryRun.words("cancelled"), unneeded: .noReassignmentInProgress,
+                because: "not moving", nothing: "nothing to do", asJSON: options.json)
+        }
+        guard !dryRun.isOn, !export else {
             var plan = MovePlan(try ClusterLayout.present(by: client).moving(targets))
             directories.add(to: &plan, of: targets)
             if export { return try Output.print(plan.file) }

@@ -31,6 +31,8 @@ struct TopicResume: ParsableCommand {
     @Flag(help: "Skip the change before which each partition has stopped.")
     var skip: Bool = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -40,13 +42,14 @@ struct TopicResume: ParsableCommand {
         let before: ControlTableResponse = try client.control(.describe, topic: topic)
         var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
         let skippedCount: Int64 = skip ? 0 : before.skippedCount
-        if skippedCount > 0 { _ = try client.control(.acknowledge, topic: topic) }
-        if skip {
+        if skippedCount > 0, !dryRun.isOn { _ = try client.control(.acknowledge, topic: topic) }
+        if skip, !dryRun.isOn {
             stopped += try client.control(.skip, topic: topic).partitions.filter { !$0.isStopped }
                 .map(\.index)
         }
-        while let first = try client.control(.resume, topic: topic).partitions.first(
-            where: \.isStopped)
+        while !dryRun.isOn,
+            let first = try client.control(.resume, topic: topic).partitions.first(
+                where: \.isStopped)
         {
             try wait.pause(
                 for: "the leader of partition \(first.index)",
@@ -61,9 +64,10 @@ struct TopicResume: ParsableCommand {
         }
         let acknowledged: String =
             skippedCount > 0
-            ? ", \(Count.of(Int(skippedCount), "skipped change")) acknowledged" : ""
+            ? ", \(Count.of(Int(skippedCount), "skipped change")) \(dryRun.words("acknowledged"))"
+            : ""
         try Output.print([
-            "\(topic): \(Count.of(stopped.count, "partition")) resumed\(acknowledged)"
+            "\(topic): \(Count.of(stopped.count, "partition")) \(dryRun.words("resumed"))\(acknowledged)"
         ])
     }
 }

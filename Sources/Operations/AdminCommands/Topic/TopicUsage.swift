@@ -11,6 +11,8 @@ struct TopicUsage: Equatable {
     var byteCount: Int64?
     /// The bytes in the object store; nil unless the leaders of all partitions tell them.
     var storedByteCount: Int64?
+    /// The largest timestamp of its records; nil if it has none, or the brokers do not tell.
+    var lastWriteMs: Int64?
     /// The groups that have committed offsets.
     var groups: [String] = []
 
@@ -20,7 +22,7 @@ struct TopicUsage: Equatable {
             ("records", records.map { JSON($0) } ?? .null),
             ("bytes", byteCount.map { JSON($0) } ?? .null),
             ("storedBytes", storedByteCount.map { JSON($0) } ?? .null),
-            ("groups", .array(groups.map(JSON.string))),
+            ("groups", .array(groups.map(JSON.string))), ("lastWriteMs", JSON(known: lastWriteMs)),
         ]
     }
 
@@ -32,13 +34,19 @@ struct TopicUsage: Equatable {
         let ranges = try client.ranges(of: topics.flatMap(\.partitions))
         let directories: [LogDirectory]? = try directories(by: client)
         let (sizes, stored) = (directories?.sizes, directories?.storedSizes ?? [:])
+        let filled: [PartitionName] = ranges.filter { !$0.value.isEmpty }.map(\.key)
+        // Brokers before Kafka 3.0 cannot be asked for that.
+        let newest: [PartitionName: FoundOffset] = (try? client.offsets(.newest, of: filled)) ?? [:]
         var usages: [String: TopicUsage] = [:]
         for topic in topics {
             usages[topic.name] = TopicUsage(
                 records: topic.records(in: ranges),
                 byteCount: sizes.map { sizes in
                     topic.partitions.reduce(0) { $0 + sizes[$1, default: 0] }
-                }, storedByteCount: topic.byteCount(in: stored))
+                }, storedByteCount: topic.byteCount(in: stored),
+                lastWriteMs: topic.partitions.compactMap { newest[$0]?.timestamp }.filter {
+                    $0 >= 0
+                }.max())
         }
         for group in try client.groups() {
             for topic in Set(

@@ -48,8 +48,12 @@ struct TxnAbort: ParsableCommand {
     @Flag(help: "Do not ask before aborting a prepared transaction.")
     var yes: Bool = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
+    private static let tears: String =
+        "its commit would succeed without the records of this partition"
     private static let discards: String = "an abort discards them for good"
 
     func validate() throws {
@@ -68,6 +72,7 @@ struct TxnAbort: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
+        guard !dryRun.isOn else { return try preview(by: client) }
         if let id { return try abort(id, client) }
         if let prefix { return try abort(ofSink: prefix, client) }
         guard let partition, let index = partition.partitions?.first, let start else { return }
@@ -87,7 +92,7 @@ struct TxnAbort: ParsableCommand {
             }
             guard let prepared else { return }
             try confirm(
-                [prepared], "its commit would succeed without the records of this partition", client
+                [prepared], Self.tears, client
             )
         }
         try notify(
@@ -107,15 +112,47 @@ struct TxnAbort: ParsableCommand {
         }
     }
 
+    private func preview(by client: KafkaClient) throws {
+        if let partition, let index = partition.partitions?.first, let start {
+            let producer: ActiveProducer = try client.producer(
+                withTransactionAt: start, of: PartitionName(partition.topic, index))
+            if let prepared = try? client.preparedTransaction(of: producer) {
+                try confirm([prepared], Self.tears, client)
+            }
+            return try notify(
+                "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) \(dryRun.words("aborted"))",
+                "\(start)")
+        }
+        let ids: [String] = try id.map { [$0] } ?? openIDs(ofSink: prefix ?? "", client)
+        let open: [TransactionDescription] = try ids.map(client.describeTransaction).filter {
+            $0.state == TransactionState.ongoing.name
+        }
+        try confirm(open, Self.discards, client)
+        guard !options.json else {
+            return try Output.print(
+                .object([
+                    ("aborted", id == nil ? JSON(names: open.map(\.id)) : JSON(open.first?.id))
+                ]))
+        }
+        try Output.print(
+            open.isEmpty
+                ? ["nothing to do, no transaction is open"]
+                : open.map { "\($0.id): transaction \(dryRun.words("aborted"))" })
+    }
+
     /// Only IDs of the form PREFIX-N-N count, because `totals-eu` may be the prefix of another job than `totals`.
-    private func abort(ofSink prefix: String, _ client: KafkaClient) throws {
+    private func openIDs(ofSink prefix: String, _ client: KafkaClient) throws -> [String] {
         var filter: TransactionFilter = TransactionFilter()
         filter.states = [.ongoing]
-        let ids: [String] = try client.transactions(filter).map(\.id).sorted().filter { id in
+        return try client.transactions(filter).map(\.id).sorted().filter { id in
             let numbers = id.dropFirst(prefix.count + 1).split(
                 separator: "-", omittingEmptySubsequences: false)
             return id.hasPrefix(prefix + "-") && numbers.map { UInt32($0) != nil } == [true, true]
         }
+    }
+
+    private func abort(ofSink prefix: String, _ client: KafkaClient) throws {
+        let ids: [String] = try openIDs(ofSink: prefix, client)
         try confirm(ids.map(client.describeTransaction), Self.discards, client)
         let aborted: [String] = try ids.filter { try client.abortTransaction(of: $0) != nil }
         if options.json {
@@ -159,7 +196,9 @@ struct TxnAbort: ParsableCommand {
         }
     }
 
-    private var asks: Bool { !yes && (StandardStream.input.isTerminal || !KafkaTool.isCalled) }
+    private var asks: Bool {
+        !yes && !dryRun.isOn && (StandardStream.input.isTerminal || !KafkaTool.isCalled)
+    }
 
     private func ask(toAbort what: String) throws {
         guard asks else { return }

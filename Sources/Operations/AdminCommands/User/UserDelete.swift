@@ -13,19 +13,24 @@ struct UserDelete: ParsableCommand {
 
     @Argument(help: "The names of the users.") var names: [String]
 
+    @Flag(help: "If a user does not exist, succeed.")
+    var ifExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
         let users = try client.users(names)
-        for name in names where !users.contains(where: { $0.name == name }) {
-            throw Failure(noUser: name)
-        }
-        for user in users {
-            try client.deletePasswords(
-                of: user.name, for: user.mechanisms)
-        }
-        try Output.print(users: names, "deleted", asJSON: options.json)
+        let missing: [String] = names.filter { name in !users.contains { $0.name == name } }
+        if let name = missing.first, !ifExists { throw Failure(noUser: name) }
+        try StepSender(client: client, onlyValidates: dryRun.isOn).send(
+            users.map { Step(.deleteUser($0)) })
+        try Output.print(
+            users: names.filter { !missing.contains($0) }, dryRun.words("deleted"),
+            asJSON: options.json)
+        if !options.json { try Output.print(missing.map { "\($0): does not exist" }) }
     }
 }

@@ -2,6 +2,7 @@ import Administration
 internal import ArgumentParser
 import Commands
 import KafkaClient
+import Security
 import Syscalls
 
 /// `strom user password`.
@@ -22,11 +23,17 @@ struct UserPassword: ParsableCommand {
 
     @OptionGroup var password: PasswordOptions
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         let client = try options.client()
         guard let user = try client.users([name]).first else { throw Failure(noUser: name) }
+        guard !dryRun.isOn else {
+            try client.require(onCluster: .alter)
+            return try Output.print(users: [name], dryRun.words("changed"), asJSON: options.json)
+        }
         try client.replacePasswords(
             of: user, by: try password.read(for: name),
             for: password.chosen.isEmpty ? user.mechanisms : password.chosen,

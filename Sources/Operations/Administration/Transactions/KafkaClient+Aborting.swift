@@ -31,14 +31,22 @@ extension KafkaClient {
         at start: Int64, of partition: PartitionName,
         confirm: (ActiveProducer) throws -> Void = { _ in }
     ) throws -> ActiveProducer {
+        let producer: ActiveProducer = try producer(withTransactionAt: start, of: partition)
+        try confirm(producer)
+        try abort(producer)
+        return producer
+    }
+
+    /// The producer whose open transaction begins at an offset.
+    package func producer(withTransactionAt start: Int64, of partition: PartitionName) throws
+        -> ActiveProducer
+    {
         let known = try producers(topic: partition.topic, partition: partition.index)
         guard let producer = known.first(where: { $0.transactionStart?.rawValue == start }) else {
             throw Failure(
                 "no open transaction starts at offset \(start) of \(partition)",
                 advice: "`strom txn producers \(partition)` shows open transactions.")
         }
-        try confirm(producer)
-        try abort(producer)
         return producer
     }
 

@@ -61,7 +61,7 @@ extension ConsumeRun {
             let end = try OffsetSpecifier.end.offset(in: partition, .readUncommitted, by: client)
             var next = committed[partition] ?? .zero
             if committed[partition] == nil || next > end {
-                next = try from.offset(in: partition, isolation, by: client)
+                next = try from.start(in: partition, isolation, by: client)
             }
             positions.append(
                 Position(

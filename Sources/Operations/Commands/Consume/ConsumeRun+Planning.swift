@@ -26,7 +26,7 @@ extension ConsumeRun {
                     Position(partition: partition, next: .zero, first: .zero, end: .zero))
                 continue
             }
-            var start = try from.offset(in: partition, startLevel, by: client)
+            var start = try from.start(in: partition, startLevel, by: client)
             let (stable, last) = try ends(of: partition)
             if start > last, let end = try end(of: partition, before: start) {
                 short.append((partition, end))

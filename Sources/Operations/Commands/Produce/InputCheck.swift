@@ -13,11 +13,13 @@ enum InputCheck {
         if front.starts(with: "PAR1".utf8), front.contains(where: { $0 < 0x20 }) {
             throw Failure(
                 "the input looks like Parquet, whose lines are no records",
-                advice: "strom.write in Python loads its rows.")
+                advice:
+                    "strom.write in Python loads its rows. --whole writes the file as one record.")
         }
         if front.starts(with: [0x1f, 0x8b]) {
             throw Failure(
-                "the input looks like gzip, whose lines are no records", advice: "\(load).")
+                "the input looks like gzip, whose lines are no records",
+                advice: "\(load). --whole writes the file as one record.")
         }
         if !command.records,
             text.starts(with: "[{".utf8) && command.file != nil || text == [UInt8(ascii: "[")]
@@ -25,6 +27,16 @@ enum InputCheck {
         {
             return Notice.print(
                 "warning: each line becomes a record, but the input looks like one JSON document; \(load)"
+            )
+        }
+        if !command.records, !command.options.json, (try? KcatLine.record(in: line)) != nil {
+            return Notice.print(
+                "warning: each line becomes a value, but the input looks like that of `kcat -J`; --records reads its keys, values and headers"
+            )
+        }
+        if !command.records, front.contains(0) {
+            return Notice.print(
+                "warning: each line becomes a record, but the input looks binary; --whole writes it as one"
             )
         }
         if !syntax.hasKey, let name = command.file?.text.lowercased(),

@@ -82,8 +82,15 @@ struct LineSender {
     /// Sends the record that a line stands for.
     mutating func send(_ line: RawSpan, number: Int) throws {
         do {
+            if command.records || command.options.json && !command.whole,
+                let json = try KcatLine.record(in: line)
+            {
+                return try send(edited: json, number: number)
+            }
             if command.records { return try send(edited: line.array, number: number) }
-            if command.options.json, let record = try record(printed: line.array, number: number) {
+            if command.options.json, !command.whole,
+                let record = try record(printed: line.array, number: number)
+            {
                 try checkSums(before: record)
                 return try send(record, number: number)
             }

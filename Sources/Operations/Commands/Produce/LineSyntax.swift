@@ -101,7 +101,7 @@ struct LineSyntax: Equatable {
 
 extension RawSpan {
     /// The index of the first occurrence of `wanted` from `start` on; nil if there is none or `wanted` is empty.
-    fileprivate func firstPlace(of wanted: [UInt8], from start: Int) -> Int? {
+    func firstPlace(of wanted: [UInt8], from start: Int) -> Int? {
         guard let first = wanted.first, byteCount - start >= wanted.count else { return nil }
         return unsafe withUnsafeBytes { bytes in
             for place in start...bytes.count - wanted.count

@@ -25,8 +25,8 @@ struct Produce: ParsableCommand {
 
             --records reads such lines after a filter has changed them. Only the field
             value is required, and a line that is no record stops the command. It also
-            reads the console's export, and the pages of the HTTP API, without the records
-            that they mark as aborted or pending.
+            reads the lines of `kcat -J`, the console's export, and the pages of the HTTP
+            API, without the records that they mark as aborted or pending.
 
             A record keeps the partition that its line names. Its key decides instead if
             the topic declares a hash, or if the record is from a topic of this cluster
@@ -45,6 +45,7 @@ struct Produce: ParsableCommand {
               tail -f app.log | strom produce logs
               strom produce orders --key-separator '\\t' --codec zstd < orders.tsv
               strom produce orders --file orders.txt --header source=import --acks 1
+              strom produce images --file logo.png --whole --key logo
               strom consume orders --json | strom produce copy --json
               strom consume a --json | jq -c 'del(.partition)' | strom produce b --records
               strom produce orders --schema < orders.jsonl
@@ -101,6 +102,9 @@ struct Produce: ParsableCommand {
     @Flag(help: "Read each line as a record in JSON, with any fields of `strom consume --json`.")
     var records = false
 
+    @Flag(help: "Write the whole input as the value of one record, byte for byte.")
+    var whole: Bool = false
+
     @Flag(help: "Let a merged table add exported records to its sums.")
     var addToSums: Bool = false
 
@@ -124,6 +128,10 @@ struct Produce: ParsableCommand {
                 "--records cannot be used with --key, --key-separator, --property or --empty-is-null."
             )
         }
+        guard !whole || !records && keySeparator == nil && properties.isEmpty else {
+            throw ValidationError(
+                "--whole cannot be used with --records, --key-separator or --property.")
+        }
         let hasKeys = key != nil || records || options.json || (try? syntax())?.hasKey != false
         guard hasKeys || encoding.choice(for: .key) == nil else {
             throw ValidationError("A schema for keys needs --key-separator, --key or --records.")
@@ -141,7 +149,7 @@ struct Produce: ParsableCommand {
         let client = try options.producingClient()
         let properties = try options.properties()
         let codec = try properties.value(of: "compression.type") ?? codec
-        let isJSON = options.json || records
+        let isJSON = options.json && !whole || records
         let hasOnlyValues: Bool = try key == nil && !isJSON && !syntax().hasKey
         let formats: TopicFormats =
             hasOnlyValues && encoding.choices.isEmpty
@@ -161,7 +169,7 @@ struct Produce: ParsableCommand {
         var sender = try LineSender(
             self, try syntax(), formats, try format(among: formats), encoder, client, producer)
         do {
-            var lines = try LineReader(file, limit: lineLimit)
+            var lines = try LineReader(file, isOneLine: whole, limit: lineLimit)
             while true {
                 // Records do not wait for a line that is still to be written.
                 if try !lines.hasNext() {
@@ -169,7 +177,7 @@ struct Produce: ParsableCommand {
                     try producer.flush()
                 }
                 guard try lines.advance() else { break }
-                if lines.number == 1, !KafkaTool.isCalled {
+                if lines.number == 1, !whole, !KafkaTool.isCalled {
                     try InputCheck.check(lines.line, of: self, syntax())
                 }
                 try sender.send(lines.line, number: lines.number)

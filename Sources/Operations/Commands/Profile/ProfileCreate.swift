@@ -28,13 +28,30 @@ struct ProfileCreate: ParsableCommand {
     @Flag(help: "Make it the current profile.")
     var use = false
 
+    @Flag(help: "If the profile already exists, say what differs, and succeed.")
+    var ifNotExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     func run() throws {
         let store = ProfileStore()
+        if ifNotExists, try store.has(name) {
+            let present: [String: String] = try store.profile(named: name).properties.written
+            let others: [String] = try changes.applied(to: [:], with: properties).filter {
+                present[$0] != $1
+            }.keys.sorted()
+            return try Output.print([
+                (["\(name): already exists"] + others.map { "\($0) differs" }).joined(
+                    separator: "; ")
+            ])
+        }
         guard try !store.has(name) else {
             throw Failure(
                 "profile \(name) already exists", advice: "`strom profile set \(name)` changes it.")
         }
-        try store.save(try changes.applied(to: [:], with: properties), as: name)
+        let values: [String: String] = try changes.applied(to: [:], with: properties)
+        guard !dryRun.isOn else { return try Output.print(["\(name): \(dryRun.words("created"))"]) }
+        try store.save(values, as: name)
         ProfileChanges.review(try store.profile(named: name))
         if use { try store.use(name) }
         let next = use ? ", and in use" : "; `strom profile use \(name)` makes it the current one"

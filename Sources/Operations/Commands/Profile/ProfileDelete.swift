@@ -11,10 +11,16 @@ struct ProfileDelete: ParsableCommand {
     @Flag(help: "Print JSON.")
     var json = false
 
+    @Flag(help: "If a profile does not exist, succeed.")
+    var ifExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     func run() throws {
         let store = ProfileStore()
-        try Each.delete(names, asJSON: json) { name in
-            try store.delete(name)
+        try Each.delete(names, dryRun, asJSON: json) { name in
+            guard try !ifExists || store.has(name) else { return false }
+            if dryRun.isOn { _ = try store.existingPath(of: name) } else { try store.delete(name) }
             return true
         }
     }

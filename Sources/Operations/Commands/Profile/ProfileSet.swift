@@ -24,6 +24,8 @@ struct ProfileSet: ParsableCommand {
     @Option(help: ArgumentHelp("Remove this property; can be repeated.", valueName: "key"))
     var unset: [String] = []
 
+    @OptionGroup var dryRun: DryRun
+
     private var properties: [KeyValue] { words.compactMap { KeyValue(argument: $0) } }
     private var names: [String] { words.filter { KeyValue(argument: $0) == nil } }
 
@@ -43,7 +45,9 @@ struct ProfileSet: ParsableCommand {
         for key in Set(unset) where values.removeValue(forKey: key) == nil {
             Notice.print("profile \(name) has no property \(key)")
         }
-        try store.save(try changes.applied(to: values, with: properties), as: name)
+        values = try changes.applied(to: values, with: properties)
+        guard !dryRun.isOn else { return try Output.print(["\(name): \(dryRun.words("changed"))"]) }
+        try store.save(values, as: name)
         ProfileChanges.review(try store.profile(named: name))
         try Output.print(["\(name): changed"])
     }

@@ -119,7 +119,7 @@ struct ProfileStore {
         return try folder() + "/" + name + Self.suffix
     }
 
-    private func existingPath(of name: String) throws(Failure) -> String {
+    func existingPath(of name: String) throws(Failure) -> String {
         guard try has(name) else {
             let near = nearest(to: name, among: try names()).map { "Did you mean \($0)? " } ?? ""
             throw Failure(

@@ -20,6 +20,8 @@ struct ProfileUse: ParsableCommand {
     @Flag(name: .customLong("none"), help: "Use no profile.")
     var usesNone = false
 
+    @OptionGroup var dryRun: DryRun
+
     func validate() throws {
         guard (name == nil) == usesNone else {
             throw ValidationError("Name a profile, or use --none.")
@@ -27,6 +29,12 @@ struct ProfileUse: ParsableCommand {
     }
 
     func run() throws {
+        guard !dryRun.isOn else {
+            if let name { _ = try ProfileStore().profile(named: name) }
+            return try Output.print([
+                "\(name.map { "\($0):" } ?? "no profile") \(dryRun.words("in use"))"
+            ])
+        }
         try ProfileStore().use(name)
         try Output.print([name.map { "\($0): in use" } ?? "no profile is in use"])
         if name != nil { ProfileStore().printOverrides() }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Encoding
 import SchemaClient
 import SchemaFormats
+import Syscalls
 
 /// `strom schema add`.
 struct SchemaAdd: ParsableCommand {
@@ -25,12 +26,15 @@ struct SchemaAdd: ParsableCommand {
     var file: FilePath
 
     @OptionGroup var source: SchemaFileOptions
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: RegistryOptions
 
     func run() throws {
         let client = try options.client()
         let subject = subject.text
         let schema = try source.schema(in: file, for: subject, client)
+        guard !dryRun.isOn else { return try preview(schema, under: subject, client) }
         let (id, warning) = try client.register(schema, under: subject, normalize: source.normalize)
         if let warning { Notice.print("warning: \(warning)") }
         // The registration has succeeded even if this lookup fails, for lack of permission or because a server lags.
@@ -44,5 +48,33 @@ struct SchemaAdd: ParsableCommand {
                 ("subject", .string(subject)), ("version", version.map(JSON.int) ?? .null),
                 ("id", .int(id)),
             ]))
+    }
+
+    private func preview(
+        _ schema: RegisteredSchema, under subject: String, _ client: RegistryClient
+    ) throws {
+        let version = try? client.version(of: schema, under: subject, normalize: source.normalize)
+        var reasons: [String] = []
+        do throws(RegistryError) {
+            if version == nil {
+                reasons = try client.incompatibilities(
+                    of: schema, with: subject, version: nil, normalize: source.normalize)
+            }
+        } catch {
+            guard error.isMissing else { throw error }
+        }
+        guard reasons.isEmpty else {
+            throw Failure("the schema is not compatible: \(reasons.joined(separator: "; "))")
+        }
+        guard !options.json else {
+            return try Output.print(
+                .object([
+                    ("subject", .string(subject)), ("version", version.map(JSON.int) ?? .null),
+                    ("id", .null),
+                ]))
+        }
+        try Output.print([
+            "\(subject): \(version.map { "has it as version \($0)" } ?? "a version \(dryRun.words("added"))")"
+        ])
     }
 }

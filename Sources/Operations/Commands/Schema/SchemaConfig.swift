@@ -45,6 +45,8 @@ struct SchemaConfig: ParsableCommand {
     @Flag(help: "Set the mode IMPORT although there are schemas.")
     var force = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: RegistryOptions
 
     private var values: [RegistryClient.Setting: String] {
@@ -62,12 +64,23 @@ struct SchemaConfig: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        try change(by: client)
+        try dryRun.perform { try change(by: client) }
+        if dryRun.isOn { Notice.print("the settings would be these") }
         var table = Table("SETTING", "VALUE", "SOURCE")
         var members: [(String, JSON)] = []
         for setting in RegistryClient.Setting.allCases {
-            let own = try client.value(of: setting, for: subject?.text, inherited: false)
-            let value = try own ?? client.value(of: setting, for: subject?.text, inherited: true)
+            let wouldInherit: Bool = dryRun.isOn && unset.contains(setting)
+            let own: String? =
+                try wouldInherit
+                ? nil
+                : (dryRun.isOn ? values[setting] : nil)
+                    ?? client.value(of: setting, for: subject?.text, inherited: false)
+            let value: String? =
+                try wouldInherit && subject == nil
+                ? nil
+                : own
+                    ?? client.value(
+                        of: setting, for: wouldInherit ? nil : subject?.text, inherited: true)
             let source = own != nil && subject != nil ? "subject" : "registry"
             table.add(setting.rawValue, value ?? "-", source)
             members.append(

@@ -29,6 +29,8 @@ struct SchemaDelete: ParsableCommand {
     @Flag(help: "If a subject or the version does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: RegistryOptions
 
     func validate() throws {
@@ -40,8 +42,8 @@ struct SchemaDelete: ParsableCommand {
     func run() throws {
         let client = try options.client(announcing: true)
         guard let schemaVersion else {
-            return try Each.delete(subjects.map(\.text), asJSON: options.json) { subject in
-                try exists { try client.delete(subject, only: nil, permanent: permanent) }
+            return try Each.delete(subjects.map(\.text), dryRun, asJSON: options.json) { subject in
+                try exists { try delete(subject, only: nil, client) }
             }
         }
         let subject = subjects[0].text
@@ -50,13 +52,26 @@ struct SchemaDelete: ParsableCommand {
             // Resolves "latest" to a number first, so that a retried request cannot delete a second version.
             number = try number ?? client.versions(of: subject, deleted: false).max()
             guard let number else { throw Failure("the subject \(subject) has no versions") }
-            try client.delete(subject, only: number, permanent: permanent)
+            try delete(subject, only: number, client)
         }
         guard !options.json else {
             return try Output.print(.array(existed ? [JSON(number ?? 0)] : []))
         }
         let version = number.map { "version \($0)" } ?? "the latest version"
-        try Output.print(["\(subject): \(version) \(existed ? "deleted" : "does not exist")"])
+        try Output.print([
+            "\(subject): \(version) \(existed ? dryRun.words("deleted") : "does not exist")"
+        ])
+    }
+
+    private func delete(_ subject: String, only version: Int?, _ client: RegistryClient) throws {
+        guard dryRun.isOn else {
+            return try client.delete(subject, only: version, permanent: permanent)
+        }
+        let versions: [Int] = try client.versions(of: subject, deleted: permanent)
+        // The registry says in its own words that the version is missing.
+        if let version, !versions.contains(version) {
+            _ = try client.schema(of: subject, version: version)
+        }
     }
 
     /// Runs `delete`, and returns false if its target does not exist and --if-exists allows that.

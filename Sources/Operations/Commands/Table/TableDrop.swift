@@ -1,6 +1,9 @@
 import Administration
 internal import ArgumentParser
+import Configuration
 internal import Encoding
+import KafkaClient
+import KafkaMessages
 import Syscalls
 
 /// `strom table drop`.
@@ -26,24 +29,55 @@ struct TableDrop: ParsableCommand {
     @Flag(help: "Do not ask on a terminal.")
     var yes: Bool = false
 
+    @Flag(help: "If the table does not exist, succeed.")
+    var ifExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try options.announceCluster()
         try TableApi.with(topic, registry, options) { api in
+            guard !dryRun.isOn else { return try preview(api) }
             if !yes, StandardStream.input.isTerminal {
                 Notice.print(
                     "type yes to delete \(topic) with all its rows\(keepLake ? "" : ", and any lake table of it")"
                 )
                 try Confirmation.read()
             }
-            let answer: JSON = try api.json(
-                "DELETE", api.path("/table"), query: [("lake", keepLake ? "keep" : "drop")])
+            let query: [(String, String)] = [("lake", keepLake ? "keep" : "drop")]
+            let found: JSON? =
+                try ifExists
+                ? api.find("DELETE", api.path("/table"), query: query)
+                : api.json("DELETE", api.path("/table"), query: query)
+            guard let answer = found else { return try report("does not exist", nil) }
             if let warning = answer["warning"]?.string { Notice.print(warning) }
             guard !options.json else { return try Output.print(answer) }
             let hadLake: Bool = answer["lakeTables"]?.items?.isEmpty == false
             try Output.print(["\(topic): dropped\(hadLake ? ", with its lake table" : "")"])
         }
+    }
+
+    private func preview(_ api: TableApi) throws {
+        guard try (ifExists ? api.find("GET", api.path()) : api.json("GET", api.path())) != nil
+        else {
+            return try report("does not exist", nil)
+        }
+        let flag: String = TopicSettings.protectionName
+        guard
+            (try? options.client().configs(of: .topic(topic), keys: [flag]))?.first?.value != "true"
+        else {
+            throw Failure("topic \(topic) has \(flag)=true")
+        }
+        try report(
+            dryRun.words("dropped") + ", with its schemas\(keepLake ? "" : " and any lake table")",
+            topic)
+    }
+
+    private func report(_ outcome: String, _ dropped: String?) throws {
+        try options.json
+            ? Output.print(.object([("topic", JSON(dropped))]))
+            : Output.print(["\(topic): \(outcome)"])
     }
 }

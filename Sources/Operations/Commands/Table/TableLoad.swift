@@ -48,8 +48,7 @@ struct TableLoad: ParsableCommand {
             "The type of a column of a new table; can be repeated.", valueName: "column=type"))
     var type: [KeyValue] = []
 
-    @Flag(help: "Only check the file, and print its columns.")
-    var dryRun: Bool = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Replace the table's columns and rows by those of the file.")
     var replace: Bool = false
@@ -123,10 +122,10 @@ struct TableLoad: ParsableCommand {
                 Notice.print(
                     "warning: the table exists, so --partitions and --config have no effect")
             }
-            if !options.json, load.isNew || dryRun { try Output.print(lines(of: load)) }
-            if !dryRun { try write(load, to: api, table, replaces: kept != nil, &progress) }
+            if !options.json, load.isNew || dryRun.isOn { try Output.print(lines(of: load)) }
+            if !dryRun.isOn { try write(load, to: api, table, replaces: kept != nil, &progress) }
             progress.clear()
-            let retention: JSON? = (load.isNew && !dryRun ? try? api.describe() : table)?[
+            let retention: JSON? = (load.isNew && !dryRun.isOn ? try? api.describe() : table)?[
                 "retention"]
             try report(load, retention, replaces: kept != nil)
         }
@@ -240,7 +239,9 @@ struct TableLoad: ParsableCommand {
     }
 
     private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool) throws {
-        let (isCreated, isReplaced) = (load.isNew && !dryRun && !replaces, replaces && !dryRun)
+        let (isCreated, isReplaced) = (
+            load.isNew && !dryRun.isOn && !replaces, replaces && !dryRun.isOn
+        )
         guard options.json else {
             let needed: [String] = load.neededColumns.map { "\($0.name) \($0.typeName)" }
             let isLimited: Bool = (retention?["ms"]?.integer ?? retention?["bytes"]?.integer) != nil
@@ -248,11 +249,11 @@ struct TableLoad: ParsableCommand {
             let lines: [String?] = [
                 needed.isEmpty
                     ? nil
-                    : "\(topic): \(dryRun ? "would get" : "has got") \(needed.joined(separator: ", "))",
+                    : "\(topic): \(dryRun.isOn ? "would get" : "has got") \(needed.joined(separator: ", "))",
                 retention?["text"]?.string.flatMap {
                     load.isNew || isLimited ? "\(topic): keeps its rows \($0)" : nil
                 },
-                "\(topic): \(change)\(Count.of(load.rowCount, "row")) \(dryRun ? "would be loaded" : "loaded")",
+                "\(topic): \(change)\(Count.of(load.rowCount, "row")) \(dryRun.isOn ? "would be loaded" : "loaded")",
             ]
             return try Output.print(lines.compactMap { $0 })
         }

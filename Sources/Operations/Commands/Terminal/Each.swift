@@ -28,13 +28,14 @@ package enum Each {
 
     /// Deletes each name, and prints those that were deleted; `delete` returns false if there was none.
     package static func delete(
-        _ names: [String], asJSON: Bool, _ delete: (String) throws -> Bool
+        _ names: [String], _ dryRun: DryRun, asJSON: Bool, _ delete: (String) throws -> Bool
     ) throws {
         var deleted: [JSON] = []
         try of(names) { name in
             let existed = try delete(name)
             if existed { deleted.append(.string(name)) }
-            if !asJSON { try Output.print(["\(name): \(existed ? "deleted" : "does not exist")"]) }
+            let result: String = existed ? dryRun.words("deleted") : "does not exist"
+            if !asJSON { try Output.print(["\(name): \(result)"]) }
         } end: {
             if asJSON { try Output.print(.array(deleted)) }
         }

@@ -8,10 +8,20 @@ extension Failure {
     /// The command has failed, and has already said why.
     package static let reported = Failure("")
 
-    /// The lines on standard error.
+    /// Whether the command line has `--json`; it counts also where the rest cannot be parsed.
+    package static let areJSON: Bool = Arguments.all().prefix { $0 != "--" }.contains("--json")
+
+    /// The lines on standard error, or one line of JSON.
     package var text: String {
         guard !sentence.isEmpty else { return "" }
         let lines = SuggestedCommands.completed([sentence] + (advice.map { [$0] } ?? []))
+        guard !Self.areJSON else {
+            let members: [(String, JSON)] = [
+                ("error", .string(lines[0])), ("advice", JSON(lines.dropFirst().first)),
+                ("exitCode", JSON(exitCode)),
+            ]
+            return JSON.object(members).text + "\n"
+        }
         return "strom: " + lines.map(\.printableLine).joined(separator: "\n       ") + "\n"
     }
 

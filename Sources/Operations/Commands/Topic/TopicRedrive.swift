@@ -14,7 +14,9 @@ struct TopicRedrive: ParsableCommand {
         abstract: "Send dead letters back to their own topics.",
         discussion: """
             Each record is written to the partition that it came from, without the __dlq
-            headers. Every group that reads that topic gets it again.
+            headers. Every group that reads that topic gets it again. The letters that
+            ordinary consumers write lack those headers: --source names their topic, and
+            their keys choose the partitions.
 
             The letters stay where they are. The group strom.redrive.TOPIC remembers those
             that were sent, and a second run leaves them out.
@@ -22,6 +24,7 @@ struct TopicRedrive: ParsableCommand {
             EXAMPLES
               strom topic redrive dlq.jobs --dry-run
               strom topic redrive dlq.jobs --group workers --where "kind = 'mail'"
+              strom topic redrive orders.failed --source orders
             """)
 
     @Argument(help: "The dead-letter topic.")
@@ -35,14 +38,18 @@ struct TopicRedrive: ParsableCommand {
     @Option(help: "Only the letters of this share group.")
     var group: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "Send the letters without __dlq headers to this topic.", valueName: "topic"))
+    var source: String?
+
     @Option(help: "Continue a run that has failed.")
     var cursor: String?
 
     @Flag(help: "Also send the letters that an earlier run has sent.")
     var again = false
 
-    @Flag(help: "Only show what would be sent.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Let --where see the fields of keys and values that have a schema.")
     var decode = false
@@ -59,10 +66,11 @@ struct TopicRedrive: ParsableCommand {
         let decoder = RecordDecoder(
             decode ? RecordPart.allCases : [], asked, client,
             decode ? try registry.client(options) : nil)
-        let source = RecordSource(
+        let letters = RecordSource(
             try TopicLeaders(of: topic, by: client), .readCommitted, ReservedMemory { _ in })
-        let redrive = try Redrive(from: source, cursor: cursor, sends: !dryRun)
+        let redrive = try Redrive(from: letters, cursor: cursor, sends: !dryRun.isOn)
         redrive.group = group
+        redrive.origin = source
         redrive.repeats = again
         let signals: Signals = try Signals()
         var signal: Int32?
@@ -83,15 +91,19 @@ struct TopicRedrive: ParsableCommand {
             try report(redrive, error: message)
             throw Failure(
                 message,
-                advice: dryRun
+                advice: dryRun.isOn
                     ? nil
                     : "Continue with --cursor \(redrive.cursor ?? ""), which may repeat one letter."
             )
         }
         try report(redrive, error: signal == nil ? nil : "interrupted")
         if let signal { Process.end(128 + signal) }
-        guard dryRun || redrive.outcomes.allSatisfy({ $0.reason == nil }) else {
-            throw Failure("some letters were skipped")
+        guard dryRun.isOn || redrive.outcomes.allSatisfy({ $0.reason == nil }) else {
+            let lacksSource: Bool = source == nil && redrive.outcomes.contains { $0.topic == nil }
+            throw Failure(
+                "some letters were skipped",
+                advice: lacksSource
+                    ? "--source TOPIC takes those whose headers name no topic." : nil)
         }
     }
 
@@ -112,7 +124,7 @@ struct TopicRedrive: ParsableCommand {
         for outcome in redrive.outcomes {
             table.add(
                 outcome.topic ?? "-", "\(outcome.records)", outcome.first,
-                outcome.reason.map { "skipped: \($0)" } ?? (dryRun ? "would be sent" : "sent"))
+                outcome.reason.map { "skipped: \($0)" } ?? (dryRun.isOn ? "would be sent" : "sent"))
         }
         try Output.print(table.lines + earlier)
     }

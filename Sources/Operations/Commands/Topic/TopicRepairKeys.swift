@@ -25,8 +25,7 @@ struct TopicRepairKeys: ParsableCommand {
     @Argument(help: "The topic.")
     var topic: String
 
-    @Flag(help: "Only count the keys.")
-    var dryRun: Bool = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
@@ -35,20 +34,20 @@ struct TopicRepairKeys: ParsableCommand {
     private static let maxRounds: Int = 100
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
+        if !dryRun.isOn { try options.announceCluster() }
         let client: KafkaClient = try options.client()
         let keys: CommandKeyAudit = try CommandKeyAudit(of: topic, by: client, registry, options)
         try check(keys)
-        if !dryRun { try RepairWriter.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
+        if !dryRun.isOn { try RepairWriter.abortEarlier(of: TopicLeaders(of: topic, by: client)) }
         var first: (keys: DivergedKeys, count: Int)?
         for _ in 0..<Self.maxRounds {
             let keyAudit: KeyAudit = try keys.begin()
             let repair: KeyRepair = try KeyRepair(
                 after: keyAudit, keys.configuration, keys.schemas, keys.newSpool())
-            try repair.run(isDry: dryRun)
+            try repair.run(isDry: dryRun.isOn)
             let found = first ?? (keyAudit.diverged, repair.keyCount)
             first = found
-            guard dryRun || keyAudit.diverged.isEmpty || repair.keyCount == 0 else { continue }
+            guard dryRun.isOn || keyAudit.diverged.isEmpty || repair.keyCount == 0 else { continue }
             if repair.lacksPartitioner {
                 Notice.print(
                     "no hash explains the partitions of all keys, so each key stays in that of its newest record; "
@@ -70,7 +69,7 @@ struct TopicRepairKeys: ParsableCommand {
                     "Have Debezium send these rows whole, as an incremental snapshot does, and repeat the command."
             )
         }
-        guard dryRun || keyAudit.diverged.isEmpty else {
+        guard dryRun.isOn || keyAudit.diverged.isEmpty else {
             throw Failure(
                 keyAudit.diverged.problem(of: topic),
                 advice:
@@ -85,12 +84,12 @@ struct TopicRepairKeys: ParsableCommand {
                 "topic \(topic) is not compacted and has no upsert table, so none of its records replaces another"
             )
         }
-        guard dryRun || keys.configuration.definition.deletes != .refuse else {
+        guard dryRun.isOn || keys.configuration.definition.deletes != .refuse else {
             throw Failure(
                 "topic \(topic) has \(TopicSettings.deletesName)=refuse, and a repair writes tombstones",
                 advice: "Stop the jobs that rely on it, and remove the setting for the repair.")
         }
-        guard dryRun || !keys.configuration.definition.isMerged else {
+        guard dryRun.isOn || !keys.configuration.definition.isMerged else {
             throw Failure(
                 "topic \(topic) is a merged table, in which each encoding of a key has a row of its own",
                 advice:
@@ -109,6 +108,8 @@ struct TopicRepairKeys: ParsableCommand {
         }
         let found: [String] = keys.isEmpty ? [] : [keys.problem(of: topic)]
         try Output.print(
-            found + ["\(topic): \(Count.of(count, "key")) \(dryRun ? "to repair" : "repaired")"])
+            found + [
+                "\(topic): \(Count.of(count, "key")) \(dryRun.isOn ? "to repair" : "repaired")"
+            ])
     }
 }

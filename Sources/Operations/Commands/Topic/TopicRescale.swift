@@ -32,8 +32,7 @@ struct TopicRescale: ParsableCommand {
     @Option(name: [.short, .long], help: "The new number of partitions.")
     var partitions: Int32?
 
-    @Flag(help: "Only check the topic, and say what would happen.")
-    var dryRun: Bool = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Give up a rescaling that has not switched yet.")
     var cancel: Bool = false
@@ -63,14 +62,14 @@ struct TopicRescale: ParsableCommand {
     private static let noticeMs: Int64 = 2000
 
     func validate() throws {
-        guard (partitions == nil) == cancel, !cancel || !dryRun else {
+        guard (partitions == nil) == cancel, !cancel || !dryRun.isOn else {
             throw ValidationError("Use either --partitions or --cancel.")
         }
         guard partitions ?? 1 > 0 else { throw ValidationError("--partitions must be at least 1.") }
     }
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
+        if !dryRun.isOn { try options.announceCluster() }
         let client: KafkaClient = try options.client()
         guard let count = partitions else {
             return try report("cancelled", try client.control(.cancel, topic: topic))
@@ -79,15 +78,15 @@ struct TopicRescale: ParsableCommand {
         guard state.partitionCount != count || state.targetCount > 0 else {
             return try report("unchanged", state)
         }
-        if state.targetCount != count || dryRun {
+        if state.targetCount != count || dryRun.isOn {
             _ = try client.control(
                 .rescale, topic: topic, partitionCount: count, onlyValidating: true)
             let keyAudit: KeyAudit = try RescalingCheck(of: topic, by: client, registry, options)
                 .run(isForced: force)
             let groups: RescaledGroups = RescaledGroups(topic: topic, client: client)
-            for group in waitForGroup where !dryRun { try groups.wait(for: group) }
+            for group in waitForGroup where !dryRun.isOn { try groups.wait(for: group) }
             for warning in try groups.warnings() where !keepMovedRecords { Notice.print(warning) }
-            guard !dryRun else {
+            guard !dryRun.isOn else {
                 return try reportPlan(from: state.partitionCount, to: count, keyAudit)
             }
         }

@@ -29,6 +29,8 @@ package final class Redrive {
 
     /// If set, only the letters of this share group are chosen.
     package var group: String?
+    /// The topic of the letters whose headers name none, such as those that an ordinary consumer has written.
+    package var origin: String?
     /// Tells why a topic must not get letters.
     package var objection: (_ topic: String) -> String? = { _ in nil }
     /// Whether it also sends the letters that an earlier run has sent.
@@ -42,6 +44,8 @@ package final class Redrive {
     private let sends: Bool
     private let start: String
     private var position: RedriveCursor
+    /// The hash of the keys in ``origin``, once it was looked for.
+    private var originHash: KeyPartitioner??
     private var targets: [String: TopicLeaders] = [:]
 
     /// Letters are read until they take this much memory, and then sent.
@@ -156,7 +160,7 @@ package final class Redrive {
     }
 
     private func note(_ letter: DeadLetter, _ reason: String?) {
-        let topic = letter.origin?.topic
+        let topic = letter.origin?.topic ?? origin
         if let index = outcomes.firstIndex(where: { $0.topic == topic && $0.reason == reason }) {
             return outcomes[index].records += 1
         }
@@ -181,12 +185,23 @@ package final class Redrive {
         }
     }
 
+    /// The partition of a letter that names none: that of its key, by the hash of the topic's other keys.
+    private func place(of record: PrintedRecord, in target: TopicLeaders) -> Int32 {
+        guard let key = record.key else { return target.randomPartition() }
+        if originHash == nil { originHash = .some(target.hashOfKeys()) }
+        guard case let hash?? = originHash else { return target.partition(ofKey: key) }
+        return hash.partition(of: key, count: target.partitions.count)
+    }
+
     private func send(_ letter: DeadLetter) throws -> String? {
-        guard let (topic, partition, offset) = letter.origin else {
+        guard let topic = letter.origin?.topic ?? origin else {
             return "the headers name no topic, partition and offset"
         }
         guard !topic.hasPrefix("__"), topic != SchemasTopic.name else {
             return "the topic is internal"
+        }
+        guard topic != source.leaders.name || letter.origin != nil else {
+            return "the source is the dead-letter topic itself"
         }
         if let reason = objection(topic) { return reason }
         let target = try targets[topic] ?? TopicLeaders(of: topic, by: source.leaders.client)
@@ -194,9 +209,10 @@ package final class Redrive {
         guard try !target.client.topic(topic).isMerged else {
             return "the topic is a merged table, whose input would count the row as another change"
         }
+        let partition: Int32 = letter.origin?.partition ?? place(of: letter.record, in: target)
         guard target.partitions.contains(partition) else { return "the partition does not exist" }
-        var copy = letter.isCopy ? letter : nil
-        if copy == nil {
+        var copy = letter.isCopy || letter.origin == nil ? letter : nil
+        if copy == nil, let offset = letter.origin?.offset {
             try RecordSource(target, .readCommitted, source.memory).find(offset, in: partition) {
                 place, record in
                 try source.memory.need(3 * Self.byteCount(of: record), for: .record)

@@ -26,6 +26,8 @@ struct ClusterRecover: ParsableCommand {
               strom cluster recover --config server.properties --yes
             """)
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: DirectoryOptions
 
     @Flag(help: "Do not ask.")
@@ -61,6 +63,7 @@ struct ClusterRecover: ParsableCommand {
         }
         try checkLeaders(recovery)
         try Output.print(lines(recovery, properties))
+        guard !dryRun.isOn else { return }
         try confirm()
         // Removing the marker of a clean stop makes the next start check all logs.
         try using(path) { () throws(DirectoryError) in try directory.begin() }

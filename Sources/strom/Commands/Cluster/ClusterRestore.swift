@@ -50,8 +50,7 @@ struct ClusterRestore: ParsableCommand {
         completion: .directory)
     var dataDir: String?
 
-    @Flag(help: "Only show what would be restored.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: MetadataBackupOptions
 
@@ -66,7 +65,7 @@ struct ClusterRestore: ParsableCommand {
         } catch {
             throw Failure(to: "read the manifests and write-ahead logs", error)
         }
-        let new = dryRun ? nil : try restore(cluster, from: store, damaged: &damaged)
+        let new = dryRun.isOn ? nil : try restore(cluster, from: store, damaged: &damaged)
         let report = RestoreReport(cluster: cluster, damaged: damaged, store: from, new: new)
         try options.json ? Output.print(report.json) : Output.print(report.lines)
     }

@@ -32,8 +32,7 @@ struct LogTruncateCommand: ParsableCommand {
 
     @OptionGroup var options: DirectoryOptions
 
-    @Flag(help: "Show what would be cut off, and change nothing.")
-    var dryRun: Bool = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Print JSON.")
     var json: Bool = false
@@ -60,7 +59,7 @@ struct LogTruncateCommand: ParsableCommand {
         try directories.requireAll()
         var environment: BrokerEnvironment = directories.environment(endpoints: [])
         let log: DamagedLog = try find(name, in: environment, startup.configuration)
-        if !dryRun { Self.useRealDisks(in: &environment) }
+        if !dryRun.isOn { Self.useRealDisks(in: &environment) }
         let end: Offset
         do throws(ClusterError) {
             end = try log.truncate(in: environment, startup.configuration, now: .now())
@@ -105,17 +104,17 @@ struct LogTruncateCommand: ParsableCommand {
                 .object([
                     ("topic", .string(name.topic)), ("partition", JSON(name.partition.rawValue)),
                     ("file", .string(file)), ("position", JSON(log.damage.position)),
-                    ("endOffset", JSON(end.rawValue)), ("truncated", .bool(!dryRun)),
+                    ("endOffset", JSON(end.rawValue)), ("truncated", .bool(!dryRun.isOn)),
                 ]))
         }
         var lines: [String] = ["\(file) is damaged at byte \(log.damage.position)."]
-        if dryRun {
+        if dryRun.isOn {
             lines.append(
                 "\(name) would lose its records from offset \(end) on. Nothing was changed.")
         } else {
             lines.append("Truncated \(name): it has lost its records from offset \(end) on.")
         }
-        if !dryRun, log.isReplicated {
+        if !dryRun.isOn, log.isReplicated {
             lines.append(
                 "Start the broker. If the partition gets no leader, run "
                     + "`strom topic elect \(name.topic):\(name.partition) --unclean`.")

@@ -45,6 +45,8 @@ struct StorageFormat: ParsableCommand {
     @Flag(name: [.customShort("N"), .long], help: .hidden) var noInitialControllers = false
     @Flag(name: [.customShort("s"), .long], help: .hidden) var standalone = false
 
+    @OptionGroup var dryRun: DryRun
+
     func run() throws {
         let paths = try directories.paths()
         for path in paths where FileSystem.exists("\(path)/\(MetaProperties.fileName)") {
@@ -54,7 +56,12 @@ struct StorageFormat: ParsableCommand {
                 advice: "--ignore-formatted leaves it as it is.")
         }
         let path = paths[0]
-        try FirstStart(clusterID: clusterID, users: addScram.joined(separator: ";")).write(to: path)
+        let start: FirstStart = FirstStart(
+            clusterID: clusterID, users: addScram.joined(separator: ";"))
+        guard !dryRun.isOn else {
+            return try Output.print(["\(path) \(dryRun.words("formatted"))."])
+        }
+        try start.write(to: path)
         try Output.print(["Formatted \(path). The broker creates its files when it starts."])
     }
 }

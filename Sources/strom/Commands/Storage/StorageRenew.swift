@@ -24,11 +24,13 @@ struct StorageRenew: ParsableCommand {
               strom storage renew --config server.properties
             """)
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: DirectoryOptions
 
     func run() throws {
         var random = SystemRandomNumberGenerator()
-        try options.changeStopped { path, properties throws(Errno) in
+        try options.changeStopped(dryRun, "renewed") { path, properties throws(Errno) in
             let isRenamed = try DirectoryRenewal.renew(
                 properties, on: PosixDisk(root: path), as: .random(using: &random))
             return isRenamed
@@ -40,14 +42,19 @@ struct StorageRenew: ParsableCommand {
 
 extension DirectoryOptions {
     /// Changes each directory of a node that does not run, and prints the line that `change` returns.
-    func changeStopped(_ change: (String, MetaProperties) throws(Errno) -> String) throws {
+    func changeStopped(
+        _ dryRun: DryRun, _ participle: String,
+        _ change: (String, MetaProperties) throws(Errno) -> String
+    ) throws {
         let paths = try paths().sorted()
         // All directories are locked before any is changed.
         let directories = try paths.map(Self.lock)
         for (path, (properties, _)) in zip(paths, directories) {
             let line: String
             do throws(Errno) {
-                line = try change(path, properties)
+                line =
+                    try dryRun.isOn
+                    ? "\(path) \(dryRun.words(participle))." : change(path, properties)
             } catch {
                 throw Failure(.disk(error), path)
             }

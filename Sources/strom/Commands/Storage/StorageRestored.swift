@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import ClusterBroker
+import Commands
 import LogEngine
 import Syscalls
 
@@ -20,10 +21,12 @@ struct StorageRestored: ParsableCommand {
               strom storage restored --config server.properties
             """)
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: DirectoryOptions
 
     func run() throws {
-        try options.changeStopped { path, _ throws(Errno) in
+        try options.changeStopped(dryRun, "marked as restored") { path, _ throws(Errno) in
             try DirectoryRenewal.declareRestored(PosixDisk(root: path))
             return "Marked \(path) as restored. The next start counts the loss."
         }

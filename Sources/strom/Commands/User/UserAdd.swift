@@ -3,6 +3,7 @@ import Administration
 internal import ArgumentParser
 import Commands
 import KafkaClient
+import Security
 
 /// `strom user add`.
 struct UserAdd: ParsableCommand {
@@ -37,25 +38,48 @@ struct UserAdd: ParsableCommand {
         completion: .file())
     var config: String?
 
+    @Flag(help: "If the user already exists, succeed.")
+    var ifNotExists: Bool = false
+
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard !ifNotExists || dataDir ?? config == nil else {
+            throw ValidationError("--if-not-exists needs a running cluster.")
+        }
+    }
 
     func run() throws {
         if dataDir != nil || config != nil {
             var serve = ServeOptions()
             serve.dataDirectory = dataDir
             serve.configFile = config
-            try StoppedBroker(
-                serve,
-                advice: "Start the cluster, and add the user with --bootstrap HOST:PORT."
-            )
-            .add(name, try password.read(for: name), password)
+            // Opening the stopped broker writes to its directories.
+            try dryRun.perform {
+                try StoppedBroker(
+                    serve,
+                    advice: "Start the cluster, and add the user with --bootstrap HOST:PORT."
+                )
+                .add(name, try password.read(for: name), password)
+            }
         } else {
             let client = try options.client()
+            if ifNotExists, try !client.users([name]).isEmpty {
+                return try Output.print(
+                    users: options.json ? [] : [name], "already exists, and keeps its password",
+                    asJSON: options.json)
+            }
             try client.requireNoUser(name)
-            try client.setPassword(
-                try password.read(for: name), of: name, for: password.mechanisms,
-                iterations: password.iterations)
+            if dryRun.isOn {
+                try client.require(onCluster: .alter)
+            } else {
+                try client.setPassword(
+                    try password.read(for: name), of: name, for: password.mechanisms,
+                    iterations: password.iterations)
+            }
         }
-        try Output.print(users: [name], "added", asJSON: options.json)
+        try Output.print(users: [name], dryRun.words("added"), asJSON: options.json)
     }
 }

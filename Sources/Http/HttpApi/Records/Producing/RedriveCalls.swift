@@ -9,7 +9,9 @@ import Syscalls
 
 /// Sends dead letters back, for as long as a page of records may take.
 enum RedriveCalls {
-    static let names: [String] = ["filter", "search", "group", "again", "cursor", "timeoutMs"]
+    static let names: [String] = [
+        "filter", "search", "group", "source", "again", "cursor", "timeoutMs",
+    ]
     /// Bounds the answer, since each letter can name another topic.
     private static let maxOutcomes: Int = 1000
 
@@ -33,6 +35,7 @@ enum RedriveCalls {
         let redrive = try Redrive(
             from: query.source(by: call.client), cursor: call.query.text("cursor"), sends: sends)
         redrive.group = call.query.text("group")
+        redrive.origin = call.query.text("source")
         redrive.repeats = try call.query.flag("again")
         redrive.objection = { topic in
             guard call.request.permissions.shows(.write, onTopic: topic) else {

@@ -22,8 +22,7 @@ struct ClusterDecommission: ParsableCommand {
     @Argument(help: "The IDs of the nodes.")
     var nodes: [Int32]
 
-    @Flag(help: "Check the nodes and show the moves, but change nothing.")
-    var dryRun: Bool = false
+    @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Keep the nodes, and cancel their moves. What has moved stays where it is.")
     var cancel: Bool = false
@@ -33,20 +32,20 @@ struct ClusterDecommission: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
-        guard !dryRun || !cancel else {
+        guard !dryRun.isOn || !cancel else {
             throw ValidationError("--dry-run and --cancel cannot be used together.")
         }
     }
 
     func run() throws {
-        if !dryRun { try options.announceCluster() }
+        if !dryRun.isOn { try options.announceCluster() }
         let all = Set(nodes).sorted()
         var moves = moves
         moves.wait = true
         let decommission = try Decommission(all, by: try options.client(), moves: moves) {
             if !options.json { try Output.print([$0]) }
         }
-        if dryRun {
+        if dryRun.isOn {
             let plan = try decommission.nodes.isEmpty ? nil : decommission.check()
             guard !options.json else { return try Output.print(plan?.json ?? .array([])) }
             guard let plan else { return }

@@ -5,6 +5,7 @@ import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Security
 import Syscalls
 
 /// `strom cluster maintenance`.
@@ -28,6 +29,8 @@ struct ClusterMaintenance: ParsableCommand {
     @Flag(help: "End the maintenance, and let the brokers lead again.")
     var end: Bool = false
 
+    @OptionGroup var dryRun: DryRun
+
     @OptionGroup var options: ClientOptions
 
     private typealias Partition = (name: PartitionName, state: MetadataResponse.Topics.Partitions)
@@ -43,8 +46,13 @@ struct ClusterMaintenance: ParsableCommand {
         }
         // Controllers do not answer Metadata. A command connected to one must fail before it changes anything.
         _ = try client.metadata(of: [])
-        try client.list(brokers, in: NodeMode.maintenanceSetting, !end)
-        let leaders = try settledLeaders(by: client)
+        try dryRun.isOn
+            ? client.require(onCluster: .alterConfigs)
+            : client.list(brokers, in: NodeMode.maintenanceSetting, !end)
+        let leaders: [Int32] =
+            try dryRun.isOn
+            ? client.metadata(of: nil).topics.flatMap { $0.partitions.map(\.leaderId) }
+            : settledLeaders(by: client)
         let modes = try client.nodeModes()
         let hidesTopics: Bool = try hidesTopics()
         if hidesTopics {
@@ -69,8 +77,8 @@ struct ClusterMaintenance: ParsableCommand {
         }
         try Output.print(
             results.map {
-                "node \($0.id): \($0.mode), leads \(Count.of($0.leads, "partition"))"
-                    + (end || $0.leads == 0 ? "" : " that no other node can")
+                "node \($0.id): \(dryRun.isOn ? "would get the mode " : "")\($0.mode), leads \(Count.of($0.leads, "partition"))"
+                    + (dryRun.isOn ? " now" : end || $0.leads == 0 ? "" : " that no other node can")
             })
     }
 

@@ -31,7 +31,7 @@ extension QueueMember {
             var offsets: [PartitionName: Offset] = [:]
             for partition in new {
                 func offset(_ place: OffsetSpecifier) throws(ClientError) -> Offset {
-                    try place.offset(in: partition, .readUncommitted, by: client)
+                    try place.start(in: partition, .readUncommitted, by: client)
                 }
                 offsets[partition] = try min(
                     max(offset(place ?? .beginning), offset(.beginning)), offset(.end))

@@ -25,8 +25,7 @@ struct SchemaImport: ParsableCommand {
     @Argument(help: "The output of `strom schema export`, or - for standard input.")
     var file: FilePath
 
-    @Flag(help: "Only show the conflicts or the steps.")
-    var dryRun = false
+    @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: RegistryOptions
 
@@ -45,7 +44,7 @@ struct SchemaImport: ParsableCommand {
         }
         var guids: [RegistryContents.ID: String] = [:]
         for version in target.versions { guids[version.id] = version.guid }
-        for (index, step) in plan.steps.enumerated() where !dryRun {
+        for (index, step) in plan.steps.enumerated() where !dryRun.isOn {
             do {
                 let guid: String? = try copier.perform(step)
                 if case .add(let version) = step { guids[version.id] = guid }
@@ -66,8 +65,8 @@ struct SchemaImport: ParsableCommand {
         let presentCount = source.versions.count - plan.newCount
         guard options.json else {
             let summary =
-                "\(Count.of(plan.newCount, "version")) \(dryRun ? "to import" : "imported"), \(presentCount) already there"
-            return try Output.print((dryRun ? steps : []) + [summary])
+                "\(Count.of(plan.newCount, "version")) \(dryRun.isOn ? "to import" : "imported"), \(presentCount) already there"
+            return try Output.print((dryRun.isOn ? steps : []) + [summary])
         }
         try Output.print(
             .object([
@@ -89,7 +88,7 @@ struct SchemaImport: ParsableCommand {
         guard !changes.isEmpty else { return }
         for change in changes { Notice.print(change) }
         throw Failure(
-            "\(dryRun ? "all can be" : "all is") imported, but records that name such a GUID of the export in a header cannot be read",
+            "\(dryRun.isOn ? "all can be" : "all is") imported, but records that name such a GUID of the export in a header cannot be read",
             advice:
                 "Import into an empty registry. If no record has such a header, take the members guid out of the file."
         )

@@ -13,6 +13,8 @@ struct LineReader: ~Copyable {
     private let limit: () throws -> Int
     private var knownLimit: Int?
     private let file: FileDescriptor
+    /// Whether all the input is one line, whatever bytes it has.
+    private let isOneLine: Bool
     private var buffer = ByteBuffer()
     private let decoder: TextDecoder = TextDecoder()
     /// How many bytes the line has, and how many it takes in the buffer with its end.
@@ -29,10 +31,12 @@ struct LineReader: ~Copyable {
 
     /// Reads the file, or standard input for nil.
     init(
-        _ path: FilePath? = nil, limit: @escaping () throws -> Int = { .max }
+        _ path: FilePath? = nil, isOneLine: Bool = false,
+        limit: @escaping () throws -> Int = { .max }
     ) throws(Failure) {
         file = try path?.open() ?? FileDescriptor(owning: StandardStream.input.rawValue)
         self.limit = limit
+        self.isOneLine = isOneLine
     }
 
     /// Whether ``advance()`` need not wait for the writer: the next line is there, or the end.
@@ -49,7 +53,7 @@ struct LineReader: ~Copyable {
     mutating func advance() throws -> Bool {
         take()
         while !isWhole() { try fill() }
-        guard !buffer.isEmpty else { return false }
+        guard !buffer.isEmpty || isOneLine && number == 0 else { return false }
         number += 1
         let hasEnd = searched < buffer.count
         let hasReturn = hasEnd && searched > 0 && byte(at: searched - 1) == UInt8(ascii: "\r")
@@ -76,7 +80,7 @@ struct LineReader: ~Copyable {
 
     /// Whether the whole next line is in the buffer.
     private mutating func isWhole() -> Bool {
-        searched = endOfLine()
+        searched = isOneLine ? buffer.count : endOfLine()
         return searched < buffer.count || isAtEnd
     }
 
@@ -104,7 +108,7 @@ struct LineReader: ~Copyable {
 
     private mutating func fill() throws {
         if buffer.count > Self.longLine { try checkLength() }
-        guard !decoder.isPassing else {
+        guard !isOneLine, !decoder.isPassing else {
             isAtEnd = try Self.read(file, into: &buffer) == 0
             return
         }

@@ -109,6 +109,6 @@ package enum Notice {
 
     /// Tells how a point in time was understood.
     package static func print(_ time: PointInTime, for option: String) {
-        print("\(option) is \(Timestamp(rawValue: time.milliseconds).iso8601)")
+        print("\(option) is \(Timestamp(rawValue: time.milliseconds).iso8601) (UTC)")
     }
 }

@@ -1,0 +1,220 @@
+import Administration
+import Commands
+import Configuration
+import Encoding
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Security
+import Syscalls
+
+/// Finds the differences between a cluster and a file, with a few requests however large both are.
+struct Comparison {
+    let client: KafkaClient
+    /// Whether what only the cluster has is a difference.
+    let findsExtras: Bool
+
+    func differences(from file: Declaration) throws -> [Difference] {
+        try (file.topics.map(compare(topics:)) ?? []) + (file.acls.map(compare(acls:)) ?? [])
+            + (file.quotas.map(compare(quotas:)) ?? []) + (file.users.map(compare(users:)) ?? [])
+    }
+
+    private func compare(topics: [DeclaredTopic]) throws -> [Difference] {
+        let names: Set<String> = Set(topics.map(\.name))
+        let all: [MetadataResponse.Topics] = try client.metadata(of: nil).topics
+        let keys: [String] = Array(Set(topics.flatMap(\.configs.keys) + PresentTopic.basicKeys))
+        let found: [PresentTopic] = try PresentTopic.all(
+            all.filter { names.contains($0.name ?? "") }, keys: findsExtras ? nil : keys, by: client
+        )
+        let present: [String: PresentTopic] = Dictionary(found.map { ($0.name, $0) }) { $1 }
+        let missing: [String] = topics.map(\.name).filter { present[$0] == nil }
+        // A list of all topics leaves out those that the user may not describe.
+        for topic in try missing.isEmpty ? [] : client.metadata(of: missing).topics
+        where topic.errorCode == ErrorCode.topicAuthorizationFailed.rawValue {
+            try client.check(topic.errorCode, "topic \(topic.name ?? "")", nil)
+        }
+        let changing: Set<String> = Set(
+            topics.filter { present[$0.name]?.lacking($0).isEmpty == false }.map(\.name))
+        // What a change deletes depends on settings that the file does not name.
+        let whole: [PresentTopic] =
+            try findsExtras
+            ? []
+            : PresentTopic.all(
+                all.filter { changing.contains($0.name ?? "") }, keys: nil, by: client)
+        let known: [String: PresentTopic] = present.merging(whole.map { ($0.name, $0) }) { $1 }
+        let extras: [String] = all.filter { findsExtras && PresentTopic.isOfUsers($0) }.compactMap(
+            \.name
+        ).filter { !names.contains($0) }
+        return try topics.flatMap { topic in
+            try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
+        }
+            + extras.sorted().map {
+                Difference(
+                    action: .remove, type: "topic", name: $0, steps: [Step(.delete($0))],
+                    loss: "deletes all its records")
+            }
+    }
+
+    private func creation(of topic: DeclaredTopic) -> Difference {
+        switch topic.kind {
+        case .table?:
+            return manual(
+                topic,
+                "the table does not exist, and the file has no columns; `\(commandLine("table load", topic.name)) FILE`, Python or an engine creates it"
+            )
+        case .mirror?:
+            return manual(
+                topic, "the copy does not exist; `strom mirror --from HOST:PORT` creates it")
+        case nil:
+            let details: [String?] = [
+                topic.partitions.map { "partitions: \($0)" },
+                topic.replicas.map { "replicas: \($0)" },
+            ]
+            return Difference(
+                action: .add, type: "topic", name: topic.name,
+                details: details.compactMap { $0 }
+                    + topic.configs.sorted { $0.key < $1.key }.map { "\($0): \($1)" },
+                steps: [Step(.create(topic), for: topic.source)])
+        }
+    }
+
+    private func manual(_ topic: DeclaredTopic, _ sentence: String) -> Difference {
+        Difference(action: .manual, type: "topic", name: topic.name, details: [sentence])
+    }
+
+    private func compare(_ topic: DeclaredTopic, with present: PresentTopic) throws -> [Difference]
+    {
+        var difference: Difference = Difference(action: .change, type: "topic", name: topic.name)
+        var others: [Difference] = []
+        if let count = topic.partitions, count > present.partitions {
+            difference.details.append("partitions: \(present.partitions) -> \(count)")
+            difference.steps.append(Step(.grow(topic.name, to: count), for: topic.source))
+        } else if let count = topic.partitions, count < present.partitions {
+            others.append(
+                manual(
+                    topic,
+                    "it has \(present.partitions) partitions, which cannot become \(count); change the file"
+                ))
+        }
+        if let (old, new) = present.otherReplicas(topic) {
+            others.append(
+                manual(
+                    topic,
+                    "it has \(Count.of(Int(old), "replica")); `\(commandLine("topic reassign", topic.name, options: " --replicas \(new)"))` changes that"
+                ))
+        }
+        if topic.kind == .table, !present.definition.isCreatedTable {
+            others.append(
+                manual(
+                    topic,
+                    "it is a plain topic, and no table; delete it and load the table, or take kind out of the file"
+                ))
+        }
+        let reset: [String] =
+            findsExtras ? present.own.keys.filter { topic.configs[$0] == nil }.sorted() : []
+        let changes: [(key: String, value: String?)] =
+            present.lacking(topic).map { ($0, $1) } + reset.map { ($0, nil) }
+        if !changes.isEmpty {
+            let own: [String: String] = present.own
+            difference.details += changes.map {
+                "\($0): \(own[$0] ?? "(default)") -> \($1 ?? "(default)")"
+            }
+            difference.steps.append(Step(.configure(topic.name, changes), for: topic.source))
+            difference.loss = Self.loss(of: changes, to: present.values)
+        }
+        return (difference.steps.isEmpty ? [] : [difference]) + others
+    }
+
+    /// Says what new settings delete.
+    private static func loss(of changes: [(key: String, value: String?)], to old: [String: String])
+        -> String?
+    {
+        var new: [String: String] = old
+        for case (let key, let value?) in changes { new[key] = value }
+        switch RecordLoss.all(
+            from: TopicConfiguration(overrides: old), to: TopicConfiguration(overrides: new)
+        ).first {
+        case .time(let age)?: return "deletes the records that are older than \(age) ms"
+        case .size(let limit)?: return "deletes the records beyond \(limit) bytes in a partition"
+        case .compaction?: return "lets compaction delete records that it has kept so far"
+        case .tier?: return "deletes the records in the object store"
+        case .table(let age)?:
+            return "deletes the rows of its lake table that are older than \(age) ms"
+        case nil:
+            // Brokers do not tell the default that a setting hides, if they have it in another unit.
+            let words: [String] = [
+                "retention", "cleanup.policy", "compaction.lag", "remote.",
+                TopicSettings.changesName,
+            ]
+            return changes.first { key, value in
+                (value == nil || key == TopicSettings.changesName && value == "false")
+                    && words.contains { key.contains($0) }
+            }.map { "can delete records that \($0.key) has kept so far" }
+        }
+    }
+
+    private func compare(acls: [(acl: Acl, source: DocumentValue?)]) throws -> [Difference] {
+        var present: Set<Acl> = []
+        do throws(ClientError) {
+            present = Set(try client.acls(matching: AclFilter()))
+        } catch {
+            guard acls.isEmpty, case .refused(.securityDisabled, _, _) = error else { throw error }
+        }
+        let extras: [Acl] = findsExtras ? present.subtracting(acls.map(\.acl)).inOrder : []
+        return acls.filter { !present.contains($0.acl) }.map {
+            Difference(
+                action: .add, type: "acl", name: "\($0)", steps: [Step(.addAcl($0), for: $1)])
+        }
+            + extras.map {
+                Difference(
+                    action: .remove, type: "acl", name: "\($0)", steps: [Step(.removeAcl($0))])
+            }
+    }
+
+    private func compare(quotas: [(quotas: EntityQuotas, source: DocumentValue?)]) throws
+        -> [Difference]
+    {
+        var present: [Set<QuotaPart>: EntityQuotas] = Dictionary(
+            try client.quotas(of: []).map { (Set($0.entity), $0) }
+        ) { $1 }
+        func difference(_ wanted: EntityQuotas, _ old: [String: Double], _ source: DocumentValue?)
+            -> Difference?
+        {
+            let keys: [String] = Set(wanted.values.keys).union(findsExtras ? Array(old.keys) : [])
+                .filter { wanted.values[$0] != old[$0] }.sorted()
+            guard !keys.isEmpty else { return nil }
+            func text(_ value: Double?) -> String { value.map(QuotaList.number) ?? "(none)" }
+            return Difference(
+                action: old.isEmpty ? .add : wanted.values.isEmpty ? .remove : .change,
+                type: "quota",
+                name: wanted.entityName,
+                details: keys.map { "\($0): \(text(old[$0])) -> \(text(wanted.values[$0]))" },
+                steps: [
+                    Step(.limit(wanted.entity, keys.map { ($0, wanted.values[$0]) }), for: source)
+                ])
+        }
+        let declared: [Difference] = quotas.compactMap {
+            difference($0, present.removeValue(forKey: Set($0.entity))?.values ?? [:], $1)
+        }
+        return declared
+            + present.values.compactMap { difference(EntityQuotas($0.entity, [:]), $0.values, nil) }
+            .sorted { $0.name < $1.name }
+    }
+
+    private func compare(users: [String]) throws -> [Difference] {
+        let present: [UserPasswords] = try client.users()
+        let (wanted, known): (Set<String>, Set<String>) = (Set(users), Set(present.map(\.name)))
+        return users.filter { !known.contains($0) }.map {
+            Difference(
+                action: .manual, type: "user", name: $0,
+                details: [
+                    "the user does not exist, and the file has no password; `\(commandLine("user add", $0))` asks for one"
+                ])
+        }
+            + present.filter { findsExtras && !wanted.contains($0.name) }.map {
+                Difference(
+                    action: .remove, type: "user", name: $0.name, steps: [Step(.deleteUser($0))],
+                    loss: "deletes the password")
+            }
+    }
+}

@@ -1,0 +1,192 @@
+import Administration
+import ClusterMetadata
+import Commands
+import Configuration
+import KafkaClient
+import Security
+import Syscalls
+import UserInput
+
+extension Declaration {
+    /// Reads a file, and refuses with the line whatever it does not understand.
+    init(_ document: DocumentValue) throws {
+        let sections: [String: DocumentValue] = try document.members(
+            of: "the file", known: Section.allCases.map(\.rawValue))
+        topics = try sections["topics"]?.entries("topics", DeclaredTopic.init) {
+            "topic \($0.name)"
+        }
+        quotas = try sections["quotas"]?.entries("quotas", { (try Self.quotas($0), $0) }) {
+            $0.0.entityName
+        }
+        users = try sections["users"]?.entries("users", { try $0.name("a user") }) { "user \($0)" }
+        // Two entries for the same ACL do not contradict each other.
+        var seen: Set<Acl> = []
+        acls = try sections["acls"]?.items("acls").flatMap { item in
+            try Self.acls(item).filter { seen.insert($0).inserted }.map { ($0, item) }
+        }
+    }
+
+    private static func acls(_ item: DocumentValue) throws -> [Acl] {
+        let members: [String: DocumentValue] = try item.members(
+            of: "an ACL",
+            known: [
+                "principal", "permission", "operation", "resource_type", "name", "pattern_type",
+                "host",
+            ])
+        func required(_ name: String) throws -> DocumentValue {
+            guard let value = members[name] else { throw item.failure("the ACL has no \(name)") }
+            return value
+        }
+        let type: ResourceType = try required("resource_type").word(
+            "resource_type", ResourceType.init(_:)
+        ) { "\($0)" }
+        let name: String =
+            try type == .cluster && members["name"] == nil
+            ? ResourceType.clusterName : required("name").name("name")
+        guard type != .cluster || name == ResourceType.clusterName else {
+            throw item.failure(
+                "the name of the cluster is \(ResourceType.clusterName), and can be left out")
+        }
+        let kind: ResourcePattern.Kind =
+            try members["pattern_type"]?.word("pattern_type", spelled: \.name) ?? .literal
+        let permission: Acl.Permission =
+            try members["permission"]?.word("permission", spelled: \.name) ?? .allow
+        let principal: String = Acl.principal(named: try required("principal").name("principal"))
+        let host: String = try members["host"]?.name("host") ?? Acl.everywhere
+        let operations: [DocumentValue] = try required("operation").oneOrMore
+        guard !operations.isEmpty else { throw item.failure("the ACL has no operation") }
+        return try operations.map {
+            Acl(
+                ResourcePattern(type, name, kind), principal: principal, host: host,
+                try $0.word("operation", AclOperation.init(_:)) { "\($0)" }, permission)
+        }
+    }
+
+    private static func quotas(_ item: DocumentValue) throws -> EntityQuotas {
+        let members: [String: DocumentValue] = try item.members(
+            of: "a quota",
+            known: QuotaPart.Kind.allCases.map(\.rawValue) + QuotaKey.allCases.map(\.rawValue))
+        let entity: [QuotaPart] = try QuotaPart.Kind.allCases.compactMap { kind in
+            guard let value = members[kind.rawValue] else { return nil }
+            if case .null = value.content { return QuotaPart(kind, nil) }
+            return QuotaPart(kind, try value.text(kind.rawValue))
+        }
+        guard !entity.isEmpty else { throw item.failure("the quota has no user, client-id or ip") }
+        var values: [String: Double] = [:]
+        for (key, value) in members where QuotaKey(rawValue: key) != nil {
+            let text: String = try value.text(key)
+            guard
+                let number = QuotaValue(argument: "\(key)=\(try value.number(text) ?? text)")?
+                    .value, number.isFinite
+            else {
+                throw value.failure("\(key) must be a number, and is \(text)")
+            }
+            values[key] = number
+        }
+        return EntityQuotas(entity, values)
+    }
+}
+
+extension DeclaredTopic {
+    fileprivate init(_ item: DocumentValue) throws {
+        let members: [String: DocumentValue] = try item.members(
+            of: "a topic", known: ["name", "partitions", "replicas", "configs", "kind"])
+        guard let name = try members["name"]?.text("name") else {
+            throw item.failure("the topic has no name")
+        }
+        if let problem = TopicName.validationError(about: name) { throw item.failure(problem) }
+        self.init(
+            name: name, partitions: try members["partitions"]?.count("partitions"),
+            replicas: try members["replicas"]?.count("replicas"), source: item)
+        if let value = members["kind"] {
+            kind = Kind(rawValue: try value.text("kind"))
+            guard kind != nil else { throw value.failure("kind must be table or mirror") }
+        }
+        for (key, value) in try members["configs"]?.members(of: "configs", known: nil) ?? [:] {
+            guard Self.isDeclarable(key) else {
+                throw value.failure(
+                    "\(key) is set by Strom's own commands", advice: "Leave it out.")
+            }
+            configs[key] = try value.setting(key)
+        }
+    }
+}
+
+extension DocumentValue {
+    /// Reads the items of a list, of which no two may have the same name.
+    fileprivate func entries<Entry>(
+        _ section: String, _ read: (DocumentValue) throws -> Entry, named name: (Entry) -> String
+    ) throws -> [Entry] {
+        var seen: Set<[UInt8]> = []
+        return try items(section).map { item in
+            let entry: Entry = try read(item)
+            guard seen.insert(Array(name(entry).utf8)).inserted else {
+                throw item.failure("\(name(entry)) is given twice")
+            }
+            return entry
+        }
+    }
+
+    fileprivate var oneOrMore: [DocumentValue] {
+        if case .list(let items) = content { items } else { [self] }
+    }
+
+    fileprivate func name(_ member: String) throws -> String {
+        let text: String = try text(member)
+        guard !text.isEmpty else { throw failure("\(member) is empty") }
+        return text
+    }
+
+    fileprivate func word<Word: CaseIterable>(
+        _ member: String, _ read: ((String) -> Word?)? = nil, spelled spelling: (Word) -> String
+    ) throws -> Word {
+        let text: String = try text(member)
+        guard
+            let word = read?(text)
+                ?? Word.allCases.first(where: { spelling($0) == text.uppercased() })
+        else {
+            throw failure(
+                "\(member) cannot be \(text)",
+                advice: "It can be \(Word.allCases.map(spelling).joined(separator: ", ")).")
+        }
+        return word
+    }
+
+    fileprivate func count<Number: FixedWidthInteger>(_ member: String) throws -> Number {
+        let text: String = try text(member)
+        guard let count = try number(text).flatMap({ Number($0) }), count > 0 else {
+            throw failure("\(member) must be a whole number from 1 on, and is \(text)")
+        }
+        return count
+    }
+
+    /// The digits of a whole number that may be written as `1_000`, `1e3` or `1000.0`; nil for any other text.
+    fileprivate func number(_ text: String) throws -> String? {
+        if text.utf8.count > 1, text.first == "0", Int64(text) != nil {
+            throw failure("\(text) is an octal number to some programs", advice: "Leave the 0 out.")
+        }
+        if let whole = Int64(text) { return "\(whole)" }
+        let digits: String = text.filter { $0 != "_" }
+        // Beyond this size a double has lost digits.
+        let exact: Int64? = Double(digits).flatMap { abs($0) < 0x1p53 ? Int64(exactly: $0) : nil }
+        return (Int64(digits) ?? exact).map { "\($0)" }
+    }
+
+    /// A setting's value as brokers read it.
+    fileprivate func setting(_ key: String) throws -> String {
+        let text: String = try oneOrMore.map { try $0.text(key) }.joined(separator: ",")
+        switch TopicSettings.row(key)?.kind {
+        case .boolean?:
+            let words: [String: String] = [
+                "yes": "true", "on": "true", "no": "false", "off": "false",
+            ]
+            return words[text.lowercased()] ?? text.lowercased()
+        case .int?, .short?, .long?:
+            if let number = try number(text) { return number }
+            return (key.hasSuffix(".ms") ? try? LengthOfTime(text) : nil).map {
+                "\($0.milliseconds)"
+            } ?? text
+        default: return text
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import Commands
+import Configuration
+import KafkaClient
+import Security
+
+/// What a cluster should have, as the file of `strom export`, `strom diff` and `strom apply` says it.
+///
+/// A section that is nil is not in the file, so nothing of its kind is compared or removed.
+struct Declaration {
+    /// The members of the file.
+    enum Section: String, CaseIterable {
+        case topics, acls, quotas, users
+    }
+
+    var topics: [DeclaredTopic]?
+    var acls: [(acl: Acl, source: DocumentValue?)]?
+    var quotas: [(quotas: EntityQuotas, source: DocumentValue?)]?
+    var users: [String]?
+}
+
+/// A topic in a ``Declaration``; a number that is nil is the brokers' default for a new topic, and any for an old one.
+struct DeclaredTopic {
+    /// The topics that only another command can create, since they are more than their settings.
+    enum Kind: String {
+        case table, mirror
+    }
+
+    let name: String
+    var partitions: Int32?
+    var replicas: Int16?
+    var configs: [String: String] = [:]
+    var kind: Kind?
+    /// Where the file has it.
+    var source: DocumentValue?
+
+    /// Whether a file may have a setting; Strom's tools set marks and implied values, and moves set their throttles.
+    static func isDeclarable(_ setting: String) -> Bool {
+        !ImpliedValues.isMark(setting) && !setting.hasPrefix(ImpliedValues.prefix)
+            && !ThrottledReplicas.settingNames.contains(setting)
+    }
+}
+
+extension EntityQuotas {
+    /// Such as `user alice, client-id (default)`.
+    var entityName: String {
+        QuotaPart.Kind.allCases.filter { entity.map(\.kind).contains($0) }
+            .map { "\($0.rawValue) \(QuotaList.cell($0, of: self))" }.joined(separator: ", ")
+    }
+}

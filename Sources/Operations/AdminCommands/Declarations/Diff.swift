@@ -1,0 +1,49 @@
+internal import ArgumentParser
+import Commands
+internal import Encoding
+import Syscalls
+
+/// `strom diff`.
+struct Diff: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        abstract: "Show how a cluster differs from a file.",
+        discussion: """
+            A line begins with + for what the cluster lacks, ~ for what differs, - for what
+            only the cluster has, and ! for what `strom apply` cannot change. The exit code
+            is 0 if nothing differs, and 2 if something does.
+
+            EXAMPLES
+              strom diff cluster.yaml
+              strom diff team.yaml --ignore-extra --json
+            """)
+
+    /// The exit code for differences; 1 says that the command has failed.
+    static let exitCode: Int32 = 2
+
+    @Argument(help: "The file, in YAML or JSON; - is standard input.")
+    var file: FilePath
+
+    @Flag(help: "Leave out what only the cluster has.")
+    var ignoreExtra: Bool = false
+
+    @OptionGroup var options: ClientOptions
+
+    func run() throws {
+        let declaration: Declaration = try Declaration(DocumentValue.read(file))
+        let differences: [Difference] = try Comparison(
+            client: options.client(), findsExtras: !ignoreExtra
+        ).differences(from: declaration)
+        try options.json
+            ? Output.print(.object([("differences", .array(differences.map(\.json)))]))
+            : Self.print(differences)
+        guard differences.isEmpty else { throw Failure("", exitCode: Self.exitCode) }
+    }
+
+    /// Prints differences for people.
+    static func print(_ differences: [Difference]) throws {
+        let lines: [String] = differences.flatMap {
+            $0.action == .manual ? SuggestedCommands.completed($0.lines) : $0.lines
+        }
+        try Output.print(lines + [differences.summary])
+    }
+}

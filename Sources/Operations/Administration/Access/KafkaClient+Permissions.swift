@@ -1,0 +1,54 @@
+package import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+package import Security
+
+/// Checks of permissions for the requests that brokers cannot only validate (KIP-430).
+extension KafkaClient {
+    /// Throws what a request would, unless this client may do that with the cluster.
+    package func require(onCluster operation: AclOperation) throws(ClientError) {
+        guard try !mayOnCluster(operation) else { return }
+        throw .refused(
+            .clusterAuthorizationFailed, subject: "the cluster",
+            message: "no ACL allows \(operation) on the cluster")
+    }
+
+    /// Throws unless the topics exist, and this client may delete them or their records.
+    package func requireDeletion(ofTopics names: [String], orOnCluster: Bool) throws(ClientError) {
+        var request: MetadataRequest = MetadataRequest()
+        request.topics = names.map { name in
+            var topic: MetadataRequest.Topics = MetadataRequest.Topics()
+            topic.name = name
+            return topic
+        }
+        request.allowAutoTopicCreation = false
+        request.includeTopicAuthorizedOperations = true
+        for topic in try ask(request).topics {
+            let name: String = topic.name ?? ""
+            guard topic.errorCode != ErrorCode.unknownTopicOrPartition.rawValue else {
+                throw .noSuchTopic(name)
+            }
+            try check(topic.errorCode, "topic \(name)", nil)
+            guard !AclOperation.delete.isAmong(topic.topicAuthorizedOperations) else { continue }
+            // No answer tells whether an ACL allows DELETE on the cluster, but those who administer it often may.
+            if orOnCluster, try mayOnCluster(.alter) { return }
+            throw .refused(
+                .topicAuthorizationFailed, subject: "topic \(name)",
+                message: "no ACL allows DELETE on the topic")
+        }
+    }
+
+    private func mayOnCluster(_ operation: AclOperation) throws(ClientError) -> Bool {
+        var request: DescribeClusterRequest = DescribeClusterRequest()
+        request.includeClusterAuthorizedOperations = true
+        request.endpointType = try isAtControllers() ? 2 : 1
+        let bits: Int32 = try ask(request).clusterAuthorizedOperations
+        // Brokers tell nothing to a user who may not describe the cluster, which only ALTER implies.
+        return operation.isAmong(bits)
+            || operation != .alter && !AclOperation.describe.isAmong(bits)
+    }
+}
+
+extension AclOperation {
+    fileprivate func isAmong(_ bits: Int32) -> Bool { bits >> rawValue & 1 == 1 }
+}
