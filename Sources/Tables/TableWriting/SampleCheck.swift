@@ -39,7 +39,9 @@ package enum SampleCheck {
             // A dropped member may have any type.
             var open: TableSchema = schema
             for (position, field) in schema.fields.enumerated()
-            where paths.contains(where: { $0.count == 1 || $0[1] == "*" || $0[1] == field.name }) {
+            where paths.contains(where: {
+                $0.count == 1 || $0[1] == "*" || $0[1] == field.name.prefix { $0 != "." }
+            }) {
                 open.setDropped(true, at: position)
             }
             let supplier: OneVersion = OneVersion(
