@@ -38,8 +38,14 @@ struct CSVHeader {
                         of: CSV(text: lines.text.buffered(), delimiter: $0, hasQuotes: hasQuotes))
                 )
             }
-        let best = samples.reversed().reduce(samples[0]) {
-            score($1.rows) >= score($0.rows) ? $1 : $0
+        // Of delimiters that fit equally many rows, a comma is the likeliest to stand inside the cells.
+        func rank(_ sample: (delimiter: UInt8, rows: [FileRow])) -> (Int, Int, Int, Int) {
+            let (count, width): (Int, Int) = score(sample.rows)
+            let isRare: Bool = count > 0 && ";\t".utf8.contains(sample.delimiter)
+            return (count, width == options.header.count ? 1 : 0, isRare ? 1 : 0, width)
+        }
+        let best: (delimiter: UInt8, rows: [FileRow]) = samples.reduce(samples[0]) {
+            rank($1) > rank($0) ? $1 : $0
         }
         // A header without the delimiter is that of a single column, unless it may be a title.
         let isSingle: Bool =
@@ -53,8 +59,14 @@ struct CSVHeader {
         let width: Int =
             isSingle
             ? 1 : min(best.rows.map(filledWidth).max() ?? 0, max(score(best.rows).width, 1))
-        let title: [FileRow] =
-            options.skipLines == nil ? try title(in: best.rows, ofWidth: width) : []
+        let title: [FileRow]
+        do {
+            title = options.skipLines == nil ? try Self.title(in: best.rows, ofWidth: width) : []
+        } catch {
+            // A malformed row may have cut the sample short, and is then the cause.
+            for _ in 0..<sampleCount { _ = try nextWithText(in: &csv) }
+            throw error
+        }
         for _ in title { _ = try nextWithText(in: &csv) }
         guard let row = try nextWithText(in: &csv) else { throw Failure("the file has no header") }
         let names: [String] = try names(
@@ -120,7 +132,7 @@ struct CSVHeader {
         return rows
     }
 
-    /// The right delimiter gives the most rows of one width, and of two such the wider rows.
+    /// The right delimiter gives the most rows of one width.
     private static func score(_ rows: [FileRow]) -> (count: Int, width: Int) {
         let counts: [Int: Int] = Dictionary(
             rows.filter { $0.values.count > 1 }.map { ($0.values.count, 1) }, uniquingKeysWith: +)
