@@ -265,11 +265,3 @@ extension ColumnType {
         }
     }
 }
-
-extension DeclaredColumn {
-    /// The field of a struct that a column stands for.
-    fileprivate func field(of column: Column?) -> DeclaredColumn? {
-        guard let name = column?.sourceNames.last else { return nil }
-        return fields.first { $0.name == name }
-    }
-}

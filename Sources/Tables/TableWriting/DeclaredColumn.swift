@@ -1,4 +1,5 @@
 package import Encoding
+package import Fields
 
 /// A column as a statement declares it, or a part of one.
 package struct DeclaredColumn: Equatable {
@@ -80,5 +81,13 @@ extension DeclaredColumn {
         guard 1...38 ~= precision, 0...precision ~= scale else {
             throw invalid("needs a precision from 1 to 38, and a scale that is not greater")
         }
+    }
+}
+
+extension DeclaredColumn {
+    /// The field of a struct that a column stands for.
+    package func field(of column: Column?) -> DeclaredColumn? {
+        guard let name = column?.sourceNames.last else { return nil }
+        return fields.first { $0.name == name }
     }
 }

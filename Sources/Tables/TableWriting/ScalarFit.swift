@@ -13,6 +13,8 @@ package typealias CellReader = (String, Column) -> JSON?
 struct ScalarFit {
     let column: Column
     let readCell: CellReader
+    /// Whether the table's schema gives a column of integers only 32 bits.
+    var isInt: Bool = false
     /// False for a column of the primary key.
     var mayWiden: Bool = true
 
@@ -20,7 +22,9 @@ struct ScalarFit {
         switch (column.kind, given) {
         case (.long, .decimal(let digits)):
             guard let whole = Int64(wholeNumber: digits) else { throw tooNarrow(for: given) }
-            return .int(whole)
+            return try value(of: .int(whole))
+        case (.long, .int(let whole)) where isInt && Int32(exactly: whole) == nil:
+            throw tooNarrow(for: given)
         case (.decimal, .int), (.decimal, .decimal):
             guard fitsDecimal(given.text) else { throw tooNarrow(for: given) }
         case (.double, .int(let whole)) where Double(exactly: whole) == nil:
@@ -42,8 +46,9 @@ struct ScalarFit {
         switch column.kind {
         case .boolean: return readCell(text, column)
         case .long, .decimal, .float, .double:
-            guard !["NaN", "Infinity", "-Infinity"].contains(text) else { return nil }
-            if let read = readCell(text, column) { return read }
+            if let read = readCell(text, column) {
+                return read.integer == nil ? read : try value(of: read)
+            }
             guard case .decimal? = try? JSON.read(Array(text.utf8), numbers: .exact) else {
                 return nil
             }
@@ -77,7 +82,7 @@ struct ScalarFit {
     }
 
     private func tooNarrow(for value: JSON) -> DataError {
-        var type: String = "\(column.kind)"
+        var type: String = isInt ? "int" : column.kind.rawValue
         if case .decimal(let precision, let scale) = column.field.type {
             type += "(\(precision), \(scale))"
         }

@@ -37,7 +37,7 @@ final class ValueEncoder {
     /// Throws unless rows of the table can be written.
     init(of table: any WritableTable, _ readCell: @escaping CellReader) throws {
         self.table = table
-        shape = WrittenColumn(parts: table.valueColumns, readCell)
+        shape = WrittenColumn(parts: table.valueColumns, declared: table.versions?.root, readCell)
         hasFrames = table.modes.value != .latest
         newest = try table.newestSchema(of: .value)
         isStruct =

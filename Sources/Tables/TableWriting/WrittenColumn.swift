@@ -17,11 +17,21 @@ struct WrittenColumn {
     private var positions: [[UInt8]: Int] = [:]
 
     /// Creates a column with these parts; without `column`, it is the row.
-    init(_ column: Column? = nil, parts: [Column], _ readCell: @escaping CellReader) {
+    init(
+        _ column: Column? = nil, parts: [Column], declared: DeclaredColumn?,
+        _ readCell: @escaping CellReader
+    ) {
         kind = column?.kind ?? .record
         fieldName = column.map { $0.sourceNames.last ?? $0.name } ?? ""
-        fit = column.map { ScalarFit(column: $0, readCell: readCell) }
-        self.parts = parts.map { WrittenColumn($0, parts: $0.parts, readCell) }
+        fit = column.map {
+            ScalarFit(column: $0, readCell: readCell, isInt: declared?.kind == .int)
+        }
+        self.parts = parts.enumerated().map { position, part in
+            let own: DeclaredColumn? =
+                declared?.kind == .struct
+                ? declared?.field(of: part) : declared?.fields.dropFirst(position).first
+            return WrittenColumn(part, parts: part.parts, declared: own, readCell)
+        }
         names = parts.map(\.name)
         let fieldNames: [[UInt8]] = self.parts.map { Array($0.fieldName.utf8) }
         let firsts: [[UInt8]: Int] = Dictionary(zip(fieldNames, 0...), uniquingKeysWith: min)

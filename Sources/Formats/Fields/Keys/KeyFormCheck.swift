@@ -73,11 +73,12 @@ package final class KeyFormCheck {
             let connect: Range<Int>? = ConnectSchema.split(text, expecting: nil)?.payload
             let json: JSON? = try? JSON.read(
                 text.extracting(connect ?? 0..<text.byteCount).array, numbers: .exact)
-            if stored.isNew, connect == nil, !names.isEmpty,
-                json?.members?.allSatisfy({ names.joined().contains($0.0) }) == false
+            if stored.isNew, connect == nil, !names.isEmpty, let members = json?.members,
+                !members.allSatisfy({ names.joined().contains($0.0) })
+                    || stored.form == nil && members.count != names.count
             {
                 return .refused(
-                    "The key must have no other members than \(names.map { $0[0] }.joined(separator: ", "))."
+                    "The key must have exactly the members \(names.map { $0[0] }.joined(separator: ", "))."
                 )
             }
             spelling = json.flatMap {
