@@ -147,12 +147,19 @@ struct TableDescription {
                 "the lake table of \(table.topic.name) cannot change the type of \($0.columns[0]), so its values lie in several columns; read \(SplitField.expression(joining: $0.columns))"
             }
         }
-        if let versions = table.versions, versions.declared.generator == .plainJSON,
-            !versions.lackedNames.isEmpty
-        {
-            all.append(
-                "a newer version of \(table.topic.name)-value lacks columns of the table, so readers do not have what it declares for \(versions.lackedNames.prefix(20).joined(separator: ", ")); the next insert joins the two, as does PATCH /api/v1/topics/\(table.topic.name)/table with {}"
-            )
+        if let versions = table.versions, versions.declared.generator == .plainJSON {
+            let newer: String = "a newer version of \(table.topic.name)-value"
+            let patch: String = "PATCH /api/v1/topics/\(table.topic.name)/table"
+            if !versions.lackedNames.isEmpty {
+                all.append(
+                    "\(newer) lacks columns of the table, so readers do not have what it declares for \(versions.lackedNames.prefix(20).joined(separator: ", ")); the next insert joins the two, as does \(patch) with {}"
+                )
+            }
+            if let name = versions.contestedNames.first {
+                all.append(
+                    "\(newer) gives \(name) another type, which the table does not follow; give the column one of the two types by \(patch) with `modify`"
+                )
+            }
         }
         guard !hasAllColumns else { return all }
         return all + [

@@ -19,6 +19,8 @@ package struct TableVersions {
     package private(set) var merged: TableSchema
     /// The fields that the table's schema lacks, or has with too narrow a type.
     package private(set) var lackedNames: [String] = []
+    /// The declared fields to which the newest version gives a type that the table does not take.
+    package private(set) var contestedNames: [String] = []
     /// The number of the subject's newest version.
     package let newestNumber: Int
     /// The fields of ``current`` if that decodes all records.
@@ -49,6 +51,7 @@ package struct TableVersions {
         for version in versions[(position + 1)...] {
             guard let later = schema(of: version) else { continue }
             merged = later.merging(merged, declared: declared)
+            contestedNames = merged.names(lackedOf: later)
             if later.names(lackedOf: merged).isEmpty { (current, own) = (version, later) }
         }
         lackedNames = own.names(lackedOf: merged)

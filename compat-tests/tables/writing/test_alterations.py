@@ -126,6 +126,17 @@ def test_plain_json_takes_any_type_that_its_records_fit_and_each_change_can_be_u
     assert [(row["id"], row["n"], row["note"]) for row in read_lake(api, "sampled").to_pylist()] == expected
 
 
+def test_plain_json_keeps_a_declared_type_and_says_so(api):
+    create_table(api, "contested", column("zip", "long"), format="plain-json", key=[])
+    schema = json.loads(newest(api, "contested-value")["schema"])
+    register(api, "contested-value", schema | {"properties": schema["properties"] | {"zip": {"type": "string"}}}, "JSON")
+    insert(api, "contested", id=1, zip=150)
+    found, warning = rows(api, "contested", "zip")
+    assert found == [(150,)] and "gives zip another type" in warning
+    alter(api, "contested", modify=[column("zip", "long")])
+    assert rows(api, "contested", "zip") == ([(150,)], "")
+
+
 def test_a_sample_tells_nothing_about_a_masked_member():
     with served("strom.api.masked.fields=cards:value.pin") as api:
         create_table(api, "cards", format="plain-json", key=[])
