@@ -137,6 +137,7 @@ struct TableDraft {
                 "its column \(column) was widened, so \(format.name) could not read its older files; "
                     + "set strom.lake=iceberg, or drop the table and begin another")
         }
+        if self.columns.fillsFromKey, !columns.fillsFromKey { try noteKeyFields() }
         if !led.isResting { evolve { [modes] in $0.evolve(for: modes) } }
     }
 

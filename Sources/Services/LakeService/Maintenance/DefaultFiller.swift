@@ -8,6 +8,7 @@ import SchemaFormats
 struct DefaultFiller {
     private var defaults: [(entry: MissingDefaults.Entry, value: DefaultValue)] = []
     private let copies: [FieldNumbering]
+    private var keyFields: [(value: Int, key: Int)] = []
     private let keys: KeyVersions?
     /// The bytes of the defaults outside lists and maps, and inside them.
     private var sizes: (once: Int, inLists: Int) = (0, 0)
@@ -18,7 +19,9 @@ struct DefaultFiller {
         copies = FieldNumbering.all(in: table)
         lazy var repeated = Set(Leaf.all(of: fields).filter { $0.repetition > 0 }.map(\.id))
         do throws(TableError) {
-            for entry in try MissingDefaults(of: table).entries {
+            let missing: MissingDefaults = try MissingDefaults(of: table)
+            keyFields = missing.keyFields
+            for entry in missing.entries {
                 guard let field = fields.field(id: entry.value.column),
                     let value = try? DefaultValue(file: entry.value.file, as: field)
                 else { throw .unreadable("\(MissingDefaults.propertyName) does not fit the table") }
@@ -42,6 +45,7 @@ struct DefaultFiller {
     /// Fills in the defaults; a second call changes nothing.
     func fill(_ rows: inout RowGroup) {
         for copy in copies {
+            for pair in keyFields { rows.fill(pair, copy) }
             for part in [RecordPart.value, .key] {
                 let own = defaults.filter { $0.entry.value.part == part }
                 guard !own.isEmpty else { continue }
@@ -59,6 +63,20 @@ struct DefaultFiller {
 }
 
 extension RowGroup {
+    /// Gives the key's field to the rows that have a value without that column.
+    fileprivate mutating func fill(_ pair: (value: Int, key: Int), _ copy: FieldNumbering) {
+        let found: [Int] = [pair.value, pair.key, RecordColumn.schemaID.id].compactMap { id in
+            leaves.firstIndex { $0.id == copy.id(id) }
+        }
+        guard found.count == 3, leaves[found[0]].type == leaves[found[1]].type else { return }
+        let cells: [[Bound?]] = found.map { values(of: $0) }
+        var missing: [Int: Bound] = [:]
+        for row in 0..<rowCount where cells[0][row] == nil && cells[2][row] != nil {
+            missing[row] = cells[1][row]
+        }
+        if !missing.isEmpty { replaceValues(of: found[0], by: missing) }
+    }
+
     /// The schema of each row's value; nil if that was not decoded, or is Avro's null.
     fileprivate func valueSchemas(_ copy: FieldNumbering) -> [SchemaIdentifier?] {
         var schemas = [SchemaIdentifier?](repeating: nil, count: rowCount)

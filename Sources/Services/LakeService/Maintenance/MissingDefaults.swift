@@ -5,7 +5,8 @@ import Parquet
 import SchemaFormats
 import Syscalls
 
-/// What the rows in a table's older files still lack: the defaults of new Avro fields, and the new columns of plain JSON.
+/// What the rows in a table's older files still lack: the defaults of new Avro fields, the new columns of plain JSON, and
+/// the columns that they take from their keys.
 ///
 /// Iceberg has `initial-default` only from version 3 on, and it would also apply to tombstones and to other event types.
 /// So the files are rewritten. The commit that gives a schema's rows a default notes it in a property of the table, with
@@ -23,6 +24,8 @@ struct MissingDefaults {
     private(set) var entries: [Entry] = []
     /// The JSON Schemas by which the keys and the values are to be decoded again.
     private(set) var jsonSchemaIDs: [RecordPart: Int32] = [:]
+    /// The ids of the value's columns whose nulls stand for a field of the key, and of those fields.
+    private(set) var keyFields: [(value: Int, key: Int)] = []
     /// The last round whose files may lack one of them.
     private(set) var instant: Timestamp = Timestamp(rawValue: 0)
 
@@ -40,6 +43,12 @@ struct MissingDefaults {
             entries.count == items.count
         else { throw .unreadable("the property \(Self.propertyName) is damaged") }
         instant = Timestamp(rawValue: time)
+        keyFields = (json?["keyFields"]?.items ?? []).compactMap { pair in
+            guard let value = pair["value"]?.integer, let key = pair["key"]?.integer else {
+                return nil
+            }
+            return (Int(value), Int(key))
+        }
         for part in RecordPart.allCases {
             jsonSchemaIDs[part] = json?["\(part.rawValue)Schema"]?.integer.flatMap {
                 Int32(exactly: $0)
@@ -47,12 +56,13 @@ struct MissingDefaults {
         }
     }
 
-    /// Notes in a table that the files up to this round lack these defaults, or the columns of a JSON Schema.
+    /// Notes in a table that the files up to this round lack these defaults, the columns of a JSON Schema, or fields of the key.
     static func add(
-        _ gains: [DefaultGain], jsonSchemaIDs: [RecordPart: Int32] = [:], at instant: Timestamp,
+        _ gains: [DefaultGain], jsonSchemaIDs: [RecordPart: Int32] = [:],
+        keyFields: [(value: Int, key: Int)] = [], at instant: Timestamp,
         to table: inout TableMetadata
     ) throws(TableError) {
-        guard !gains.isEmpty || !jsonSchemaIDs.isEmpty else { return }
+        guard !gains.isEmpty || !jsonSchemaIDs.isEmpty || !keyFields.isEmpty else { return }
         let known: MissingDefaults = try MissingDefaults(of: table)
         var entries: [Entry] = known.entries
         for (schema, value) in gains {
@@ -75,13 +85,17 @@ struct MissingDefaults {
             guard let id = jsonSchemaIDs[part] ?? known.jsonSchemaIDs[part] else { continue }
             members.append(("\(part.rawValue)Schema", JSON(id)))
         }
+        let pairs: [JSON] = (keyFields.isEmpty ? known.keyFields : keyFields).map {
+            .object([("value", JSON($0.value)), ("key", JSON($0.key))])
+        }
+        if !pairs.isEmpty { members.append(("keyFields", .array(pairs))) }
         table.properties[propertyName] = JSON.object(members).text
     }
 
     /// Returns a merge for each file that may lack something, judging by its age and the statistics of its columns.
     func rewrites(of table: TableMetadata, in folder: TableFolder) throws(TableError) -> [FileMerge]
     {
-        guard !entries.isEmpty || !jsonSchemaIDs.isEmpty else { return [] }
+        guard !entries.isEmpty || !jsonSchemaIDs.isEmpty || !keyFields.isEmpty else { return [] }
         let copies: [FieldNumbering] = FieldNumbering.all(in: table)
         let leaves: [Leaf] = Leaf.all(of: table.fields)
         let keyIDs: [Int] = leaves.filter { leaf in
@@ -118,11 +132,18 @@ struct MissingDefaults {
                         : schemaIDs.contains($0.id) && $0.nullCount != 0
                 }
         }
+        /// Whether a row that has a value has a null in a column.
+        func hasNulls(in id: Int, _ file: DataFile, _ copy: FieldNumbering) -> Bool {
+            func nullCount(_ id: Int) -> Int64? { file.columns.first { $0.id == id }?.nullCount }
+            return file.isOwn
+                && nullCount(id) ?? 0 > nullCount(copy.id(RecordColumn.schemaID.id)) ?? 0
+        }
         return try folder.rewrites(in: table) { file in
             !file.isWritten(after: instant)
                 && (mayLackKeys(file) || mayLackColumns(file)
                     || copies.contains { copy in
                         entries.contains { $0.mayBeMissing(in: file, copy) }
+                            || keyFields.contains { hasNulls(in: copy.id($0.value), file, copy) }
                     })
         }
     }

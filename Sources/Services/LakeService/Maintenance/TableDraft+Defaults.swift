@@ -1,3 +1,4 @@
+import Fields
 import Iceberg
 import LakeColumns
 import SchemaFormats
@@ -14,6 +15,20 @@ extension TableDraft {
     mutating func noteMissing(_ gains: [DefaultGain]) throws(LakeError) {
         do throws(TableError) {
             for member in members { try MissingDefaults.add(gains, at: instant, to: &self[member]) }
+        } catch {
+            throw LakeError(error)
+        }
+    }
+
+    /// Notes that the rows which the table has so far have not taken missing columns from their keys.
+    mutating func noteKeyFields() throws(LakeError) {
+        let pairs: [(value: Int, key: Int)] = columns.repeatedKeyFields.filter(
+            \.value.parts.isEmpty
+        ).map { ($0.value.id, $0.key.id) }
+        do throws(TableError) {
+            for member in members where self[member].currentSnapshot?.rowCount ?? 0 > 0 {
+                try MissingDefaults.add([], keyFields: pairs, at: instant, to: &self[member])
+            }
         } catch {
             throw LakeError(error)
         }

@@ -111,6 +111,9 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         create(broker, "plain", *NEVER, "strom.lake.value=latest", partitions=1)
         plain("integer", 10)
         plain("number", 2.5)
+        run(broker, "table", "load", "terse", "-", "--primary-key=id", "--format=plain-json", "--partitions=1", "--config=strom.lake=iceberg",
+            "--config=strom.lake.key=latest", text="id,n\n1,1\n", code=0)
+        shop.commit("terse", (b'{"id":2}', b'{"n":2}'))
         joined = {"sales": [cells(10.0), cells(2.5)], "keyed": [cells(10.0), cells(2.5)], "plain": [{"price": 10.0}, {"price": 2.5}]}
         run(broker, "topic", "delete-records", "sales", "--before", "end", code=0)
         broker.end()
@@ -129,6 +132,8 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
             assert values(attached(broker).execute(f"FROM lake.strom.{topic}").to_arrow_table()) == rows, topic
             strom(broker, "lake", "verify", topic)
         strom(broker, "lake", "flush", "large")
+        until(lambda: strom(broker, "lake", "flush", "terse") and values(catalog(broker).load_table("strom.terse").scan().to_arrow())[1]["id"] == 2,
+              "the column from the key")
         assert "the table of large" in alert(broker) and "would not keep" in status(broker, "large")["splitFields"][0]["reason"]
         assert columns("large") == ["price", "price__2"]
         assert own_rows(broker, "large").select(["price", "price__2"]).to_pydict() == apart
