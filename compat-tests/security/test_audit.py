@@ -23,7 +23,7 @@ def test_the_log_names_what_was_tried_and_changed() -> None:
         assert "DESCRIBE on the cluster" in do("clients", "bob", code=1)
         do("acl add --allow bob --cluster --operation describe")
         assert "bob" in do("clients --sample 100ms --user bob", "bob")
-        do("acl delete --allow bob --cluster --operation describe --yes")
+        do("acl delete --allow bob --cluster --operation describe")
         do("quota set --user bob producer_byte_rate=5000")
         do("user delete bob")
         do("topic create orders")

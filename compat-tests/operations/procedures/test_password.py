@@ -60,7 +60,7 @@ def test_the_nodes_move_to_a_second_user(tmp_path):
             for node in nodes:
                 # Every node refuses while one still depends on the user, also a node that has moved.
                 await_health()
-                assert "No user was changed" in do("user", "delete", "nodes", at=nodes[0], code=1)
+                assert "sasl.jaas.config" in do("user", "delete", "nodes", at=nodes[0], code=1)
                 node.settings[-1] = login("nodes-2", "new-secret")
                 restart(node)
             await_health()

@@ -33,7 +33,7 @@ package enum AlterUserScramCredentials: Api {
             else { continue }
             if let (key, _) = context.loop.configuration.nodeLogin(as: deletion.name, mechanism) {
                 return .policyViolation(
-                    "No user was changed. Nodes log in as \(deletion.name), so the password in \(key) "
+                    "Nodes log in as \(deletion.name), so the password in \(key) "
                         + "would still be accepted. Change or remove the option username there first."
                 )
             }
@@ -49,12 +49,16 @@ package enum AlterUserScramCredentials: Api {
                 let function = mechanism.scram?.function,
                 ScramCredential.iterationRange.contains(Int(upsertion.iterations))
             else { continue }
-            guard
-                let (key, own) = context.loop.configuration.nodeLogin(as: upsertion.name, mechanism)
-            else {
-                if let refusal = refusal(toChange: upsertion.name, mechanism, in: context) {
-                    return refusal
+            // A password takes a request for each mechanism, and the first must not succeed if a later one fails.
+            let all: [SaslMechanism] = [.scramSHA256, .scramSHA512]
+            let logins: [(key: String, credentials: SaslCredentials)] = all.compactMap {
+                context.loop.configuration.nodeLogin(as: upsertion.name, $0)
+            }
+            guard let (key, own) = logins.first else {
+                let refusals: [ClusterError] = all.compactMap {
+                    refusal(toChange: upsertion.name, $0, in: context)
                 }
+                if let refusal = refusals.first { return refusal }
                 continue
             }
             guard hasOtherNodes,
@@ -79,7 +83,7 @@ package enum AlterUserScramCredentials: Api {
         guard context.image.credential(of: user, mechanism) != nil else { return nil }
         return context.loop.security.nodes.node(loggedInAs: user, by: mechanism).map { node in
             .policyViolation(
-                "No user was changed. Node \(node) is logged in as \(user), and would be locked out. "
+                "Node \(node) is logged in as \(user) by \(mechanism.rawValue), and would be locked out. "
                     + "Restart it with another username in its sasl.jaas.config first.")
         }
     }
