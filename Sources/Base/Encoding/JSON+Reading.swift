@@ -62,6 +62,9 @@ extension JSON {
         if case .int(let value) = self { value } else { nil }
     }
 
+    /// Whether it is null; `==` would write both texts.
+    package var isNull: Bool { if case .null = self { true } else { false } }
+
     /// The truth value; nil for any other value.
     package var boolean: Bool? {
         if case .bool(let value) = self { value } else { nil }

@@ -79,7 +79,7 @@ package struct CSV {
             }
             // Decoding is much faster than validating, and leaves valid text as it is.
             let cell: String = String(decoding: content, as: UTF8.self)
-            guard content.allSatisfy({ $0 < 0x80 }) || cell.utf8.elementsEqual(content) else {
+            guard cell.utf8Span.isKnownASCII || cell.utf8.elementsEqual(content) else {
                 throw FileText.notUTF8(at: line)
             }
             row.values.append(isQuoted || !content.isEmpty ? .string(cell) : .null)

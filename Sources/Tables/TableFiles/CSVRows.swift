@@ -22,7 +22,7 @@ struct CSVRows {
 
     private mutating func nextWithCells() throws -> FileRow? {
         while let row = try csv.next() {
-            if row.values.contains(where: { $0 != .null }) { return row }
+            if row.values.contains(where: { !$0.isNull }) { return row }
         }
         return nil
     }

@@ -33,7 +33,7 @@ struct ColumnGuess {
         guard let text = cell.string, !FileColumn.isNull(text) else { return }
         guard !FileColumn.isNaN(text) else { return numbers.hasNaN = true }
         valueCount += 1
-        guard !kinds.contains(.text) else { return }
+        guard !kinds.contains(.text), !strays.addRepeated(text) else { return }
         if numbers.add(text, at: line) {
             kinds.insert(.number)
         } else if FileColumn.boolean(text) != nil {

@@ -79,7 +79,7 @@ extension FileColumn {
         case (.map, .object(let members)), (.record, .object(let members)):
             let values: [(String, JSON)] = members.compactMap { name, member in
                 guard let index = kind == .map ? 1 : Self.find(name, among: fields) else {
-                    return member == .null || isOpen ? (name, member) : nil
+                    return member.isNull || isOpen ? (name, member) : nil
                 }
                 return fields[index].value(of: member, options).map {
                     (kind == .map ? name : fields[index].name, $0)
@@ -93,6 +93,7 @@ extension FileColumn {
     /// Returns the one spelling of a value that ``value(of:_:)`` has given, so that equal keys have equal texts.
     func meaning(of value: JSON) -> String {
         switch (kind, value) {
+        case (_, .int(let number)): String(number)
         case (.decimal, .decimal(let text)): NumberText(text, .point)?.shortest ?? text
         case (.double, .decimal(let text)): "\(Double(text) ?? 0)"
         case (.float, .decimal(let text)): "\(Float(text) ?? 0)"

@@ -11,7 +11,7 @@ extension FileLoad {
             members.reserveCapacity(columns.count)
             for index in columns.indices {
                 let value: JSON = try value(at: index, of: row)
-                if value != .null { members.append((columns[index].name, value)) }
+                if !value.isNull { members.append((columns[index].name, value)) }
             }
             try body(.object(members), row.line)
         }
@@ -22,25 +22,25 @@ extension FileLoad {
         let keyPositions: [Int] = columns.indices.filter { key.contains(columns[$0].name) }
         let others: [Int] = positions.filter { !keyPositions.contains($0) }
         guard !keyPositions.isEmpty || !others.isEmpty else { return }
-        func identity(of row: FileRow) throws(Failure) -> [[UInt8]] {
-            try keyPositions.map { index throws(Failure) in
-                Array(columns[index].meaning(of: try value(at: index, of: row)).utf8)
-            }
+        func hash(of row: FileRow) throws(Failure) -> Int {
+            var hasher: Hasher = Hasher()
+            for index in keyPositions { hasher.combine(try meaning(at: index, of: row)) }
+            return hasher.finalize()
         }
         var fingerprints: KeyFingerprints? =
             refusesRepeats && !key.isEmpty ? KeyFingerprints(count: rowCount) : nil
         try read { row in
-            let hash: Int = try identity(of: row).hashValue
+            let hash: Int = try hash(of: row)
             fingerprints?.add(hash)
             for index in others { _ = try value(at: index, of: row) }
         }
         guard let suspects = fingerprints?.suspects, !suspects.isEmpty else { return }
         var lines: [[[UInt8]]: Int] = [:]
         try read { row in
-            let own: [[UInt8]] = try identity(of: row)
-            guard suspects.contains(own.hashValue),
-                let first = lines.updateValue(row.line, forKey: own)
-            else { return }
+            guard suspects.contains(try hash(of: row)) else { return }
+            // Swift takes two encodings of an accent for equal, but they are two keys.
+            let own: [[UInt8]] = try keyPositions.map { Array(try meaning(at: $0, of: row).utf8) }
+            guard let first = lines.updateValue(row.line, forKey: own) else { return }
             let values: [String] = keyPositions.map {
                 "\(names[$0]) = \((row.values[$0].string ?? row.values[$0].text).prefix(100))"
             }
@@ -50,6 +50,10 @@ extension FileLoad {
                     "A table has one row for each key. \(isNew ? "Name all columns that tell the rows apart with --primary-key, or keep" : "Keep") only the last row of each key with --last-row-wins."
             )
         }
+    }
+
+    private func meaning(at index: Int, of row: FileRow) throws(Failure) -> String {
+        columns[index].meaning(of: try value(at: index, of: row))
     }
 
     private func read(_ body: (FileRow) throws -> Void) throws {
@@ -79,7 +83,7 @@ extension FileLoad {
                 "line \(row.line), column \(names[index]): \(given.text(escaping: .minimal).prefix(100)) does not fit the type \(columns[index].typeName)",
                 advice: remedy(for: given, at: index, in: row.line))
         }
-        guard value != .null || !columns[index].isRequired else {
+        guard !value.isNull || !columns[index].isRequired else {
             throw Failure(
                 "line \(row.line), column \(names[index]): it has no value, and cannot be null",
                 advice: skipping(row.line))

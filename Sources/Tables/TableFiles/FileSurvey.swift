@@ -106,7 +106,7 @@ struct FileSurvey {
         let own: [ColumnGuess] = guesses(of: row)
         let label: String = row.values.lazy.compactMap(\.string).first ?? ""
         let hasSum: Bool =
-            rowCount > 2 && row.values[0] == .null && guesses[0].valueCount == rowCount - 1
+            rowCount > 2 && row.values[0].isNull && guesses[0].valueCount == rowCount - 1
             && zip(guesses, row.values).contains { $0.numbers.isSum($1.string ?? "") }
         guard
             hasSum || StrayCells.isTotal(label) && own.contains(where: \.hasNumbers)

@@ -20,14 +20,15 @@ struct NumberText {
     init?(_ given: String, _ mark: FileOptions.DecimalMark) {
         let (point, comma): (UInt8, UInt8) = (UInt8(ascii: "."), UInt8(ascii: ","))
         let (decimal, other): (UInt8, UInt8) = mark == .point ? (point, comma) : (comma, point)
-        let text: String = given.utf8.contains { $0 >= 0x80 } ? Self.withPlainSigns(given) : given
-        var bytes: String.UTF8View.Iterator = text.utf8.makeIterator()
-        var byte: UInt8? = bytes.next()
+        let text: String = given.utf8Span.isKnownASCII ? given : Self.withPlainSigns(given)
+        let bytes: Span<UInt8> = text.utf8Span.span
+        var position: Int = 0
+        var byte: UInt8? { position < bytes.count ? bytes[position] : nil }
         // The digits so far: their number, their value, and the places of the first and behind the last that is no zero.
         var (count, value, first, end): (Int, Double, Int, Int) = (0, 0, 0, 0)
         func take(_ wanted: UInt8) -> Bool {
             guard byte == wanted else { return false }
-            byte = bytes.next()
+            position += 1
             return true
         }
         func digits() -> Int {

@@ -27,17 +27,24 @@ struct StrayCells {
     var isEmpty: Bool { mishap == nil && word == nil }
     var hasWords: Bool { word != nil }
 
-    /// Takes a text; false if the column has so many that it is one of texts.
+    /// Counts a text if it is the word that has come before, as every cell of some columns is.
+    mutating func addRepeated(_ text: String) -> Bool {
+        guard word?.cell.text == text else { return false }
+        word?.count += 1
+        return true
+    }
+
+    /// Takes another text; false if the column has so many that it is one of texts.
     mutating func add(_ cell: Cell) -> Bool {
         if Self.isMishap(cell.text) {
             mishap = mishap ?? cell
             return true
         }
         // A code such as 007 or +49 is a value, and so are the numbers beside it.
-        guard !cell.text.utf8.allSatisfy("+ 0123456789".utf8.contains),
-            word?.cell.text ?? cell.text == cell.text
-        else { return false }
-        word = (word?.cell ?? cell, (word?.count ?? 0) + 1)
+        guard word == nil, !cell.text.utf8.allSatisfy("+ 0123456789".utf8.contains) else {
+            return false
+        }
+        word = (cell, 1)
         return true
     }
 

@@ -86,8 +86,6 @@ struct RowPatch {
 }
 
 extension JSON {
-    var isNull: Bool { if case .null = self { true } else { false } }
-
     /// Its text as a record has it.
     var bytes: [UInt8] { Array(text(escaping: .minimal).utf8) }
 }
