@@ -38,7 +38,7 @@ def test_plain_json_needs_no_id_and_may_have_further_members(api):
 
 
 def test_a_value_that_lacks_the_primary_key_takes_it_from_the_key(api):
-    load(api, "terse", "--primary-key", "id", "--format", "plain-json", "--config", "strom.lake.key=latest")
+    load(api, "terse", "--primary-key", "id", "--format", "plain-json")
     strom(api.broker, "produce", "terse", "--key-separator", "\t", text='{"id":2}\t{"price":5}\n')
     assert tuples(read(api, "terse", "id", "price")) == [(1, 2), (2, 5)]
     assert strom(api.broker, "table", "read", "terse", "--columns", "price", "--where", "id > 1").split() == ["price", "5"]
@@ -47,6 +47,6 @@ def test_a_value_that_lacks_the_primary_key_takes_it_from_the_key(api):
 @pytest.mark.parametrize("merge", [[], ["--config", "strom.merge=last"]], ids=["keyed", "merged"])
 def test_a_key_must_be_readable_too(api, merge):
     name = f"keys_{len(merge)}"
-    load(api, name, "--primary-key", "id", "--format", "plain-json", *merge)
+    load(api, name, "--primary-key", "id", "--format", "plain-json", "--config", "strom.lake.key=auto", *merge)
     assert "strom.lake.key=latest" in refusal(api, name, '{"id":1}\t{"id":1}', "--key-separator", "\t")
     assert tuples(read(api, name, "__key_decoded.id", "price")) == [(1, 2)]

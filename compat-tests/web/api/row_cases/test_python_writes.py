@@ -94,7 +94,7 @@ def test_a_failed_write_changes_nothing_and_names_row_and_column(url, api):
     with pytest.raises(strom.ApiError, match="^row 10001: column n: "):
         strom.write(url, "whole", pa.table({"id": range(10_002), "n": [1] * 10_001 + [2**40]}), delete=[{"id": -1}])
     for error, words, given in [
-        (strom.ApiError, "^row 2: .*field id", [{"id": 1}, {"id": 2}, {"id": None}, {"id": 3}]),
+        (strom.ApiError, "^row 2: column id: .*null", [{"id": 1}, {"id": 2}, {"id": None}, {"id": 3}]),
         (strom.ApiError, "^row 0: column m: the table has no such column", [{"id": 1, "m": 1}]),
         (ValueError, "^row 1: column n: ", [{"id": 1, "n": 1}, {"id": 2, "n": "x"}, {"id": 3, "n": 1}]),
         (ValueError, "^row 1: column n: .*dates and timestamps", [{"n": date.today()}, {"n": datetime.now()}]),
