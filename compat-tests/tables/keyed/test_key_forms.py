@@ -79,6 +79,7 @@ def test_a_merged_topic_keeps_the_form_of_its_first_change(api, engine):
     name = engine[:5]
     create(api, name, 4, f"strom.merge={engine}")
     assert [is_taken(api, f"{name}__in", key, {"n": 5}) for key in ("plain", '{"id": 1}', '{"id":1}', '{"id": 1}', "plain")] == [True, True, False, True, True]
+    assert is_taken(api, f"{name}__in", (1 << 40).to_bytes(8), {"n": 5}), "a number whose bytes look like a schema id"
     strom(api.broker, "produce", name, "-K", "|", text='{"id":1}|{"n":5}\n')
     caught_up(api, name)
     assert json.loads(strom(api.broker, "get", name, '{"id":1}')) == {"n": 5 if engine == "first" else 15}

@@ -85,7 +85,7 @@ def test_a_keyed_table_takes_upserts_and_deletes(url):
 
 def test_an_empty_topic_gets_the_columns_of_its_first_rows(url, api):
     create(api, "blank", 2)
-    strom.write(url, "blank", [{"id": 1, "n": 1}, {"id": 1, "n": 2}], primary_key="id")
+    strom.write(url, "blank", [{"id": 1, "n": 1}, {"id": 1, "n": 2}], primary_key="id", last_row_wins=True)
     assert rows(url, "blank") == [(1, 2)]
 
 
