@@ -24,7 +24,7 @@ FORMATS = ("bytes", "avro", "protobuf", "json")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
-         "calls": 2, "clients": 200, "few": 4}
+         "calls": 2, "acls": 30, "clients": 200, "few": 4}
 
 
 def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
@@ -53,6 +53,7 @@ FEATURES = [
     feature("copies-catch-up", "copies:catch_up", "a follower that catches up", dict(mebibytes=1024, samples=5), brokers=3),
     feature("copies-join", "copies:join", "a node that joins a cluster with 100 topics", dict(partitions=1000)),
     feature("created", "created:measure", "the safeguards of a created table", dict(orders=100_000), 3, brokers=1, settings=SERVED),
+    feature("declarations", "declarations:measure", "strom apply, beside batched calls of librdkafka", dict(topics=3000, acls=10_000), 3),
     feature("derived-cost", "derived:cost", "CPU for a merged change, beside an indexed record", dict(records=500_000, keys=100_000), 3,
             brokers=1, settings=SERVED),
     feature("derived-latency", "derived:latency", "the time until a merged row can be looked up",

@@ -37,7 +37,7 @@ def admin(broker, *words, text=None):
 def protected_source():
     with Broker(PROTECTED) as source:
         admin(source, "produce", "orders", text="1\n2\n")
-        admin(source, "group", "reset", "billing", "--topic", "orders", "--to-earliest", "--execute")
+        admin(source, "group", "reset", "--create", "billing", "--topic", "orders", "--to-earliest", "--execute")
         admin(source, "acl", "add", "--allow", "alice", "--operation", "read", "--topic", "orders")
         admin(source, "quota", "set", "--user", "alice", "producer_byte_rate=100000")
         yield source

@@ -134,7 +134,7 @@ def test_lag_in_tier():
         producer.begin_transaction()
         producer.produce("t", "a")
         producer.commit_transaction()
-        cluster.strom("group reset readers --topic t --to-offset 1 --execute")
+        cluster.strom("group reset readers --create --topic t --to-offset 1 --execute")
         await_tier(cluster)
         cluster.nodes[0].restart()
         until(lambda: "caught up" in cluster.strom("group describe readers"), "the group's state", pause=0.3)
@@ -169,7 +169,7 @@ def test_restore():
         cluster.create("-c local.retention.ms=100", partitions=1)
         cluster.strom("schema add names-value - --type avro", text='"string"')
         cluster.strom("consume t --share workers --from beginning --count 30")
-        cluster.strom("group reset readers --topic t --to-offset 17 --execute")
+        cluster.strom("group reset readers --create --topic t --to-offset 17 --execute")
 
         def is_current():
             code, told = records.offline(store, "cluster", "restore", "--dry-run")

@@ -10,7 +10,7 @@ from lib.strom import Broker
 
 
 def commit(broker, offset, topic="t"):
-    strom(broker, "group", "reset", "g", "-t", topic, "--to-offset", str(offset), "--execute")
+    strom(broker, "group", "reset", "--create", "g", "-t", topic, "--to-offset", str(offset), "--execute")
 
 
 def lag(broker):

@@ -137,7 +137,7 @@ def test_without_the_right_to_read_the_last_records_are_a_gap():
 
 def test_offsets_that_members_keep_out_are_a_gap_unless_the_group_is_ahead(source, target):
     def commit(offset):
-        strom(source, "group", "reset", "g", "-t", "t", "--to-offset", str(offset), "--execute")
+        strom(source, "group", "reset", "--create", "g", "-t", "t", "--to-offset", str(offset), "--execute")
 
     write(source.bootstrap, 3)
     strom(target, "topic", "create", "moved")

@@ -105,7 +105,7 @@ def test_with_a_streams_group(source, target):
     admin(source, "produce", "words", text="a\nb\nc\n")
     with streams_member(source, "counting", "words"):
         admin(source, "config", "set", "--group", "counting", "streams.session.timeout.ms=45678")
-    admin(source, "group", "reset", "counting", "-t", "words", "--to-offset", "2", "--execute")
+    admin(source, "group", "reset", "--create", "counting", "-t", "words", "--to-offset", "2", "--execute")
     admin(target, "mirror", "--until-caught-up", "words", "--from", source.bootstrap)
     assert "45678" in admin(target, "config", "describe", "--group", "counting")
     with streams_member(target, "counting", "words"):

@@ -22,7 +22,7 @@ def lose(settings):
     with Cluster.configured(3, settings) as cluster:
         strom(cluster, "topic", "create", "t", *TOPIC, "--replicas", "3", "--config", "retention.ms=987654321")
         write(cluster, COUNT)
-        strom(cluster, "group", "reset", "readers", "--topic", "t", "--to-offset", "77", "--execute")
+        strom(cluster, "group", "reset", "--create", "readers", "--topic", "t", "--to-offset", "77", "--execute")
         until(lambda: all(row["waitingRecords"] < 420 for row in status(cluster)), "uploads", 60, pause=0.2)
 
         def is_current():

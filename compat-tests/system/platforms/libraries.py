@@ -84,4 +84,11 @@ KERBEROS = Library(
 
 ROCKSDB = Library("CRocks", "rocksdb/c.h", "library", prefix="rocksdb_")
 
-LIBRARIES = [OPENSSL, CURL, MICROHTTPD, KERBEROS, ROCKSDB]
+YAML = Library(
+    "CYaml", "yaml.h", "yaml",
+    "YAML_:READER_ERROR YAML_:PLAIN_SCALAR_STYLE " + " ".join(
+        f"CYAML_{name}=YAML_{name}_EVENT"
+        for name in "STREAM_END DOCUMENT_START ALIAS SCALAR SEQUENCE_START SEQUENCE_END MAPPING_START MAPPING_END".split()),
+)
+
+LIBRARIES = [OPENSSL, CURL, MICROHTTPD, KERBEROS, ROCKSDB, YAML]

@@ -155,7 +155,7 @@ def test_a_group_that_has_read_all_its_records_is_not_behind(api):
         assert len(consumer.consume(100, 60)) == 100
         consumer.commit(asynchronous=False)
     rescale(api, "drained", 16, "--wait-for-group", "drainer")
-    assert "only 1 of its 16 partitions" in said(api.broker, "group", "reset", "drainer", "--topic", "drained:0", "--to-earliest")
+    assert "only 1 of its 16 partitions" in said(api.broker, "group", "reset", "--create", "drainer", "--topic", "drained:0", "--to-earliest")
 
 
 def test_the_command_warns_of_a_running_group_without_an_offset(api):

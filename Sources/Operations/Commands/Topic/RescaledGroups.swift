@@ -25,7 +25,8 @@ struct RescaledGroups {
 
     /// Returns a warning for each group that had no offset to pass on at the switch, which was after this time.
     func warnings(ofSwitchAfter time: Timestamp) throws -> [String] {
-        let options: String = " --topic \(topic.shellWord) --to-time \(time.iso8601) --execute"
+        let options: String =
+            " --topic \(topic.shellWord) --to-time \(time.iso8601) --create --execute"
         return GroupSummary.all(reading: nil, by: try BrokerPoll(client, topics: [topic]))
             .filter { $0.readsWithoutOffset(topic) }.map {
                 "warning: group \($0.listing.id) has committed no offset, so with auto.offset.reset=latest it skips the records that arrive until it has rebalanced; "

@@ -62,7 +62,7 @@ struct TopicRescale: ParsableCommand {
     private static let noticeMs: Int64 = 2000
 
     func validate() throws {
-        guard (partitions == nil) == cancel, !cancel || !dryRun.isOn else {
+        guard (partitions == nil) == cancel else {
             throw ValidationError("Use either --partitions or --cancel.")
         }
         guard partitions ?? 1 > 0 else { throw ValidationError("--partitions must be at least 1.") }
@@ -72,7 +72,9 @@ struct TopicRescale: ParsableCommand {
         if !dryRun.isOn { try options.announceCluster() }
         let client: KafkaClient = try options.client()
         guard let count = partitions else {
-            return try report("cancelled", try client.control(.cancel, topic: topic))
+            return try report(
+                dryRun.words("cancelled"),
+                try client.control(dryRun.isOn ? .describe : .cancel, topic: topic))
         }
         var state: ControlTableResponse = try client.control(.describe, topic: topic)
         guard state.partitionCount != count || state.targetCount > 0 else {

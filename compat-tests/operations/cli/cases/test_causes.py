@@ -69,7 +69,7 @@ def test_names_stay_text_in_tables_messages_and_the_log():
 
     with Broker(rights) as broker:
         strom("topic", "create", "t", broker=broker)
-        strom("group", "reset", name, "--topic", "t", "--to-earliest", "--execute", broker=broker)
+        strom("group", "reset", "--create", name, "--topic", "t", "--to-earliest", "--execute", broker=broker)
         strom("acl", "add", "--allow", name, "--operation", "read", "--group", name, broker=broker)
         strom("quota", "set", "--client", name, "producer_byte_rate=1000", broker=broker)
         assert told("group", "list", broker=broker)[0]["group"] == name

@@ -198,7 +198,7 @@ def frame(connection):
 
 def test_a_lost_answer_is_no_failure():
     create = ("topic", "create", "lost")
-    commit = ("group", "reset", "g", "--topic", "lost", "--to-latest", "--execute")
+    commit = ("group", "reset", "--create", "g", "--topic", "lost", "--to-latest", "--execute")
     for api, before, command in (
             (19, (), create), (37, (create,), ("topic", "alter", "lost", "-p", "3")),
             (20, (create,), ("topic", "delete", "lost")), (42, (create, commit), ("group", "delete", "g"))):

@@ -32,7 +32,7 @@ def test_kafkas_tools_print_the_columns_that_scripts_cut(broker_with):
 
     assert tool("topics -create -topic t --config retention.ms=7000000") == ["Created topic t."]
     strom("produce", "t", input=b"1\n2\n3\n", broker=broker)
-    strom("group", "reset", "g", "--topic", "t", "--to-offset", "1", "--execute", broker=broker)
+    strom("group", "reset", "--create", "g", "--topic", "t", "--to-offset", "1", "--execute", broker=broker)
     topic, partition = tool("topics --describe --topic t")
     assert re.fullmatch(r"Topic: t\tTopicId: \S+\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: retention.ms=7000000", topic)
     assert partition.startswith("\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\t")

@@ -24,7 +24,7 @@ def test_times_are_understood_as_people_type_them(broker):
     for text in ("2026-02-30", "2026-04-31T00:00:00Z", "tomorrow"):
         strom("consume", "timed", "--from", text, broker=broker, code=64)
         strom("group", "reset", "g", "--topic", "timed", "--to-time", text, broker=broker, code=64)
-    done = run("group", "reset", "g", "--topic", "timed", "--by-duration", "1h30m", broker=broker)
+    done = run("group", "reset", "--create", "g", "--topic", "timed", "--by-duration", "1h30m", broker=broker)
     assert done.returncode == 0 and b"--by-duration is 20" in done.stderr
     assert "no time zone CEST" in strom("consume", "timed", "--from", "2026-07-01 10:00 CEST", broker=broker, code=64)
 
@@ -33,7 +33,7 @@ def test_offsets_go_into_a_file_and_come_back(broker):
     strom("topic", "create", "saved", "-p", "2", broker=broker)
     for partition in ("0", "1"):
         strom("produce", "saved", "-p", partition, input=b"x\n" * 10, broker=broker)
-    group = ("group", "reset", "saver")
+    group = ("group", "reset", "--create", "saver")
     strom(*group, "--topic", "saved", "--to-offset", "7", "--execute", broker=broker)
     saved = strom(*group, "--all-topics", "--to-current", "--export", broker=broker)
     assert saved == "saved,0,7\nsaved,1,7\n"
@@ -106,11 +106,11 @@ def test_topics_are_named_by_a_pattern(broker):
 def test_topics_are_listed_with_what_they_hold(broker):
     strom("topic", "create", "held", "-p", "2", broker=broker)
     strom("produce", "held", "-p", "0", input=b"x" * 1000 + b"\ny\n", broker=broker)
-    strom("group", "reset", "holder", "--topic", "held", "--to-latest", "--execute", broker=broker)
+    strom("group", "reset", "--create", "holder", "--topic", "held", "--to-latest", "--execute", broker=broker)
     topic = next(t for t in told("topic", "list", "--long", broker=broker) if t["topic"] == "held")
     assert (topic["partitions"], topic["records"], topic["groups"]) == (2, 2, ["holder"]) and topic["bytes"] > 1000
     row = next(line for line in lines(strom("topic", "list", "--long", broker=broker)) if line.startswith("held "))
-    assert row.split()[1:3] == ["2", "2"] and row.endswith("holder"), row
+    assert row.split()[1:3] == ["2", "2"] and row.split()[-2] == "holder", row
 
 
 def test_the_cluster_shows_its_disks_versions_and_features(broker):
@@ -146,6 +146,6 @@ def test_a_record_without_a_time_has_no_lag_in_seconds(broker):
         data = [{"Name": topic, "PartitionData": [{"Index": 0, "Records": wire.batch([b"x"], timestamp=timestamp)}]}]
         with Connection(broker.bootstrap) as connection:
             connection.call("Produce", 8, {"TransactionalId": None, "Acks": -1, "TimeoutMs": 30_000, "TopicData": data})
-        strom("group", "reset", topic, "--topic", topic, "--to-earliest", "--execute", broker=broker)
+        strom("group", "reset", "--create", topic, "--topic", topic, "--to-earliest", "--execute", broker=broker)
         (group,) = told("group", "describe", topic, broker=broker)
         assert (group["lag"], group["lagSeconds"]) == (1, None), group

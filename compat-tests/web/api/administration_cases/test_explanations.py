@@ -27,7 +27,7 @@ def test_the_metrics_of_lag_cover_the_partitions_of_other_leaders(cluster_of):
     first = cluster.nodes[0]
     strom(first, "topic", "create", "orders", "--replica-assignment", ",".join(str(node.node) for node in cluster.nodes))
     Api(first).post("/topics/orders/records", {"records": [{"value": "x", "partition": number} for number in (0, 1)]})
-    strom(first, "group", "reset", "g", "--topic", "orders", "--to-earliest", "--execute")
+    strom(first, "group", "reset", "--create", "g", "--topic", "orders", "--to-earliest", "--execute")
 
     def lags():
         pages = [urllib.request.urlopen(f"http://{node.admin}/metrics", timeout=60).read().decode() for node in cluster.nodes]

@@ -32,7 +32,7 @@ def test_a_transaction_that_its_user_may_not_see_is_neither_hanging_nor_absent(a
         api.post("/hanging-transactions/abort", {"topic": "job-0-7", "partition": 0, "openSince": 0}, 403)
         api.get("/hanging-transactions", topic="job-0-7", maxTimeoutMs=0, status=403)
         done = run(api.broker, "txn", "abort", "--prefix", "job", code=1)
-        assert done.stdout == "" and "prefix job: no ACL allows this" in done.stderr
+        assert done.stdout == "" and "prefix job: no ACL allows DESCRIBE" in done.stderr
         assert "nothing to do" in strom(api.broker, "txn", "abort", "--prefix", "jo")
         hide(api, "remove", *ids)
     api.post("/transactions/job-0-7/commit", body)

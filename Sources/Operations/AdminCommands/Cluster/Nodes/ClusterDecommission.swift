@@ -31,12 +31,6 @@ struct ClusterDecommission: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
-    func validate() throws {
-        guard !dryRun.isOn || !cancel else {
-            throw ValidationError("--dry-run and --cancel cannot be used together.")
-        }
-    }
-
     func run() throws {
         if !dryRun.isOn { try options.announceCluster() }
         let all = Set(nodes).sorted()
@@ -44,6 +38,14 @@ struct ClusterDecommission: ParsableCommand {
         moves.wait = true
         let decommission = try Decommission(all, by: try options.client(), moves: moves) {
             if !options.json { try Output.print([$0]) }
+        }
+        if dryRun.isOn, cancel {
+            return try options.json
+                ? Output.print(JSON(ids: decommission.nodes))
+                : Output.print(
+                    decommission.nodes.map {
+                        "node \($0): its decommissioning \(dryRun.words("cancelled"))"
+                    })
         }
         if dryRun.isOn {
             let plan = try decommission.nodes.isEmpty ? nil : decommission.check()
