@@ -94,7 +94,9 @@ extension DeclaredTopic {
         guard let name = try members["name"]?.text("name") else {
             throw item.failure("the topic has no name")
         }
-        if let problem = TopicName.validationError(about: name) { throw item.failure(problem) }
+        if let problem = TopicName.validationError(about: name) {
+            throw item.failure("no topic can have this name: \(problem)")
+        }
         self.init(
             name: name, partitions: try members["partitions"]?.count("partitions"),
             replicas: try members["replicas"]?.count("replicas"), source: item)

@@ -26,13 +26,15 @@ package final class DocumentValue {
         self.place = place
     }
 
-    /// Reads a file; it is JSON if it begins with a brace, unless its name says that it is YAML.
+    /// Reads a file; unless its name tells the format, it is JSON if it begins with a brace.
     package static func read(_ path: FilePath) throws(Failure) -> DocumentValue {
         let bytes: [UInt8] = Array(try TextFile.text(of: path).utf8)
         let name: String = path.isStandardInput ? "standard input" : path.text
-        guard bytes.first(where: { $0 > 0x20 }) == UInt8(ascii: "{"), !name.hasSuffix(".yaml"),
-            !name.hasSuffix(".yml")
-        else { return try YAMLReader(bytes, of: name).document() }
+        let isJSON: Bool =
+            name.hasSuffix(".json")
+            || bytes.first { $0 > 0x20 } == UInt8(ascii: "{") && !name.hasSuffix(".yaml")
+                && !name.hasSuffix(".yml")
+        guard isJSON else { return try YAMLReader(bytes, of: name).document() }
         do throws(JSON.SyntaxError) {
             return DocumentValue(try JSON.read(bytes, numbers: .exact), at: []) {
                 "\(name): line \(JSON.SyntaxError(atPath: $0, in: bytes).line)"
