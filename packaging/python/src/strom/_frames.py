@@ -110,7 +110,7 @@ def _array(values: Any) -> Any:
         array = pyarrow.array(values)
         if any(f"extension<{each}" in str(array.type) for each in _OF_PANDAS):
             raise pyarrow.ArrowInvalid
-    except (OverflowError, pyarrow.ArrowInvalid, pyarrow.ArrowTypeError) as error:
+    except (OverflowError, ValueError, pyarrow.ArrowTypeError) as error:
         is_large = isinstance(error, OverflowError)
         # Among values that are no floats, NaN stands for a missing one.
         array = pyarrow.array([None if _is_missing(value) else _plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
