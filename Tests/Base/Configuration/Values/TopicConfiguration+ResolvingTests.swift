@@ -32,6 +32,7 @@ struct TopicConfigurationResolvingTests {
             "strom.deletes": "refuse", "strom.keys.partitioner": "crc32", "strom.merge": "last",
             "strom.merge.errors": "skip", TopicSettings.createdName: "1,1",
             "strom.rows.validation": "false", TopicSettings.schemaName: "1,guid",
+            TopicSettings.keyFormName: "new",
         ]
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",
