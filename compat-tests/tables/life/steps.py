@@ -176,7 +176,7 @@ def update_or_delete(history, dice, table):
     table.rows.pop(row["id"]) if verb == "delete" else table.write([row])
 
 
-@step(1, when=lambda table: table.is_keyed and not table.merge)
+@step(2, when=lambda table: table.is_keyed and not table.merge)
 def load_a_key_twice(history, dice, table):
     batch = choices.batch(dice, table, table.columns)
     batch.rows.append(choices.batch(dice, table, table.columns).rows[0] | {"id": batch.rows[0]["id"]})
@@ -223,7 +223,7 @@ def send_records(history, dice, table, fields, schema_id):
     batch = choices.batch(dice, table, fields)
     if not all(kind.fits(row.get(name)) for name, kind in table.columns.items() for row in batch.rows):
         batch, refusal = batch._replace(rows=batch.rows[:1]), Refusal("a value that does not fit")
-    elif table.is_json and table.is_keyed and dice.random() < (0.2 if table.records else 0.6):
+    elif table.is_json and table.is_keyed and dice.random() < (0.35 if table.records else 0.6):
         has_spaces, refusal = not has_spaces, Refusal("another form of the key") if table.records else None
     if history.attempt(f"produce{' keys with spaces' * has_spaces}, schema {schema_id}: {shown(batch)}",
                        lambda: writers.produce(history.site, history.name, batch, table, schema_id, has_spaces), refusal):
@@ -348,7 +348,7 @@ def declare_settings(history, _, table):
     history.attempt("write back the settings", lambda: declared.replace(history.site.broker, history.name, table.settings))
 
 
-@step(6, when=lambda table: table.has_lake and not table.is_keyed and table.rows)
+@step(20, when=lambda table: table.has_lake and not table.is_keyed and table.rows)
 def trim(history, _, table):
     # After a restore from the bucket, the topic has a new lake table.
     if history.site.bucket:
@@ -362,15 +362,15 @@ def crash(history, *_):
     history.attempt("kill and start the broker", history.site.crash)
 
 
-@step(4)
+@step(6)
 def restart_with_backup(history, *_):
-    if history.site.bucket:
+    if history.site.bucket or history.backup:
         return False
     history.attempt("stop, back up and start the broker", history.site.back_up)
     history.backup = copy.deepcopy(history.state)
 
 
-@step(8)
+@step(25)
 def restore(history, *_):
     if not history.backup:
         return False
@@ -379,7 +379,7 @@ def restore(history, *_):
     resume(history)
 
 
-@step(12)
+@step(20)
 def restore_from_bucket(history, *_):
     """It happens once, because the bucket then has two clusters."""
     if not history.site.bucket or history.counts["restore_from_bucket"]:

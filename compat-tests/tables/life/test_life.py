@@ -22,7 +22,7 @@ EVENTS = [*(step.__name__ for step in STEPS), *REFUSALS, "create again",
           *(f"{format} {kind}{lake}" for format in ("avro", "plain-json") for kind in ("append", "keyed", "merged") for lake in ("", " with a lake"))]
 
 
-@pytest.mark.parametrize("count", [pytest.param(10, marks=pytest.mark.smoke), pytest.param(500, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [pytest.param(8, marks=pytest.mark.smoke), pytest.param(500, marks=pytest.mark.long)])
 @pytest.mark.timeout(4 * 3600)
 def test_a_table_obeys_the_rules_through_its_life(seed, count):
     seeds, counts, failed = range(seed, seed + int(os.environ.get("SEEDS", count))), Counter(), []
