@@ -41,4 +41,4 @@ def test_the_log_names_what_was_tried_and_changed() -> None:
                       ("quota", "user=bob producer_byte_rate=5000")]:
             assert lines("principal=User:alice", *words), words
         # A consumer without a membership gets one line for all its commits.
-        assert [line.rpartition("offsets=")[2] for line in lines("principal=User:alice", "group=billing")] == ["orders:0=1", "orders:0=9"]
+        assert [line.rpartition("offsets=")[2].split()[0] for line in lines("principal=User:alice", "group=billing")] == ["orders:0=1", "orders:0=9"]

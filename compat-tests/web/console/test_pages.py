@@ -303,6 +303,23 @@ def test_markup_in_records_names_and_schemas_stays_text(site, tab):
     assert "TrustedHTML" in tab.page.evaluate("() => { try { document.body.innerHTML = '' } catch (e) { return e.message } }")
 
 
+def test_a_busy_partition_leads_to_its_clients(site, tab):
+    site.create("hot")
+    producer = Producer(site.client | {"client.id": MARKUP})
+
+    def has_row(table, text):
+        producer.produce("hot", "x", partition=0)
+        producer.flush(30)
+        return text in " ".join(tab.rows(table).all_inner_texts())
+
+    tab.open("clients")
+    until(lambda: has_row("partitions", "hot:0"), "the partition")
+    tab.follow("hot:0")
+    until(lambda: has_row("connections", MARKUP) and tab.rows("connections").count() == 1, "its client")
+    tab.sees("Clients of hot:0")
+    assert tab.main.locator("img").count() == 0 and not tab.violations()
+
+
 def test_a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
     site.create("bystander", "a")
     site.commit("../topics/bystander", "bystander", [0])
