@@ -149,5 +149,5 @@ def test_the_first_command_can_be_repeated_and_a_struct_grows(api, load):
     load("daily", '{"id": 2.0, "n": 2.500e0, "at": {"x": 2}}', *options)
     third = '{"id": 3, "n": 3, "at": {"x": 2.5, "y": "up"}}'
     load("daily", third, *options, *named("--widen", load("daily", third, *options, code=1)))
-    assert sorted(rows(api, "daily"), key=lambda row: row[0]) == [(1, 1.5, {"x": 1, "y": None}), (2, 2.5, {"x": 2, "y": None}), (3, 3, {"x": 2.5, "y": "up"})]
+    assert sorted(rows(api, "daily"), key=lambda row: row[0]) == [(1, 1.5, {"x": 1}), (2, 2.5, {"x": 2}), (3, 3, {"x": 2.5, "y": "up"})]
     assert "--widen" not in load("daily", '{"id": 3.5}', code=1)

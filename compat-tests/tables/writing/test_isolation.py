@@ -26,7 +26,7 @@ def rows(api, topic, *columns):
 @pytest.mark.parametrize("format", ["avro", "plain-json"])
 def test_the_columns_that_a_file_or_a_frame_lacks_keep_their_values(api, format):
     load(api, format, "id,city,email\n1,Oslo,a@x\n2,Graz,b@x\n3,Rome,c@x\n4,Linz,d@x\n", "--primary-key", "id", "--format", format)
-    load(api, format, "id,city\n1,Bonn\n2,\n5,Nice\n1,Bern\n")
+    load(api, format, "id,city\n1,Bonn\n2,\n5,Nice\n1,Bern\n", "--last-row-wins")
     write_rows(api.url, format, [{"id": 3, "city": "Ulm"}])
     change(api, format, {"insert": {"id": 4, "city": "Wels"}})
     with pytest.raises(ValueError, match="lack the columns email"):
@@ -57,7 +57,7 @@ def test_a_topic_that_a_client_has_created_gets_whole_rows(api):
 
 def test_a_load_of_several_pages_keeps_columns(api):
     load(api, "paged", "id,a,b\n0,0,7\n1,0,8\n10001,0,9\n", "--primary-key", "id")
-    load(api, "paged", "id,a\n" + "".join(f"{n},1\n" for n in range(10_002)) + "0,2\n")
+    load(api, "paged", "id,a\n" + "".join(f"{n},1\n" for n in range(10_002)) + "0,2\n", "--last-row-wins")
     assert [row for row in rows(api, "paged", "id", "a", "b") if row[2]] == [(0, 2, 7), (1, 1, 8), (10001, 1, 9)]
 
 
