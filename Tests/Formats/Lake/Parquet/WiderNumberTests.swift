@@ -2,21 +2,25 @@ import Parquet
 import Testing
 
 struct WiderNumberTests {
-    static let cases: [(WiderNumber, digits: Int128, scale: Int, Bound?)] = [
-        (.double, -(1 << 53), 0, .floating(-9_007_199_254_740_992)),
-        (.double, 1 << 53 + 1, 0, nil),
-        (.double, 100_000_000_000_000_000, 18, .floating(0.1)),
-        (.double, 1_234_567_890_123_456, 2, nil),
-        (.double, 3, 30, .floating(3e-30)),
-        (.decimal(precision: 5, scale: 3), -9999, 2, .integer(-99990)),
-        (.decimal(precision: 5, scale: 3), 100, 0, nil),
-        (.decimal(precision: 5, scale: 1), 125, 2, nil),
-    ]
+    private func text(_ type: WiderNumber, _ digits: Int, scale: Int) -> String? {
+        switch type.value(of: Int128(digits), scale: scale) {
+        case .floating(let number)?: number.description
+        case .integer(let number)?: number.description
+        default: nil
+        }
+    }
 
-    @Test(arguments: cases)
-    func `a number keeps its value or is refused`(
-        type: WiderNumber, digits: Int128, scale: Int, expected: Bound?
-    ) {
-        #expect(type.value(of: digits, scale: scale) == expected)
+    @Test func `a double takes only the numbers that it prints as they were`() {
+        #expect(text(.double, -(1 << 53), scale: 0) == "-9007199254740992.0")
+        #expect(text(.double, 1 << 53 + 1, scale: 0) == nil)
+        #expect(text(.double, 100_000_000_000_000_000, scale: 18) == "0.1")
+        #expect(text(.double, 1_234_567_890_123_456, scale: 2) == nil)
+        #expect(text(.double, 3, scale: 30) == "3e-30")
+    }
+
+    @Test func `a decimal takes a number only with all its digits`() {
+        #expect(text(.decimal(precision: 5, scale: 3), -9999, scale: 2) == "-99990")
+        #expect(text(.decimal(precision: 5, scale: 3), 100, scale: 0) == nil)
+        #expect(text(.decimal(precision: 5, scale: 1), 125, scale: 2) == nil)
     }
 }
