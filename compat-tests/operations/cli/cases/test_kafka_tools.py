@@ -61,7 +61,7 @@ def test_records_are_read_and_written_in_the_words_of_kafkas_tools(broker):
 
 def test_groups_are_handled_in_the_words_of_kafkas_tools(broker):
     strom("produce", "grouped", input=b"1\n2\n3\n", broker=broker)
-    reset = ("consumer-groups", "--reset-offsets", "--group", "spoken", "--topic", "grouped")
+    reset = ("consumer-groups", "--reset-offsets", "--create", "--group", "spoken", "--topic", "grouped")
     text = strom(*reset, "--to-datetime", "2026-01-01T00:00:00.000", "--dry-run", broker=broker)
     assert "nothing was changed" in text
     strom(*reset, "--shift-by", "2", "--execute", broker=broker, code=1)

@@ -156,7 +156,7 @@ def test_a_queue_refuses_options_that_choose_records_and_groups_of_other_types(b
         assert "the group chooses" in strom("consume", "t", "--share", "s", *option, broker=broker, code=64)
     assert "share.isolation.level" in strom("consume", "t", "--share", "s", "--isolation-level", "read_committed", broker=broker, code=64)
     fill(broker, "q-other", "a")
-    reset = ("group", "reset", "q-other", "-t", "q-other", "--to-earliest", "--execute")
+    reset = ("group", "reset", "--create", "q-other", "-t", "q-other", "--to-earliest", "--execute")
     strom(*reset, broker=broker)
     for words in ("consume", "q-other", "--share", "q-other"), (*reset, "--share"):
         assert "not a share group" in strom(*words, broker=broker, code=1)
