@@ -32,7 +32,7 @@ def nodes(release):
 
 
 def use_groups_and_transactions(release):
-    release.strom("group", "--reset-offsets", "--group", "billing", "--topic", TOPIC, "--to-earliest", "--execute")
+    release.strom("group", "--reset-offsets", "--create", "--group", "billing", "--topic", TOPIC, "--to-earliest", "--execute")
     Producer({"bootstrap.servers": release.bootstrap, "transactional.id": "billing"} | EAGER).init_transactions(PATIENCE)
 
 

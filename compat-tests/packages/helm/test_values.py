@@ -137,7 +137,7 @@ def test_the_hooks_work_as_argo_cd_runs_them(release):
     release.settle()
     # Only the topic of the offsets gets replicas on the last broker.
     release.strom("topic", "create", "orders", "--replica-assignment", "0")
-    release.strom("group", "--reset-offsets", "--group", "billing", "--topic", "orders", "--to-earliest", "--execute")
+    release.strom("group", "--reset-offsets", "--create", "--group", "billing", "--topic", "orders", "--to-earliest", "--execute")
     assert not check()
     assert "cluster decommission 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
