@@ -71,4 +71,4 @@ def test_the_nodes_move_to_a_second_user(tmp_path):
             over.set()
             writer.join()
         assert producer.flush(60) == 0 and set(outcomes) == {None}
-        assert len(do("consume", "orders", "--from", "beginning", "--exit").splitlines()) == len(outcomes)
+        assert len(do("consume", "orders").splitlines()) == len(outcomes)
