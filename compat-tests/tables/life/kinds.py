@@ -60,7 +60,7 @@ class Kind(NamedTuple):
             return f"2026-03-{whole % 28 + 1:02}" if self == DATE else dice.choice(["tea", "café", "a, b"]) + str(whole)
         places = 5 if self == DOUBLE else min(self.scale, 5)
         if not places:
-            return Decimal(whole + 2**40 * (self != INT))
+            return Decimal(whole + 2**31 * (self != INT))
         base = 2 if is_summed else 10
         return whole + Decimal(dice.randrange(1, base**places, 2)) / base**places
 
