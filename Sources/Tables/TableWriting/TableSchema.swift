@@ -105,6 +105,10 @@ package struct TableSchema {
     func merging(_ earlier: TableSchema, declared: TableSchema) -> TableSchema {
         var merged: TableSchema = self
         merged.droppedNames = declared.droppedNames
+        // The next statement declares this version, whose title must still tell that Strom has made the table.
+        if declared.isGenerated, generator != .avro {
+            merged.json = json.setting("title", to: declared.json["title"])
+        }
         let positions: [Int?] = positions(of: earlier)
         for case let (index, position?) in positions.enumerated() {
             let (old, own): (DeclaredColumn, DeclaredColumn) = (

@@ -64,6 +64,14 @@ def test_a_producer_cannot_take_a_column_from_a_table_that_was_never_altered(api
     assert rows(api, "untouched", "id", "n", "city")[0] == [(1, 1, "Oslo")]
 
 
+def test_a_table_keeps_its_format_when_it_is_altered_after_a_schema_without_its_title(api):
+    create_table(api, "untitled", column("n", "int"), format="plain-json")
+    register(api, "untitled-value", {"type": "object", "properties": {"city": {"type": ["null", "string"]}}}, "JSON")
+    alter(api, "untitled", add=[column("score", "long")])
+    described = api.get("/topics/untitled/table")
+    assert described["format"] == "plain-json" and [each["declaredType"] for each in described["columns"] if each["name"] == "n"] == ["int"]
+
+
 def test_a_table_that_names_no_version_keeps_its_alterations(api):
     """The tables of 0.5.0 are such."""
     create_table(api, "released", column("email", "string"))
