@@ -169,6 +169,10 @@ def test_the_second_file_and_frame_fit_by_widening(api):
     third = [{"id": 3, "price": Decimal("1"), "more": True}]
     with pytest.raises((package.ApiError, ValueError), match="widen=True"):
         package.write(api.url, "wider", third)
+    before = api.get("/topics/wider/table")["columns"]
+    with pytest.raises(package.ApiError, match="row 1: column price"):
+        package.write(api.url, "wider", [{"price": "0.12345", "more": True}, {"price": "free"}], widen=True)
+    assert api.get("/topics/wider/table")["columns"] == before
     package.write(api.url, "wider", third, widen=True)
     assert tuples(read(api, "wider", "id", "price", "note", "more")) == [(1, 2.25, None, None), (2.5, Decimal("2.938"), "a", None), (3, 1, None, True)]
 

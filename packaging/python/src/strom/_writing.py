@@ -173,8 +173,11 @@ class _Import:
 
         if self._created:
             return frame
-        frame, wanted = widening(frame, _names(frame), self._table["columns"])
+        frame, wanted, trial = widening(frame, _names(frame), self._table["columns"])
         if wanted:
+            # Wider columns cannot be taken back, so the broker first checks what they would not mend.
+            if trial:
+                self.send(trial, "insert", has_deletes=False, is_trial=True)
             self._ask("PATCH", f"{self._path}/table", {"widen": wanted}, topicId=self._table["topicId"])
             self._table = self._ask("GET", f"{self._path}/table")
         return frame
@@ -207,7 +210,7 @@ class _Import:
                 raise
         self._table = self._ask("GET", f"{self._path}/table")
 
-    def send(self, frame: Frame, verb: str, has_deletes: bool) -> int:
+    def send(self, frame: Frame, verb: str, has_deletes: bool, is_trial: bool = False) -> int:
         """Makes the JSON of a page while the broker writes the page before it."""
         from strom._json import listed, pages
 
@@ -225,7 +228,7 @@ class _Import:
                 text = listed(page)
                 if in_flight:
                     in_flight.result()
-                in_flight = sender.submit(self._send_page, page, text, partial, count, " of delete" * (verb == "delete"))
+                in_flight = sender.submit(self._send_page, page, text, partial, count, " of delete" * (verb == "delete"), is_trial)
                 count += len(page)
             if in_flight:
                 in_flight.result()
@@ -247,12 +250,15 @@ class _Import:
                              "add those columns, or delete in a call of its own")
         return None
 
-    def _send_page(self, page: Any, text: bytes, partial: Optional[List[str]], first: int, origin: str) -> None:
+    def _send_page(self, page: Any, text: bytes, partial: Optional[List[str]], first: int, origin: str, is_trial: bool) -> None:
         if len(text) > _MAX_ROW_BYTES:
             raise ApiError(413, f"row {first}{origin}: it has {len(text)} bytes in JSON, and at most {_MAX_ROW_BYTES} can be sent")
         members = {"transaction": self._transaction, **({"columns": partial} if partial else {})}
         body = b'{"rows":[%b],%b' % (text, json.dumps(members)[1:].encode())
         try:
+            if is_trial:
+                self._call("POST", f"{self._path}/rows/preview", b'{"rows":[%b]}' % text)
+                return
             answer = self._noted(_WRITTEN.sub(b"", self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"])))
         except ApiError as error:
             named = re.match(r"rows\[(\d+)\]: ", str(error))
