@@ -6,7 +6,8 @@ package import KafkaProtocol
 package import Syscalls
 package import Telemetry
 
-/// Names the producers that write to a merged table instead of its input, or with another hash than their topic has.
+/// Names the producers that write to a merged table instead of its input, with another hash than their topic has, or what
+/// their table cannot take.
 ///
 /// librdkafka shows its users only the name of an error, and not the broker's text. So the node's status has the reason
 /// until the client has not been refused for a while, or the topic has changed.
@@ -16,6 +17,8 @@ package final class RefusedProducers: Sendable {
         case writesToMergedTable
         /// These partitioners would have sent all its refused keys where it did.
         case usesOtherHash(fitting: [KeyPartitioner])
+        /// The reason has whole sentences, and nothing of the records.
+        case doesNotFitTable(reason: String)
     }
 
     private struct Entry {
@@ -91,6 +94,9 @@ package final class RefusedProducers: Sendable {
     }
 
     private static func explain(_ mistake: Mistake, at topic: TopicImage) -> (String, String) {
+        if case .doesNotFitTable(let reason) = mistake {
+            return ("because they do not fit the table", reason)
+        }
         let setting: String = TopicSettings.partitionerName
         let hash: KeyPartitioner =
             KeyPartitioner(rawValue: topic.definition.partitioning.rawValue) ?? .murmur2

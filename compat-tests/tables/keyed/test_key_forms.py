@@ -4,6 +4,7 @@ import base64
 import json
 import re
 from datetime import UTC, datetime
+from pathlib import Path
 
 import pytest
 import strom as package
@@ -54,6 +55,18 @@ def test_a_loaded_table_refuses_other_spellings_and_names_the_one_that_works(api
     assert is_taken(api, "loaded", '{"id":1}', {"id": 1, "n": 3})
     strom(api.broker, "produce", "loaded", "-K", "|", text='{"id": 2}|{"n": 4}\n')
     assert rows(api, "loaded", "id", "n") == ([(1, 3), (2, 4)], "")
+
+
+@pytest.mark.parametrize("form, advice", [("plain-json", 'layout {"id":""} (in Python: json.dumps(key, separators=(",", ":")'), ("avro", "serializer for the schema registry")])
+def test_the_status_and_the_log_tell_a_refused_producer_what_to_change_and_nothing_of_its_records(api, form, advice):
+    name = f"told-{form}"
+    strom(api.broker, "table", "load", name, "-", "--primary-key", "id", "--format", form, text="id,n\na,1\n")
+    for key, n, words in ('{"id": "secret"}', 1, advice), ('{"id":"secret"}', "secret", "The value could not be read"):
+        assert not is_taken(api, name, key, {"n": n})
+        status, log = strom(api.broker, "cluster", "status"), Path(api.broker.home, "log")
+        assert words in status.partition(f'{name} refuses the records of the client "rdkafka"')[2]
+        until(lambda words=words: words in log.read_text(), "the line")
+        assert "secret" not in status + log.read_text()
 
 
 def test_stroms_writers_follow_a_producer_that_was_first(api):

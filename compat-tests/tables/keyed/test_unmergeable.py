@@ -39,7 +39,7 @@ def test_a_change_that_no_row_could_take_is_refused_and_logged(api):
         create(api, name, 1, f"strom.merge={engine}")
         with pytest.raises(AssertionError, match="INVALID_RECORD"):
             write(api, f"{name}__in", [{"key": "k", "value": value}])
-        until(lambda: re.search(f"{reason}.*{name}__in", api.broker.last_words()), "the line in the log")  # noqa: B023
+        until(lambda: re.search(f"{name}__in refuses.*{reason}", api.broker.last_words()), "the line in the log")  # noqa: B023
         assert stored(api, f"{name}__in") == [] and "secret" not in api.broker.last_words()
 
 

@@ -116,10 +116,10 @@ extension DeferredBatches.Batch {
         case .refused(let error):
             warn("refusing records that fail schema validation", in: context)
             return refusal(error)
-        case .unmergeable(let problems):
-            warn(
-                "refusing records of a merged table. \(problems.first?.message ?? "")", in: context)
-            return refusal(.records(problems))
+        case .unfit(let problems, let reason):
+            var refusal: ProduceRefusal = refusal(.records(problems))
+            refusal.misfit = reason
+            return refusal
         case .undecided(let reason):
             warn("records cannot be validated. \(reason)", in: context)
             // Producers send the batch again after this code, and know that nothing was stored.

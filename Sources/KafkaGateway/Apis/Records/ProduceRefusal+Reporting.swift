@@ -6,7 +6,7 @@ import Syscalls
 import Telemetry
 
 extension ProduceRefusal {
-    /// Names the client in the node's status, and once a minute in its log, if it has the wrong topic or partitioner.
+    /// Names the client in the node's status, and once a minute in its log, if it must change how it writes.
     func report(at topic: TopicImage, in context: RequestContext) {
         let mistake: RefusedProducers.Mistake
         if code == .policyViolation, topic.definition.isMerged {
@@ -17,6 +17,8 @@ extension ProduceRefusal {
                 fitting.removeAll { !own.contains($0) }
             }
             mistake = .usesOtherHash(fitting: fitting)
+        } else if let misfit {
+            mistake = .doesNotFitTable(reason: misfit)
         } else {
             return
         }
@@ -24,7 +26,8 @@ extension ProduceRefusal {
             mistake, at: topic, clientID: context.header.clientID ?? "",
             host: "\(context.connection.peerAddress.ip)", now: context.loop.now)
         context.loop.warnings.warn(
-            about: "refused producer \(topic.name) \(context.connection.peerAddress.ip)",
+            about:
+                "refused producer \(topic.name) \(context.connection.peerAddress.ip) \(misfit ?? "")",
             now: context.loop.now, "\(alert.problem). \(alert.advice)")
     }
 }

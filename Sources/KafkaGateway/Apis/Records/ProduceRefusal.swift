@@ -9,6 +9,8 @@ struct ProduceRefusal: Error {
     var message: String?
     /// The errors of individual records, if there are any (KIP-467).
     var problems: [RecordProblem] = []
+    /// Why a created or a merged table cannot take them, with nothing of their content.
+    var misfit: String?
     /// Whether the only reason is that the log does not know the producer.
     var isOfUnknownProducer = false
     /// Whether it is only put off, until the validator has judged its schemas.

@@ -12,8 +12,8 @@ package final class BatchCheck: Sendable {
         case passed
         /// Sending it again would not help.
         case refused(RecordBatchError)
-        /// A merged table could never merge these records; the reasons have nothing of their content.
-        case unmergeable([RecordProblem])
+        /// A created or a merged table cannot take these records; `reason` is that of the first, with nothing of its content.
+        case unfit([RecordProblem], reason: String)
         /// The producer should send the batch again, for this reason.
         case undecided(String)
     }

@@ -79,15 +79,16 @@ struct BatchScan: ~Copyable {
     /// Judges a batch, and adds to the schemas that have passed.
     ///
     /// With a `rule`, each record must also be a change that it can merge, and with `rows` it must become a row.
-    /// With `keys`, its key must have the table's form.
+    /// With a `keyCheck`, its key must have the table's form.
     mutating func verdict(
         on check: BatchCheck, _ schemas: inout PassedSchemas, merging rule: MergeRule?,
-        decoding rows: RecordCheck?, keys: KeyFormCheck?
+        decoding rows: RecordCheck?, keyCheck: (_ showsKeys: Bool) -> KeyFormCheck?
     )
         throws(Interruption) -> BatchCheck.Verdict
     {
+        let keys: KeyFormCheck? = keyCheck(true)
         var problems: [RecordProblem] = []
-        var flaws: [RecordProblem] = []
+        var reason: String?
         var interruption: Interruption?
         var index: Int32 = 0
         var expanded: Int = 0
@@ -106,29 +107,42 @@ struct BatchScan: ~Copyable {
                 do throws(Interruption) {
                     if let sentence = try problem(of: record, &schemas) {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
-                    } else if let sentence = try flaw(of: record, by: rule) {
-                        flaws.append(RecordProblem(index: index, reason: .schema(sentence)))
-                    } else if let sentence = try problem(of: record, by: rows, keys) {
-                        problems.append(RecordProblem(index: index, reason: .schema(sentence)))
-                    } else if let sentence = try problem(
-                        ofKeyIn: record, by: keys, of: check.keyedTable)
+                    } else if let sentence = try misfit(
+                        of: record, in: check, rule, rows, keys, showsContent: true)
                     {
                         problems.append(RecordProblem(index: index, reason: .schema(sentence)))
+                        if reason == nil {
+                            reason = try misfit(
+                                of: record, in: check, rule, rows, keyCheck(false),
+                                showsContent: false)
+                        }
                     }
                 } catch {
                     interruption = error
                     progress.passedCount = index
                 }
-                return interruption == nil && problems.count + flaws.count < RecordProblem.maxNamed
+                return interruption == nil && problems.count < RecordProblem.maxNamed
             }
         } catch {
             return .refused(error)
         }
         // One bad record is enough, also if there is no time for the others.
+        if let reason { return .unfit(problems, reason: reason) }
         guard problems.isEmpty else { return .refused(.records(problems)) }
-        guard flaws.isEmpty else { return .unmergeable(flaws) }
         if let interruption { throw interruption }
         return .passed
+    }
+
+    /// Returns why a created or a merged table cannot take a record.
+    private mutating func misfit(
+        of record: borrowing Record, in check: BatchCheck, _ rule: MergeRule?, _ rows: RecordCheck?,
+        _ keys: KeyFormCheck?, showsContent: Bool
+    ) throws(Interruption) -> String? {
+        if let sentence = try flaw(of: record, by: rule) { return sentence }
+        if let sentence = try problem(of: record, by: rows, keys, showsContent: showsContent) {
+            return sentence
+        }
+        return try problem(ofKeyIn: record, by: keys, of: check.keyedTable)
     }
 
     private mutating func flaw(of record: borrowing Record, by rule: MergeRule?)
@@ -148,7 +162,8 @@ struct BatchScan: ~Copyable {
     }
 
     private mutating func problem(
-        of record: borrowing Record, by rows: RecordCheck?, _ keys: KeyFormCheck?
+        of record: borrowing Record, by rows: RecordCheck?, _ keys: KeyFormCheck?,
+        showsContent: Bool
     )
         throws(Interruption) -> String?
     {
@@ -158,7 +173,11 @@ struct BatchScan: ~Copyable {
         do { found = try rows.problem(of: record) } catch { throw .behind }
         guard let (part, error) = found else { return nil }
         guard hasCaughtUp else { throw .behind }
-        let sentence: String = Self.sentence(part, "could not be read as a row of the table", error)
+        let verb: String = "could not be read as a row of the table"
+        let sentence: String =
+            showsContent || error == .noSchemaID
+            ? Self.sentence(part, verb, error)
+            : "The \(part.rawValue) \(verb); `strom produce` shows why if it sends the record."
         guard error == .noSchemaID else {
             guard part == .key, let keys, let key = record.key else { return sentence }
             return sentence + keys.advice(on: key)

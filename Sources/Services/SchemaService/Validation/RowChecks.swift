@@ -66,11 +66,14 @@ final class RowChecks: Sendable {
 
     /// Returns the check of a batch's keys against a stored form; `rows` is the batch's other check.
     func check(
-        of keyForm: String?, for batch: BatchCheck, beside rows: RecordCheck?, on broker: BrokerCore
+        of keyForm: String?, for batch: BatchCheck, beside rows: RecordCheck?, showsKeys: Bool,
+        on broker: BrokerCore
     ) -> KeyFormCheck? {
         StoredKeyForm(keyForm).map { stored in
-            KeyFormCheck(stored, of: rows?.keyColumn, showsKeys: masks(for: batch, broker).isEmpty)
-            {
+            KeyFormCheck(
+                stored, of: rows?.keyColumn,
+                showsKeys: showsKeys && masks(for: batch, broker).isEmpty
+            ) {
                 [self] in supplier(of: .key, for: batch)
             }
         }

@@ -111,7 +111,10 @@ package final class SchemaValidator: Sendable {
             var attempt = attempt
             do throws(BatchScan.Interruption) {
                 let verdict = try verdict(on: check, &attempt, broker)
-                if case .refused(.records) = verdict { refusedBatches.add(1) }
+                switch verdict {
+                case .refused(.records), .unfit: refusedBatches.add(1)
+                case .refused, .passed, .undecided: break
+                }
                 check.done(verdict)
             } catch {
                 switch error {
@@ -171,8 +174,11 @@ package final class SchemaValidator: Sendable {
             try rowChecks.with(checkFor: check, hasCaughtUp: hasCaughtUp, on: broker) {
                 rows throws(BatchScan.Interruption) in
                 try scan.verdict(
-                    on: check, &schemas, merging: rule, decoding: rows,
-                    keys: rowChecks.check(of: keyForm, for: check, beside: rows, on: broker))
+                    on: check, &schemas, merging: rule, decoding: rows
+                ) {
+                    rowChecks.check(
+                        of: keyForm, for: check, beside: rows, showsKeys: $0, on: broker)
+                }
             }
         }
     }
