@@ -40,7 +40,7 @@ package import Syscalls
         try identify(configuration)
         let trusted: String = try trust(configuration, side)
         term = IssuedCertificate(of: self).flatMap {
-            CertificateTerm.shortest(of: $0.certificate, trusting: trusted)
+            CertificateTerm(shortestIn: $0.certificate + trusted)
         }
         try choose(configuration)
     }

@@ -60,12 +60,13 @@ void tls_trust_all(tls_context *context) { openssl.SSL_CTX_set_verify(context, 0
 
 void tls_trust_system(tls_context *context) { openssl.SSL_CTX_set_default_verify_paths(context); }
 
-int64_t tls_expiry(const X509 *certificate) {
+static int64_t seconds_of(const ASN1_TIME *time) {
     struct tm parts = {0};
-    if (!certificate ||
-        !openssl.ASN1_TIME_to_tm(openssl.X509_get0_notAfter(certificate), &parts))
-        return 0;
-    return timegm(&parts);
+    return openssl.ASN1_TIME_to_tm(time, &parts) ? timegm(&parts) : 0;
+}
+
+int64_t tls_expiry(const X509 *certificate) {
+    return certificate ? seconds_of(openssl.X509_get0_notAfter(certificate)) : 0;
 }
 
 int64_t tls_own_expiry(const tls_context *context) {
@@ -192,14 +193,29 @@ static tls_flaw read_key(tls_identity *identity, const void *bytes, size_t count
     return identity->key ? TLS_FINE : tls_decryption_flaw(TLS_WRONG_KEY_PASSWORD);
 }
 
-/// The first of the certificates that has signed this one; null for one that has signed itself.
+/// Of the certificates that have signed this one, the one that ends last; null for one that has signed itself.
 static X509 *issuer_of(X509 *subject, const STACK *all) {
     if (!openssl.X509_check_issued(subject, subject)) return NULL;
+    X509 *found = NULL;
     for (int i = 0; i < openssl.OPENSSL_sk_num(all); i++) {
         X509 *next = openssl.OPENSSL_sk_value(all, i);
-        if (!openssl.X509_check_issued(next, subject)) return next;
+        if (openssl.X509_check_issued(next, subject)) continue;
+        if (!found || tls_expiry(next) > tls_expiry(found)) found = next;
     }
-    return NULL;
+    return found;
+}
+
+tls_term tls_shortest_term(const void *bytes, size_t count) {
+    STACK *all = read_certificates(bytes, count);
+    X509 *next = all ? openssl.OPENSSL_sk_value(all, 0) : NULL;
+    tls_term term = {0};
+    // Authorities may have signed each other, so the steps are counted.
+    for (int i = 0; next && i < openssl.OPENSSL_sk_num(all); i++, next = issuer_of(next, all)) {
+        if (i > 0 && tls_expiry(next) >= term.end) continue;
+        term = (tls_term){seconds_of(openssl.X509_getm_notBefore(next)), tls_expiry(next), i > 0};
+    }
+    free_certificates(all);
+    return term;
 }
 
 /// Finds the certificate that belongs to the key, and those that are sent with it.

@@ -103,6 +103,15 @@ void tls_trust_all(tls_context *context);
 /// When the certificate of this side expires, in seconds since 1970; 0 if there is none.
 int64_t tls_own_expiry(const tls_context *context);
 
+/// When a certificate becomes valid and when it expires, in seconds since 1970.
+typedef struct {
+    int64_t start, end;
+    int is_of_authority;
+} tls_term;
+
+/// The term that ends first, of the first certificate in a PEM text and its authorities there; zeros without one.
+tls_term tls_shortest_term(const void *bytes, size_t count);
+
 /// Writes the subject of this side's certificate in DER if it fits, and returns its size; 0 if there is none.
 size_t tls_own_subject(const tls_context *context, void *room, size_t size);
 
