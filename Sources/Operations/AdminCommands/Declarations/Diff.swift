@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Commands
 internal import Encoding
+import KafkaClient
 import Syscalls
 
 /// `strom diff`.
@@ -30,12 +31,14 @@ struct Diff: ParsableCommand {
 
     func run() throws {
         let declaration: Declaration = try Declaration(DocumentValue.read(file))
+        let client: KafkaClient = try options.client()
         let differences: [Difference] = try Comparison(
-            client: options.client(), findsExtras: !ignoreExtra
+            client: client, findsExtras: !ignoreExtra
         ).differences(from: declaration)
         try options.json
             ? Output.print(.object([("differences", .array(differences.map(\.json)))]))
             : Self.print(differences)
+        if declaration.topics != nil, !ignoreExtra { try client.requireAllTopics() }
         guard differences.isEmpty else { throw Failure("", exitCode: Self.exitCode) }
     }
 

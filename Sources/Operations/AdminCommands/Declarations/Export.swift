@@ -38,6 +38,7 @@ struct Export: ParsableCommand {
             }
         }
         try Output.print(verbatim: options.json ? file.jsonLines : file.yamlLines)
+        if file.topics != nil { try client.requireAllTopics() }
     }
 
     private func add(
@@ -49,9 +50,6 @@ struct Export: ParsableCommand {
                 PresentTopic.isOfUsers)
             file.topics = try PresentTopic.all(topics, keys: nil, by: client).map(\.declaration)
                 .sorted { $0.name < $1.name }
-            if try client.mayHideTopics() {
-                Notice.print("warning: this leaves out the topics that you may not describe")
-            }
         case .acls: file.acls = try client.acls(matching: AclFilter()).map { ($0, nil) }
         case .quotas:
             file.quotas = try client.quotas(of: []).sorted { $0.entityName < $1.entityName }.map {
@@ -63,3 +61,13 @@ struct Export: ParsableCommand {
 }
 
 extension Declaration.Section: ExpressibleByArgument {}
+
+extension KafkaClient {
+    /// Throws if the cluster hides topics from this user.
+    func requireAllTopics() throws {
+        guard try mayHideTopics() else { return }
+        throw Failure(
+            "this leaves out the topics that you may not describe",
+            advice: "A user with DESCRIBE on all topics gets the whole answer.")
+    }
+}

@@ -125,3 +125,7 @@ def test_a_missing_permission_is_named(broker_with):
                        ("topic create u", "CREATE on the topic"), ("group delete g", "on the group"), ("produce t", "WRITE on the topic")]:
         done = rights.run(broker, *line.split(), user="mover", text="x\n")
         assert done.returncode == 1 and lack in done.stderr, done
+    rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "describe-configs", "--topic", "t")
+    exported = rights.run(broker, "export", "--only", "topics", user="mover")
+    assert exported.returncode == 1 and "name: t" in exported.stdout and "may not describe" in exported.stderr, exported
+    assert [rights.run(broker, "diff", "-", *words, user="mover", text=exported.stdout).returncode for words in ([], ["--ignore-extra"])] == [1, 0]
