@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Security
+import Syscalls
 
 /// `strom export`.
 struct Export: ParsableCommand {
