@@ -145,6 +145,13 @@ def test_plain_json_keeps_a_declared_type_and_says_so(api):
     assert rows(api, "contested", "zip") == ([(150,)], "")
 
 
+def test_a_merged_table_checks_plain_json_by_its_own_schema_and_not_by_a_narrower_one(api):
+    create_table(api, "weighed", column("kg", "double"), format="plain-json", configs={"strom.merge": "partial"})
+    register(api, "weighed-value", {"type": "object", "properties": {"kg": {"type": ["null", "integer"]}}}, "JSON")
+    insert(api, "weighed", id=1, kg=2.5)
+    assert rows(api, "weighed", "kg")[0] == [(2.5,)]
+
+
 def test_a_sample_tells_nothing_about_a_masked_member():
     with served("strom.api.masked.fields=cards:value.pin") as api:
         create_table(api, "cards", format="plain-json", key=[])

@@ -21,6 +21,7 @@ package final class BatchCheck: Sendable {
     package let bytes: [UInt8]
     let topicID: Uuid
     let topicName: String
+    /// The topic's definition, or that of its table if it is the input of a merged one.
     let definition: TopicDefinition
     let validation: SchemaValidation
     /// The merged table that checks the records as its changes.
@@ -43,7 +44,7 @@ package final class BatchCheck: Sendable {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
         topicID = topic.id
         topicName = name
-        definition = topic.definition
+        definition = keyedTable ?? topic.definition
         self.validation = validation
         self.table = table
         self.rows = rows
