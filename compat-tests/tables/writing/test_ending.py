@@ -1,5 +1,6 @@
 """Dropping, replacing and widening a table, and for how long it keeps its rows. Each remedy that an error names is followed."""
 
+import os
 import re
 import shlex
 import signal
@@ -8,7 +9,8 @@ from decimal import Decimal
 
 import pytest
 import strom as package
-from lib.cluster import until
+from lib.api import SERVED, Api
+from lib.cluster import Cluster, until
 from lib.commands import said, strom
 from lib.declared import own, replace, values
 from lib.records import create, register, request, served
@@ -205,6 +207,17 @@ def test_an_older_table_keeps_its_rows_from_level_5_unless_a_retention_is_named(
         until(lambda: all(values(api.broker, name)["strom.table.created"] for name in ("new", "old", "named")), "the marks")
         assert {each["topic"]: each["retention"]["ms"] for each in api.get("/sql-tables")} == {"new": None, "old": None, "named": 604_800_000}
         assert own(api.broker, "new") == own(api.broker, "old") == {}
+
+
+@pytest.mark.upgrade
+def test_a_broker_that_cannot_replace_a_table_gets_no_rows_for_it():
+    with Cluster.joined(1, [*SERVED, *FEW], os.environ["STROM_BEFORE"]) as cluster:
+        api = Api(cluster.nodes[0])
+        load(api, "kept", "n\n1\n")
+        assert "too old" in load(api, "kept", "n\n2\n", "--replace", code=1)
+        with pytest.raises(package.ApiError, match="too old"):
+            package.write(api.url, "kept", [{"n": 3}], replace=True)
+        assert rows(api, "kept") == ["n", "1"]
 
 
 def test_a_load_that_loses_its_broker_says_what_became_of_its_transaction(tmp_path):

@@ -97,6 +97,11 @@ struct TableLoad: ParsableCommand {
         try TableApi.with(topic, registry, options) { api in
             let kept: JSON? = try replace ? api.find("GET", api.path("/replacement")) : nil
             let table: JSON? = try kept == nil ? api.find("GET", api.path("/table")) : nil
+            guard !replace || table == nil else {
+                throw Failure(
+                    "\(topic) was created just now, or the broker is too old to replace it",
+                    advice: "Repeat the command, once all brokers are upgraded.")
+            }
             if let table, !addToSums { try checkSums(of: table) }
             var progress: LoadProgress = LoadProgress()
             defer { progress.clear() }

@@ -66,6 +66,9 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
         options = {name: value for name, value in (("partitions", partitions), ("configs", configs and dict(configs))) if value}
         if not (replace and writer.open_stage(frames["insert"], None if primary_key is None else key, options)):
             writer.open_table(frames.get("insert"), key, options)
+            if replace and not writer.has_created:
+                raise ApiError(409, f"{topic} was created just now, or the broker is too old to replace it; "
+                                    "repeat the call, once all brokers are upgraded")
         if rows is not None and frames["insert"].schema.names and not add_to_sums:
             writer.check_sums()
         if rows is not None and not last_row_wins:
@@ -118,6 +121,10 @@ class _Import:
         self._created: Optional[str] = None
         self._may_be_committed = False
         self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
+
+    @property
+    def has_created(self) -> bool:
+        return self._created is not None
 
     def _call(self, method: str, path: str, body: Optional[bytes], **query: object) -> bytes:
         headers = {**self._broker.headers, "Content-Type": "application/json"}
@@ -203,7 +210,7 @@ class _Import:
         try:
             created = self._ask("PUT", f"{self._path}/table", {**definition, "adopt": bool(self._table)})
             if not self._table:
-                self._created = created["topicId"]
+                self._created = created.get("topicId")
         except ApiError as error:
             # Another writer may have been faster.
             if "TOPIC_ALREADY_EXISTS" not in str(error):
