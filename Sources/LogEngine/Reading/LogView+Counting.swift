@@ -37,7 +37,7 @@ extension LogView {
                 counts.vacant += offsets - records
                 if records > 0, counts.firstTimeMs == nil {
                     let isWhole = header.baseOffset >= next
-                    counts.firstTimeMs = try time(from: next, in: header, at: position, of: segment)
+                    counts.firstTimeMs = time(from: next, in: header, at: position, of: segment)
                     // The header of a compacted batch does not say which of its offsets are left.
                     isSure = isWhole || header.recordCount > header.lastOffsetDelta
                     if stopsAtRecord { return counts }
@@ -55,15 +55,16 @@ extension LogView {
 
     /// The timestamp of a batch's first record from an offset on.
     ///
-    /// Most batches are made within a moment, so their header is exact enough. Only the others are read.
+    /// Most batches are made within a moment, so their header is exact enough. Only the others are read. The header also
+    /// stands in for a damaged batch, since a group that is stuck there must keep its lag.
     private func time(
         from offset: Offset, in header: RecordBatchHeader, at position: Int,
         of segment: SegmentReader
-    ) throws(LogError) -> Int64 {
+    ) -> Int64 {
         var time: Int64 = header.timestamp(ofDelta: 0)
         guard header.baseOffset < offset, !(0...Self.momentMs ~= header.maxTimestamp &- time)
         else { return time }
-        try records(of: segment, header, position, Self.maxExpandedBytes, { _ in }) {
+        try? records(of: segment, header, position, Self.maxExpandedBytes, { _ in }) {
             if $0 >= offset { time = $1 }
             return $0 < offset
         }

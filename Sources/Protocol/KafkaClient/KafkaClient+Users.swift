@@ -46,7 +46,8 @@ extension KafkaClient {
 
     /// Sets a user's password for some mechanisms; the cluster does not see the password itself.
     package func setPassword(
-        _ password: String, of user: String, for mechanisms: [SaslMechanism], iterations: Int
+        _ password: String, of user: String, for mechanisms: [SaslMechanism], iterations: Int,
+        onlyValidating: Bool = false
     ) throws(ClientError) {
         // Kafka allows only one change for each user in a request.
         for mechanism in mechanisms {
@@ -60,13 +61,13 @@ extension KafkaClient {
                 of: Array(password.utf8), salt: upsertion.salt, iterations: iterations)
             var request = AlterUserScramCredentialsRequest()
             request.upsertions = [upsertion]
-            try alter(request)
+            try alter(request, onlyValidating: onlyValidating)
         }
     }
 
     /// Deletes a user's passwords for some mechanisms.
     package func deletePasswords(
-        of user: String, for mechanisms: [SaslMechanism]
+        of user: String, for mechanisms: [SaslMechanism], onlyValidating: Bool = false
     ) throws(ClientError) {
         for mechanism in mechanisms {
             var deletion = AlterUserScramCredentialsRequest.Deletions()
@@ -74,16 +75,23 @@ extension KafkaClient {
             deletion.mechanism = mechanism.scram?.number ?? 0
             var request = AlterUserScramCredentialsRequest()
             request.deletions = [deletion]
-            try alter(request)
+            try alter(request, onlyValidating: onlyValidating)
         }
     }
 
-    private func alter(_ request: AlterUserScramCredentialsRequest) throws(ClientError) {
+    /// The request cannot only validate. But brokers refuse one that has a change twice, after their other checks (KIP-554).
+    private func alter(_ request: AlterUserScramCredentialsRequest, onlyValidating: Bool) throws(ClientError) {
+        var request: AlterUserScramCredentialsRequest = request
+        if onlyValidating {
+            request.deletions += request.deletions
+            request.upsertions += request.upsertions
+        }
         try retrying { () throws(ClientError) in
             for result in try change(request).results {
                 // A repeated request finds the password deleted.
                 let isGone = ErrorCode(rawValue: result.errorCode) == .resourceNotFound
-                guard !(isGone && mayBeDone) else { continue }
+                let isValid: Bool = onlyValidating && result.errorCode == ErrorCode.duplicateResource.rawValue
+                guard !(isGone && mayBeDone), !isValid else { continue }
                 try check(result.errorCode, "user \(result.user)", result.errorMessage)
             }
         }

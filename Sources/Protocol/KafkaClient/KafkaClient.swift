@@ -1,5 +1,6 @@
 package import KafkaMessages
 import KafkaProtocol
+import Security
 import Syscalls
 
 /// A blocking Kafka client, which sends requests to any broker, to the controller, or to a partition's leader.
@@ -59,6 +60,9 @@ package final class KafkaClient {
 
     /// Whether the client has a login.
     package var logsIn: Bool { identity.login != nil }
+
+    /// The name with which it logs in; nil without a login.
+    package var user: String? { identity.login?.user }
 
     /// Whether its connections are encrypted.
     package var usesTLS: Bool { security.tls != nil }

@@ -37,7 +37,7 @@ enum UserCalls {
 
     private static func delete(_ call: ApiCall) throws -> JSON {
         let user = try user(call)
-        try call.client.deletePasswords(of: user.name, for: user.mechanisms)
+        try call.client.delete(user)
         return user.json
     }
 

@@ -1,7 +1,9 @@
+import Administration
 import Bytes
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Security
 import Syscalls
 
 /// Adds and removes the voters of the metadata quorum.
@@ -41,7 +43,10 @@ struct VoterChanges {
                 "the address of node \(node) is not known",
                 advice: "Name it with --endpoint LISTENER://HOST:PORT.")
         }
-        guard !isDryRun else { return true }
+        guard !isDryRun else {
+            try client.require(onCluster: .alter)
+            return true
+        }
         var isNew = true
         try VoterFailure.explained(node) { () throws(ClientError) in
             do throws(ClientError) {
@@ -117,7 +122,10 @@ struct VoterChanges {
                     "Start node \(first), or remove it first: `strom cluster remove-voter \(first)`."
             )
         }
-        guard !isDryRun else { return true }
+        guard !isDryRun else {
+            try client.require(onCluster: .alter)
+            return true
+        }
         try VoterFailure.explained(node) { () throws(ClientError) in
             try client.removeVoter(replica, cluster: cluster.clusterId)
         }

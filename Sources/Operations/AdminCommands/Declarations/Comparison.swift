@@ -42,9 +42,15 @@ struct Comparison {
             : PresentTopic.all(
                 all.filter { changing.contains($0.name ?? "") }, keys: nil, by: client)
         let known: [String: PresentTopic] = present.merging(whole.map { ($0.name, $0) }) { $1 }
-        let extras: [String] = all.filter { findsExtras && PresentTopic.isOfUsers($0) }.compactMap(
-            \.name
-        ).filter { !names.contains($0) }
+        let others: [MetadataResponse.Topics] = all.filter {
+            findsExtras && PresentTopic.isOfUsers($0) && !names.contains($0.name ?? "")
+        }
+        // Only its settings tell whether a topic with such a name is a temporary one.
+        let doubtful: [MetadataResponse.Topics] = others.filter {
+            $0.name?.contains(TopicSettings.replacementInfix) == true
+        }
+        let extras: Set<String> = try Set(others.compactMap(\.name)).subtracting(doubtful.compactMap(\.name))
+            .union(PresentTopic.all(doubtful, keys: PresentTopic.basicKeys, by: client).map(\.name))
         return try topics.flatMap { topic in
             try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
         }
@@ -111,7 +117,7 @@ struct Comparison {
                 ))
         }
         let reset: [String] =
-            findsExtras ? present.own.keys.filter { topic.configs[$0] == nil }.sorted() : []
+            present.own.keys.filter { findsExtras && topic.configs[$0] == nil && !ImpliedValues.lasting.contains($0) }.sorted()
         let changes: [(key: String, value: String?)] =
             present.lacking(topic).map { ($0, $1) } + reset.map { ($0, nil) }
         if !changes.isEmpty {
@@ -161,12 +167,23 @@ struct Comparison {
             guard acls.isEmpty, case .refused(.securityDisabled, _, _) = error else { throw error }
         }
         let extras: [Acl] = findsExtras ? present.subtracting(acls.map(\.acl)).inOrder : []
+        // Nodes that are no super users stop without their ACLs, and nobody could add them again.
+        func nodes(in acls: [Acl]) -> Set<String> {
+            Set(acls.filter {
+                $0.pattern.type == .cluster && $0.permission == .allow && [.clusterAction, .all].contains($0.operation)
+            }.map(\.principal))
+        }
+        let endangered: Set<String> = nodes(in: extras).subtracting(nodes(in: acls.map(\.acl)))
         return acls.filter { !present.contains($0.acl) }.map {
             Difference(
                 action: .add, type: "acl", name: "\($0)", steps: [Step(.addAcl($0), for: $1)])
         }
             + extras.map {
-                Difference(
+                endangered.contains($0.principal) && $0.permission == .allow
+                ? Difference(
+                    action: .manual, type: "acl", name: "\($0)",
+                    details: ["nodes may log in as \($0.principal), which has CLUSTER_ACTION; add the ACL to the file, or delete it with strom acl delete"])
+                : Difference(
                     action: .remove, type: "acl", name: "\($0)", steps: [Step(.removeAcl($0))])
             }
     }
@@ -174,8 +191,14 @@ struct Comparison {
     private func compare(quotas: [(quotas: EntityQuotas, source: DocumentValue?)]) throws
         -> [Difference]
     {
+        /// An IPv6 address has several spellings.
+        func key(_ quotas: EntityQuotas) -> Set<QuotaPart> {
+            Set(quotas.entity.map { part in
+                part.name.flatMap { part.kind == .ip ? IPAddress($0) : nil }.map { QuotaPart(.ip, "\($0)") } ?? part
+            })
+        }
         var present: [Set<QuotaPart>: EntityQuotas] = Dictionary(
-            try client.quotas(of: []).map { (Set($0.entity), $0) }
+            try client.quotas(of: []).map { (key($0), $0) }
         ) { $1 }
         func difference(_ wanted: EntityQuotas, _ old: [String: Double], _ source: DocumentValue?)
             -> Difference?
@@ -194,7 +217,7 @@ struct Comparison {
                 ])
         }
         let declared: [Difference] = quotas.compactMap {
-            difference($0, present.removeValue(forKey: Set($0.entity))?.values ?? [:], $1)
+            difference($0, present.removeValue(forKey: key($0))?.values ?? [:], $1)
         }
         return declared
             + present.values.compactMap { difference(EntityQuotas($0.entity, [:]), $0.values, nil) }
@@ -212,7 +235,11 @@ struct Comparison {
                 ])
         }
             + present.filter { findsExtras && !wanted.contains($0.name) }.map {
-                Difference(
+                $0.name == client.user
+                ? Difference(
+                    action: .manual, type: "user", name: $0.name,
+                    details: ["this command is logged in as that user; add it to the file, or run the command as another"])
+                : Difference(
                     action: .remove, type: "user", name: $0.name, steps: [Step(.deleteUser($0))],
                     loss: "deletes the password")
             }

@@ -13,7 +13,7 @@ struct PresentTopic {
     private let settings: [SettingReport]
 
     /// The settings that every comparison needs.
-    static let basicKeys: [String] = ImpliedValues.lasting + [TopicSettings.createdName]
+    static let basicKeys: [String] = ImpliedValues.lasting + [TopicSettings.createdName, TopicSettings.replacementName]
 
     init(_ topic: MetadataResponse.Topics, _ settings: [SettingReport]) {
         name = topic.name ?? ""
@@ -22,7 +22,9 @@ struct PresentTopic {
         self.settings = settings
     }
 
-    /// Asks for the settings in `keys`, or all for nil; a topic that is deleted meanwhile is left out.
+    /// Asks for the settings in `keys`, or all for nil.
+    ///
+    /// It leaves out a topic that is deleted meanwhile, and the temporary one that has the new rows of a replaced table.
     static func all(_ topics: [MetadataResponse.Topics], keys: [String]?, by client: KafkaClient)
         throws(ClientError) -> [PresentTopic]
     {
@@ -31,6 +33,8 @@ struct PresentTopic {
             keys, ofTopics: names, requiringAll: true)
         return topics.compactMap { topic in
             settings[topic.name ?? ""].map { PresentTopic(topic, $0) }
+        }.filter { topic in
+            !topic.settings.contains { $0.name == TopicSettings.replacementName && $0.value?.isEmpty == false }
         }
     }
 

@@ -124,14 +124,14 @@ struct StepSender {
             quotas.validateOnly = onlyValidates
             return try ask(quotas)
         case .delete: return answers(to: steps, try delete(steps.compactMap(\.topic)))
-        // The requests for ACLs and users cannot only validate, and each fails as a whole.
+        case .deleteUser:
+            for user in users { try client.delete(user, onlyValidating: onlyValidates) }
+        // The requests for ACLs cannot only validate, and each fails as a whole.
         case _ where onlyValidates:
-            if !acls.isEmpty { try requireAuthorizer() }
+            try requireAuthorizer()
             try client.require(onCluster: .alter)
         case .addAcl: try client.createAcls(acls)
         case .removeAcl: _ = try client.deleteAcls(matching: acls.map(AclFilter.init))
-        case .deleteUser:
-            for user in users { try client.deletePasswords(of: user.name, for: user.mechanisms) }
         }
         return []
     }
@@ -169,7 +169,7 @@ struct StepSender {
                 ($0.name ?? "", $0.errorCode, $0.errorMessage)
             }
         }
-        try client.requireDeletion(ofTopics: names, orOnCluster: true)
+        try client.require(.delete, onTopics: names, orOnCluster: true)
         let flag: String = TopicSettings.protectionName
         let settings: [String: [SettingReport]] = try client.configs([flag], ofTopics: names)
         return names.map { name in

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 import KafkaClient
 import KafkaProtocol
+import Security
 import Syscalls
 
 /// `strom group delete`.
@@ -30,10 +31,12 @@ struct GroupDelete: ParsableCommand {
         let client = try options.client()
         try Each.delete(try groups.resolved(by: client), dryRun, asJSON: options.json) { name in
             do {
-                if dryRun.isOn, try !client.describeGroup(name).isEmpty {
-                    throw Failure.hasMembers(name)
+                if dryRun.isOn {
+                    try client.require(.delete, onGroup: name)
+                    guard try client.describeGroup(name).isEmpty else { throw Failure.hasMembers(name) }
+                } else {
+                    try client.deleteGroup(name)
                 }
-                try dryRun.perform { try client.deleteGroup(name) }
                 return true
             } catch ClientError.noSuchGroup where ifExists {
                 return false

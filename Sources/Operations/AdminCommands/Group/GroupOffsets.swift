@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import Security
 import Syscalls
 
 /// `strom group offsets`.
@@ -89,7 +90,9 @@ struct GroupOffsets: ParsableCommand {
     private func delete(
         _ offsets: [CommittedOffset], of group: GroupDescription, by client: KafkaClient
     ) throws {
-        if !offsets.isEmpty, !dryRun.isOn {
+        if !offsets.isEmpty, dryRun.isOn {
+            try client.require(.delete, onGroup: name)
+        } else if !offsets.isEmpty {
             try client.deleteOffsets(offsets, of: name, isShare: group.isShare)
         }
         guard !options.json else {

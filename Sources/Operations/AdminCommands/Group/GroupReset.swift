@@ -4,6 +4,7 @@ import Commands
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Security
 import Syscalls
 import UserInput
 
@@ -142,6 +143,10 @@ struct GroupReset: ParsableCommand {
             }
             if reset.hasMembers, !onlySaves { throw Failure.hasMembers(name) }
             let steps = try plan(reset, target, file, client)
+            if dryRun.isOn, !KafkaTool.isCalled {
+                try client.require(.read, onGroup: name)
+                try client.require(.read, onTopics: Set(steps.map(\.partition.topic)).sorted())
+            }
             if execute { try reset.commit(steps) }
             if options.json {
                 json.append(report.json(steps, of: name))

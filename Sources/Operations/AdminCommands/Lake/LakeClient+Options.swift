@@ -38,6 +38,7 @@ extension LakeClient {
             guard let report = found else {
                 throw Failure.noFilledTable(name)
             }
+            if dryRun.isOn { try require(operation, on: name) }
             reports.append(report.json)
             if !asJSON { try Output.print(["\(name): \(dryRun.words(outcome))"]) }
         } end: {

@@ -4,6 +4,7 @@ import ClusterMetadata
 import Commands
 import KafkaClient
 import KafkaProtocol
+import Security
 import Syscalls
 
 /// How planned moves are carried out.
@@ -157,6 +158,7 @@ struct PlanOptions: ParsableArguments {
     /// Shows a plan, or carries it out.
     func run(_ plan: MovePlan, by client: KafkaClient, asJSON: Bool) throws {
         guard !export else { return try Output.print(plan.file) }
+        if dryRun.isOn, !plan.steps.isEmpty { try client.require(onCluster: .alter) }
         guard execute, !dryRun.isOn, !plan.steps.isEmpty else {
             guard !asJSON else { return try Output.print(plan.json) }
             let advice =

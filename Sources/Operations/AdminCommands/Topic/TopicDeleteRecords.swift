@@ -6,6 +6,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import RecordText
+import Security
 
 /// `strom topic delete-records`.
 struct TopicDeleteRecords: ParsableCommand {
@@ -81,7 +82,7 @@ struct TopicDeleteRecords: ParsableCommand {
     private func preview(_ partition: PartitionName, before offset: Offset, _ client: KafkaClient)
         throws(ClientError) -> Offset
     {
-        try client.requireDeletion(ofTopics: [partition.topic], orOnCluster: false)
+        try client.require(.delete, onTopics: [partition.topic])
         let policy: String? = try? client.configs(
             of: .topic(partition.topic), keys: ["cleanup.policy"]
         ).first?.value

@@ -6,6 +6,7 @@ internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Security
 import ServiceMessages
 import Syscalls
 
@@ -101,6 +102,7 @@ struct TopicReassign: ParsableCommand {
         let targets = try targets(of: entries, by: client)
         let directories: DirectoryMoves = try DirectoryMoves(entries, by: client)
         if replicas == nil, !cancel { MoveOptions.warnOfFullDisks(targets, options) }
+        if dryRun.isOn, !export { try client.require(onCluster: .alter) }
         if cancel, dryRun.isOn {
             let moving: Set<PartitionName> = Set(try client.moves().map(\.name))
             return try PartitionOutcome.report(

@@ -4,6 +4,7 @@ import Commands
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Security
 import ServiceMessages
 
 /// `strom topic resume`.
@@ -40,6 +41,7 @@ struct TopicResume: ParsableCommand {
         let client: KafkaClient = try options.client()
         let wait: Wait = client.wait()
         let before: ControlTableResponse = try client.control(.describe, topic: topic)
+        try client.require(.alter, onTopics: [topic])
         var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
         let skippedCount: Int64 = skip ? 0 : before.skippedCount
         if skippedCount > 0, !dryRun.isOn { _ = try client.control(.acknowledge, topic: topic) }

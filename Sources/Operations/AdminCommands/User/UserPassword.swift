@@ -30,14 +30,10 @@ struct UserPassword: ParsableCommand {
     func run() throws {
         let client = try options.client()
         guard let user = try client.users([name]).first else { throw Failure(noUser: name) }
-        guard !dryRun.isOn else {
-            try client.require(onCluster: .alter)
-            return try Output.print(users: [name], dryRun.words("changed"), asJSON: options.json)
-        }
         try client.replacePasswords(
             of: user, by: try password.read(for: name),
             for: password.chosen.isEmpty ? user.mechanisms : password.chosen,
-            iterations: password.iterations)
-        try Output.print(users: [name], "changed", asJSON: options.json)
+            iterations: password.iterations, onlyValidating: dryRun.isOn)
+        try Output.print(users: [name], dryRun.words("changed"), asJSON: options.json)
     }
 }

@@ -13,8 +13,8 @@ extension KafkaClient {
             message: "no ACL allows \(operation) on the cluster")
     }
 
-    /// Throws unless the topics exist, and this client may delete them or their records.
-    package func requireDeletion(ofTopics names: [String], orOnCluster: Bool) throws(ClientError) {
+    /// Throws unless the topics exist, and this client may do that with them.
+    package func require(_ operation: AclOperation, onTopics names: [String], orOnCluster: Bool = false) throws(ClientError) {
         var request: MetadataRequest = MetadataRequest()
         request.topics = names.map { name in
             var topic: MetadataRequest.Topics = MetadataRequest.Topics()
@@ -29,12 +29,29 @@ extension KafkaClient {
                 throw .noSuchTopic(name)
             }
             try check(topic.errorCode, "topic \(name)", nil)
-            guard !AclOperation.delete.isAmong(topic.topicAuthorizedOperations) else { continue }
+            guard !operation.isAmong(topic.topicAuthorizedOperations) else { continue }
             // No answer tells whether an ACL allows DELETE on the cluster, but those who administer it often may.
             if orOnCluster, try mayOnCluster(.alter) { return }
             throw .refused(
                 .topicAuthorizationFailed, subject: "topic \(name)",
-                message: "no ACL allows DELETE on the topic")
+                message: "no ACL allows \(operation) on the topic")
+        }
+    }
+
+    /// Throws unless this client may do that with a group, which need not exist.
+    package func require(_ operation: AclOperation, onGroup id: String) throws(ClientError) {
+        var request: DescribeGroupsRequest = DescribeGroupsRequest()
+        request.groups = [id]
+        request.includeAuthorizedOperations = true
+        try withCoordinator(of: id) { broker throws(ClientError) in
+            // Later versions tell nothing about a group of another type.
+            for group in try ask(request, of: .broker(broker), atMost: 5).groups {
+                try check(group.errorCode, "group \(id)", nil)
+                guard !operation.isAmong(group.authorizedOperations) else { continue }
+                throw .refused(
+                    .groupAuthorizationFailed, subject: "group \(id)",
+                    message: "no ACL allows \(operation) on the group")
+            }
         }
     }
 

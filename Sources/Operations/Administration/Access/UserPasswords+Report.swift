@@ -22,11 +22,17 @@ extension KafkaClient {
     /// Gives a user a password for these mechanisms, and deletes those for the others, so that no old one stays valid.
     package func replacePasswords(
         of user: UserPasswords, by password: String, for mechanisms: [SaslMechanism],
-        iterations: Int
+        iterations: Int, onlyValidating: Bool = false
     ) throws(ClientError) {
-        try setPassword(password, of: user.name, for: mechanisms, iterations: iterations)
+        try setPassword(password, of: user.name, for: mechanisms, iterations: iterations, onlyValidating: onlyValidating)
         try deletePasswords(
-            of: user.name, for: user.mechanisms.filter { !mechanisms.contains($0) })
+            of: user.name, for: user.mechanisms.filter { !mechanisms.contains($0) }, onlyValidating: onlyValidating)
+    }
+
+    /// Deletes all passwords of a user, or none if the cluster refuses one.
+    package func delete(_ user: UserPasswords, onlyValidating: Bool = false) throws(ClientError) {
+        try deletePasswords(of: user.name, for: user.mechanisms, onlyValidating: true)
+        if !onlyValidating { try deletePasswords(of: user.name, for: user.mechanisms) }
     }
 
     /// Fails if a user has the name: to add it would replace the password.

@@ -111,7 +111,7 @@ extension KafkaClient {
         } catch {
             // The committed offset is shown all the same.
             switch error {
-            case .noSuchTopic, .noLeader, .refused: break
+            case .noSuchTopic, .noLeader, .refused, .damagedBatch: break
             default: throw error
             }
         }

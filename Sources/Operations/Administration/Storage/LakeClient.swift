@@ -4,6 +4,7 @@ package import KafkaClient
 package import KafkaMessages
 package import KafkaProtocol
 import Encoding
+import Security
 package import ServiceMessages
 package import Syscalls
 
@@ -152,7 +153,16 @@ package struct LakeClient {
                 advice: "It is an older version of Strom, or no Strom. Upgrade it, or name "
                     + "another broker with --bootstrap HOST:PORT.")
         }
+        // The refusal does not say which permission is missing.
+        if response.errorCode == ErrorCode.topicAuthorizationFailed.rawValue, [.flush, .settle].contains(operation) {
+            try require(operation, on: name)
+        }
         return try checked(response, about: name)
+    }
+
+    /// Throws unless the user may flush or settle the table of a topic.
+    package func require(_ operation: LakeOperation, on topic: String) throws(ClientError) {
+        try client.require(operation == .settle ? .alter : .read, onTopics: [topic])
     }
 
     private func checked(_ response: AskLakeResponse, about name: String) throws -> AskLakeResponse?

@@ -13,16 +13,22 @@ enum KcatLine {
         let text: [UInt8] =
             isText
             ? bytes : bytes.flatMap { $0 < 0x80 ? [$0] : [0xc0 | $0 >> 6, 0x80 | $0 & 0x3f] }
+        // A user's own JSON may have some of these names too.
         guard let json = JSON(reading: text), let payload = json["payload"],
-            json["offset"] != nil, json["ts"] != nil, json["value"] == nil
+            ["topic", "partition", "offset", "tstype", "ts", "key"].allSatisfy({ json[$0] != nil }), json["value"] == nil
         else { return nil }
         if let name = ["key_error", "payload_error"].first(where: { json[$0] != nil }) {
             throw InputError("the field \(name) says that kcat could not decode the record")
         }
+        func binary(_ content: JSON) -> [UInt8]? {
+            isText ? nil : content.string?.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
+        }
         func part(_ name: String, _ content: JSON) -> (String, JSON) {
-            guard !isText, let text = content.string else { return (name, content) }
-            let bytes: [UInt8] = text.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
-            return (name + "64", .string(Base64.text(bytes)))
+            binary(content).map { (name + "64", .string(Base64.text($0))) } ?? (name, content)
+        }
+        func header(_ name: JSON, _ value: JSON) -> JSON {
+            let name: JSON = binary(name).map { .string(String(decoding: $0, as: UTF8.self)) } ?? name
+            return .object([("name", name), part("value", value)])
         }
         // kcat lists names and values in turn, and its older versions print an object.
         let list: [JSON] = json["headers"]?.items ?? []
@@ -34,7 +40,7 @@ enum KcatLine {
             ("topic", json["topic"] ?? .null), ("partition", json["partition"] ?? .null),
             ("timestamp", json["ts"] ?? .null), part("key", json["key"] ?? .null),
             part("value", payload),
-            ("headers", .array(headers.map { .object([("name", $0), part("value", $1)]) })),
+            ("headers", .array(headers.map(header))),
         ])
     }
 }

@@ -72,13 +72,9 @@ struct UserAdd: ParsableCommand {
                     asJSON: options.json)
             }
             try client.requireNoUser(name)
-            if dryRun.isOn {
-                try client.require(onCluster: .alter)
-            } else {
-                try client.setPassword(
-                    try password.read(for: name), of: name, for: password.mechanisms,
-                    iterations: password.iterations)
-            }
+            try client.setPassword(
+                try password.read(for: name), of: name, for: password.mechanisms,
+                iterations: password.iterations, onlyValidating: dryRun.isOn)
         }
         try Output.print(users: [name], dryRun.words("added"), asJSON: options.json)
     }
