@@ -80,7 +80,9 @@ extension KafkaClient {
     }
 
     /// The request cannot only validate. But brokers refuse one that has a change twice, after their other checks (KIP-554).
-    private func alter(_ request: AlterUserScramCredentialsRequest, onlyValidating: Bool) throws(ClientError) {
+    private func alter(_ request: AlterUserScramCredentialsRequest, onlyValidating: Bool)
+        throws(ClientError)
+    {
         var request: AlterUserScramCredentialsRequest = request
         if onlyValidating {
             request.deletions += request.deletions
@@ -90,7 +92,8 @@ extension KafkaClient {
             for result in try change(request).results {
                 // A repeated request finds the password deleted.
                 let isGone = ErrorCode(rawValue: result.errorCode) == .resourceNotFound
-                let isValid: Bool = onlyValidating && result.errorCode == ErrorCode.duplicateResource.rawValue
+                let isValid: Bool =
+                    onlyValidating && result.errorCode == ErrorCode.duplicateResource.rawValue
                 guard !(isGone && mayBeDone), !isValid else { continue }
                 try check(result.errorCode, "user \(result.user)", result.errorMessage)
             }

@@ -55,7 +55,13 @@ def test_the_nodes_move_to_a_second_user(tmp_path):
         try:
             do("user", "add", "nodes", text="old-secret\n")
             do("user", "add", "nodes-2", text="new-secret\n")
-            assert "would lock them out" in do("user", "password", "nodes", text="new-secret\n", code=1)
+            users = do("user", "list")
+            for mode in [], ["--dry-run"]:
+                assert "would lock them out" in do("user", "password", "nodes", *mode, text="new-secret\n", code=1)
+                assert "sasl.jaas.config" in do("user", "delete", "nodes", *mode, code=1)
+            assert "nothing was changed" in do("apply", "-", "--prune", "--yes", text="{\"topics\": [], \"users\": [\"admin\"]}", code=1)
+            do("apply", "-", "--prune", "--yes", text="users: [nodes, nodes-2]", code=2)
+            assert do("user", "list") == users
             assert "locked out" in do("config", "set", "--broker", "1", login("nodes", "new-secret"), code=1)
             for node in nodes:
                 # Every node refuses while one still depends on the user, also a node that has moved.

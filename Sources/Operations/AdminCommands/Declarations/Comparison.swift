@@ -49,8 +49,10 @@ struct Comparison {
         let doubtful: [MetadataResponse.Topics] = others.filter {
             $0.name?.contains(TopicSettings.replacementInfix) == true
         }
-        let extras: Set<String> = try Set(others.compactMap(\.name)).subtracting(doubtful.compactMap(\.name))
-            .union(PresentTopic.all(doubtful, keys: PresentTopic.basicKeys, by: client).map(\.name))
+        let extras: Set<String> = try Set(others.compactMap(\.name)).subtracting(
+            doubtful.compactMap(\.name)
+        )
+        .union(PresentTopic.all(doubtful, keys: PresentTopic.basicKeys, by: client).map(\.name))
         return try topics.flatMap { topic in
             try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
         }
@@ -117,7 +119,9 @@ struct Comparison {
                 ))
         }
         let reset: [String] =
-            present.own.keys.filter { findsExtras && topic.configs[$0] == nil && !ImpliedValues.lasting.contains($0) }.sorted()
+            present.own.keys.filter {
+                findsExtras && topic.configs[$0] == nil && !ImpliedValues.lasting.contains($0)
+            }.sorted()
         let changes: [(key: String, value: String?)] =
             present.lacking(topic).map { ($0, $1) } + reset.map { ($0, nil) }
         if !changes.isEmpty {
@@ -169,9 +173,11 @@ struct Comparison {
         let extras: [Acl] = findsExtras ? present.subtracting(acls.map(\.acl)).inOrder : []
         // Nodes that are no super users stop without their ACLs, and nobody could add them again.
         func nodes(in acls: [Acl]) -> Set<String> {
-            Set(acls.filter {
-                $0.pattern.type == .cluster && $0.permission == .allow && [.clusterAction, .all].contains($0.operation)
-            }.map(\.principal))
+            Set(
+                acls.filter {
+                    $0.pattern.type == .cluster && $0.permission == .allow
+                        && [.clusterAction, .all].contains($0.operation)
+                }.map(\.principal))
         }
         let endangered: Set<String> = nodes(in: extras).subtracting(nodes(in: acls.map(\.acl)))
         return acls.filter { !present.contains($0.acl) }.map {
@@ -180,11 +186,13 @@ struct Comparison {
         }
             + extras.map {
                 endangered.contains($0.principal) && $0.permission == .allow
-                ? Difference(
-                    action: .manual, type: "acl", name: "\($0)",
-                    details: ["nodes may log in as \($0.principal), which has CLUSTER_ACTION; add the ACL to the file, or delete it with strom acl delete"])
-                : Difference(
-                    action: .remove, type: "acl", name: "\($0)", steps: [Step(.removeAcl($0))])
+                    ? Difference(
+                        action: .manual, type: "acl", name: "\($0)",
+                        details: [
+                            "nodes may log in as \($0.principal), which has CLUSTER_ACTION; add the ACL to the file, or delete it with strom acl delete"
+                        ])
+                    : Difference(
+                        action: .remove, type: "acl", name: "\($0)", steps: [Step(.removeAcl($0))])
             }
     }
 
@@ -193,9 +201,12 @@ struct Comparison {
     {
         /// An IPv6 address has several spellings.
         func key(_ quotas: EntityQuotas) -> Set<QuotaPart> {
-            Set(quotas.entity.map { part in
-                part.name.flatMap { part.kind == .ip ? IPAddress($0) : nil }.map { QuotaPart(.ip, "\($0)") } ?? part
-            })
+            Set(
+                quotas.entity.map { part in
+                    part.name.flatMap { part.kind == .ip ? IPAddress($0) : nil }.map {
+                        QuotaPart(.ip, "\($0)")
+                    } ?? part
+                })
         }
         var present: [Set<QuotaPart>: EntityQuotas] = Dictionary(
             try client.quotas(of: []).map { (key($0), $0) }
@@ -236,12 +247,15 @@ struct Comparison {
         }
             + present.filter { findsExtras && !wanted.contains($0.name) }.map {
                 $0.name == client.user
-                ? Difference(
-                    action: .manual, type: "user", name: $0.name,
-                    details: ["this command is logged in as that user; add it to the file, or run the command as another"])
-                : Difference(
-                    action: .remove, type: "user", name: $0.name, steps: [Step(.deleteUser($0))],
-                    loss: "deletes the password")
+                    ? Difference(
+                        action: .manual, type: "user", name: $0.name,
+                        details: [
+                            "this command is logged in as that user; add it to the file, or run the command as another"
+                        ])
+                    : Difference(
+                        action: .remove, type: "user", name: $0.name,
+                        steps: [Step(.deleteUser($0))],
+                        loss: "deletes the password")
             }
     }
 }

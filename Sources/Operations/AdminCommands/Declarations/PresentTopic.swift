@@ -13,7 +13,8 @@ struct PresentTopic {
     private let settings: [SettingReport]
 
     /// The settings that every comparison needs.
-    static let basicKeys: [String] = ImpliedValues.lasting + [TopicSettings.createdName, TopicSettings.replacementName]
+    static let basicKeys: [String] =
+        ImpliedValues.lasting + [TopicSettings.createdName, TopicSettings.replacementName]
 
     init(_ topic: MetadataResponse.Topics, _ settings: [SettingReport]) {
         name = topic.name ?? ""
@@ -34,7 +35,9 @@ struct PresentTopic {
         return topics.compactMap { topic in
             settings[topic.name ?? ""].map { PresentTopic(topic, $0) }
         }.filter { topic in
-            !topic.settings.contains { $0.name == TopicSettings.replacementName && $0.value?.isEmpty == false }
+            !topic.settings.contains {
+                $0.name == TopicSettings.replacementName && $0.value?.isEmpty == false
+            }
         }
     }
 

@@ -33,7 +33,9 @@ struct GroupDelete: ParsableCommand {
             do {
                 if dryRun.isOn {
                     try client.require(.delete, onGroup: name)
-                    guard try client.describeGroup(name).isEmpty else { throw Failure.hasMembers(name) }
+                    guard try client.describeGroup(name).isEmpty else {
+                        throw Failure.hasMembers(name)
+                    }
                 } else {
                     try client.deleteGroup(name)
                 }

@@ -14,7 +14,9 @@ extension KafkaClient {
     }
 
     /// Throws unless the topics exist, and this client may do that with them.
-    package func require(_ operation: AclOperation, onTopics names: [String], orOnCluster: Bool = false) throws(ClientError) {
+    package func require(
+        _ operation: AclOperation, onTopics names: [String], orOnCluster: Bool = false
+    ) throws(ClientError) {
         var request: MetadataRequest = MetadataRequest()
         request.topics = names.map { name in
             var topic: MetadataRequest.Topics = MetadataRequest.Topics()

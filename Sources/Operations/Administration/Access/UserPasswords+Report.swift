@@ -24,9 +24,12 @@ extension KafkaClient {
         of user: UserPasswords, by password: String, for mechanisms: [SaslMechanism],
         iterations: Int, onlyValidating: Bool = false
     ) throws(ClientError) {
-        try setPassword(password, of: user.name, for: mechanisms, iterations: iterations, onlyValidating: onlyValidating)
+        try setPassword(
+            password, of: user.name, for: mechanisms, iterations: iterations,
+            onlyValidating: onlyValidating)
         try deletePasswords(
-            of: user.name, for: user.mechanisms.filter { !mechanisms.contains($0) }, onlyValidating: onlyValidating)
+            of: user.name, for: user.mechanisms.filter { !mechanisms.contains($0) },
+            onlyValidating: onlyValidating)
     }
 
     /// Deletes all passwords of a user, or none if the cluster refuses one.

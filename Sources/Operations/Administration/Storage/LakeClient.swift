@@ -154,7 +154,9 @@ package struct LakeClient {
                     + "another broker with --bootstrap HOST:PORT.")
         }
         // The refusal does not say which permission is missing.
-        if response.errorCode == ErrorCode.topicAuthorizationFailed.rawValue, [.flush, .settle].contains(operation) {
+        if response.errorCode == ErrorCode.topicAuthorizationFailed.rawValue,
+            [.flush, .settle].contains(operation)
+        {
             try require(operation, on: name)
         }
         return try checked(response, about: name)

@@ -15,19 +15,22 @@ enum KcatLine {
             ? bytes : bytes.flatMap { $0 < 0x80 ? [$0] : [0xc0 | $0 >> 6, 0x80 | $0 & 0x3f] }
         // A user's own JSON may have some of these names too.
         guard let json = JSON(reading: text), let payload = json["payload"],
-            ["topic", "partition", "offset", "tstype", "ts", "key"].allSatisfy({ json[$0] != nil }), json["value"] == nil
+            ["topic", "partition", "offset", "tstype", "ts", "key"].allSatisfy({ json[$0] != nil }),
+            json["value"] == nil
         else { return nil }
         if let name = ["key_error", "payload_error"].first(where: { json[$0] != nil }) {
             throw InputError("the field \(name) says that kcat could not decode the record")
         }
         func binary(_ content: JSON) -> [UInt8]? {
-            isText ? nil : content.string?.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
+            isText
+                ? nil : content.string?.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
         }
         func part(_ name: String, _ content: JSON) -> (String, JSON) {
             binary(content).map { (name + "64", .string(Base64.text($0))) } ?? (name, content)
         }
         func header(_ name: JSON, _ value: JSON) -> JSON {
-            let name: JSON = binary(name).map { .string(String(decoding: $0, as: UTF8.self)) } ?? name
+            let name: JSON =
+                binary(name).map { .string(String(decoding: $0, as: UTF8.self)) } ?? name
             return .object([("name", name), part("value", value)])
         }
         // kcat lists names and values in turn, and its older versions print an object.

@@ -64,6 +64,21 @@ def test_a_file_is_applied_once_and_removes_only_when_asked_twice(broker_with):
     assert told("export", broker=broker) == exported
 
 
+def test_pruning_spares_what_the_cluster_depends_on():
+    text = "topics: [{name: kept}, {name: table}]\nacls: []\nquotas: [{ip: '2001:DB8:0::1', connection_creation_rate: 5}]"
+    with served(*AUTHORIZED) as api:
+        create(api, "kept", 1, "strom.deletion.protection=true", "strom.merge=last")
+        create(api, "old__new_1", 1)
+        for path in "table", "replacement":
+            stage = api.put(f"/topics/table/{path}", {"columns": [{"name": "id", "type": "long"}]}, 201)["topic"]
+        for line in "node --operation cluster_action --cluster", "node --operation read --topic *", "bob --topic kept":
+            strom("acl", "add", "--allow", *line.split(), broker=api.broker)
+        apply(api.broker, text, "--prune", "--yes", code=2)
+        assert [found[:2] for found in differences(api.broker, text)] == 2 * [("manual", "acl")]
+        assert strom("topic", "list", broker=api.broker).split() == ["_schemas", "kept", "table", stage]
+        assert own(api.broker, "kept")["strom.deletion.protection"] == "true" and stage not in strom("export", broker=api.broker)
+
+
 def test_nothing_is_changed_if_anything_would_be_refused(broker_with):
     broker = broker_with(AUTHORIZED)
     strom("topic", "create", "kept", "-c", "strom.deletion.protection=true", broker=broker)

@@ -3,6 +3,7 @@ import json
 from pathlib import Path
 
 from lib.command_line import run, strom
+from lib.mirror import rights
 from lib.records import served
 from lib.tables import open_transaction
 
@@ -95,6 +96,19 @@ def test_a_dry_run_says_what_would_change_and_changes_nothing(tmp_path):
             for line in REFUSED.splitlines():
                 do(line, "--dry-run", code=1)
             assert state() == before
+
+
+def test_a_dry_run_names_the_permission_that_the_real_run_lacks(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    for line in ["topic create t -c strom.lake=iceberg", "topic create m -c strom.merge=last", "group reset g --create --topic t --to-earliest --execute",
+                 "acl add --allow mover --operation describe --topic * --group * --cluster"]:
+        rights.admin(broker, *line.split())
+    for line, lack in [("group delete g", "DELETE on the group"), ("group offsets g --all-topics --delete", "DELETE on the group"),
+                       ("group reset g --topic t --to-latest", "READ on the group"), ("topic resume m", "ALTER on the topic"),
+                       ("topic reassign t --replicas 1", "ALTER on the cluster"), ("lake flush t", "READ on the topic"), ("lake settle t", "ALTER on the topic")]:
+        for mode in ["--dry-run"], ["--execute"] * ("reset" in line):
+            done = rights.run(broker, *line.split(), *mode, user="mover")
+            assert done.returncode == 1 and lack in done.stderr, done
 
 
 def test_commands_can_be_repeated_and_say_what_differs(broker):
