@@ -79,7 +79,7 @@ extension KafkaClient {
         }
     }
 
-    /// The request cannot only validate. But brokers refuse one that has a change twice, after their other checks (KIP-554).
+    /// To only validate, it names the change twice, which brokers refuse after their other checks (KIP-554).
     private func alter(_ request: AlterUserScramCredentialsRequest, onlyValidating: Bool)
         throws(ClientError)
     {
