@@ -104,10 +104,13 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         shop = Shop(broker, producer)
         if is_released:
             run(broker, "cluster", "upgrade", "--feature", "strom.cluster.version=4", code=0)
-        for topic, settings, price in ("sales", [FORMATS], 10), ("keyed", UPSERTS, 10), ("large", NEVER[:1], 2**53 + 1):
+        for topic, settings, price in ("sales", [FORMATS], 10), ("keyed", UPSERTS, 10), ("listed", NEVER[:1], 2**53 + 1):
             create(broker, topic, *settings, NEVER[1], partitions=1)
             shop.commit(topic, sale(shop, topic, b"a", "long", price))
             shop.commit(topic, sale(shop, topic, b"b", "double", 2.5))
+        create(broker, "large", *NEVER, partitions=1)
+        for kind, price in ("long", 2**53 + 1), ("double", 2.5):
+            shop.commit("large", (None, shop.framed("large-value", record("Sale", price=kind), {"price": price})))
         create(broker, "plain", *NEVER, "strom.lake.value=latest", partitions=1)
         plain("integer", 10)
         plain("number", 2.5)
@@ -131,9 +134,11 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
             assert values(catalog(broker).load_table(("strom", topic)).scan().to_arrow()) == rows, topic
             assert values(attached(broker).execute(f"FROM lake.strom.{topic}").to_arrow_table()) == rows, topic
             strom(broker, "lake", "verify", topic)
-        strom(broker, "lake", "flush", "large")
         until(lambda: strom(broker, "lake", "flush", "terse") and values(catalog(broker).load_table("strom.terse").scan().to_arrow())[1]["id"] == 2,
               "the column from the key")
-        assert "the table of large" in alert(broker) and "would not keep" in status(broker, "large")["splitFields"][0]["reason"]
-        assert columns("large") == ["price", "price__2"]
-        assert own_rows(broker, "large").select(["price", "price__2"]).to_pydict() == apart
+        # Numbers in a list have no bounds, so only the rewrite finds the one that does not fit.
+        for topic in "large", "listed":
+            strom(broker, "lake", "flush", topic)
+            assert f"the table of {topic}" in alert(broker) and "would not keep" in status(broker, topic)["splitFields"][0]["reason"]
+            assert columns(topic) == ["price", "price__2"]
+            assert own_rows(broker, topic).select(list(apart)).to_pydict() == apart
