@@ -34,11 +34,14 @@ def test_a_certificate_or_its_authority_that_is_due_is_reported() -> None:
     def check(*words):
         return run(*words, to=f"127.0.0.1:{port}")
 
+    def verdicts():
+        findings = json.loads(check("doctor", "--production", "--json").stdout)
+        return [each["verdict"] for each in findings if each["check"] == "certificates"]
+
     with Node([*settings, ADMIN]) as broker:
         until(lambda: "listener SSL expires at" in check("cluster", "status").stdout, "the alert")
         assert check("cluster", "status", "--check").returncode == 1
-        findings = json.loads(check("doctor", "--production", "--json").stdout)
-        assert [each["verdict"] for each in findings if each["check"] == "certificates"] == ["failed"]
+        assert verdicts() == ["failed"]
         lines = scrape(broker)
         assert abs(lines['strom_certificate_expiry_timestamp_seconds{listener="SSL"}'] - time.time() - 5 * DAY) < 600
         assert lines['strom_alerts{kind="expiringCertificate"}'] == 1
@@ -48,3 +51,7 @@ def test_a_certificate_or_its_authority_that_is_due_is_reported() -> None:
         write(certificates, "trust", issued(certificates, 3650, 3, is_authority=True))
         write(certificates, "store", issued(certificates, 1, 90))
         until(lambda: shown(broker.port, certificates) and "has an authority that expires" in check("cluster", "status").stdout, "the authority")
+        write(certificates, "store", issued(certificates, 90, -1))
+        broker.restart()
+        until(lambda: "has expired" in check("cluster", "status").stdout, "the expiry")
+        assert verdicts() == ["failed"]

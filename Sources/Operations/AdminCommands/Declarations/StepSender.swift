@@ -172,7 +172,15 @@ struct StepSender {
         try client.require(.delete, onTopics: names, orOnCluster: true)
         let flag: String = TopicSettings.protectionName
         let settings: [String: [SettingReport]] = try client.configs([flag], ofTopics: names)
+        let inputs: Set<String> = Set(
+            try client.metadata(of: names).topics.filter(\.isMergeInput).compactMap(\.name))
         return names.map { name in
+            guard !inputs.contains(name) else {
+                return (
+                    name, ErrorCode.policyViolation.rawValue,
+                    "it is the input of a merged table, and is deleted with it"
+                )
+            }
             guard settings[name]?.first?.value?.lowercased() == "true" else {
                 return (name, 0, nil)
             }

@@ -319,7 +319,12 @@ struct ProductionChecklist {
     }
 
     private var certificates: [Gap?] {
-        overview.problems().filter { $0.kind == NodeAlert.Kind.expiringCertificate.rawValue }.map {
+        // One that has expired raises the same kind of alert as an identity provider without keys.
+        overview.problems().filter {
+            $0.kind == NodeAlert.Kind.expiringCertificate.rawValue
+                || $0.kind == NodeAlert.Kind.refusedClients.rawValue
+                    && $0.sentence.contains("the certificate of the listener")
+        }.map {
             gap(if: true, .failed, $0.sentence, $0.advice, run: "cluster status")
         }
     }

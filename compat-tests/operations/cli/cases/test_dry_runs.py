@@ -11,6 +11,7 @@ AUTHORIZED = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.Standa
 SETUP = """\
 topic create t -c retention.ms=100000000 -c strom.lake=iceberg -c strom.lake.commit.interval.ms=3600000
 lake flush t
+topic create m -c strom.merge=last
 produce t
 group reset g --create --topic t --to-earliest --execute
 acl add --allow a --operation read --topic t
@@ -50,6 +51,7 @@ storage format --data-dir fresh"""
 REFUSED = """\
 topic alter t --set retention.ms=soon
 topic delete none
+topic delete m__in
 topic delete-records t --before 99
 config set --topic t nothing=1
 group delete none
