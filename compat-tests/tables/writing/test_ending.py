@@ -141,6 +141,8 @@ def test_a_replaced_table_of_sums_has_only_the_new_ones(api):
     load(api, "totals", "id,n\n1,100\n", "--primary-key", "id", "--config", "strom.merge=aggregate:sum(n)")
     load(api, "totals", "id,n\n1,2\n1,3\n", "--replace")
     assert (rows(api, "totals"), names(api, "totals")) == (["id,n", "1,5"], ["totals", "totals__in"])
+    stage = api.put("/topics/totals/replacement", {"columns": [*ID, {"name": "n", "type": "long"}]}, 201)["topic"]
+    assert values(api.broker, f"{stage}__in")["retention.ms"] == "-1", "the changes must stay until they are copied"
 
 
 def test_a_repeated_replacement_finishes_one_that_has_lost_the_table(api):

@@ -95,6 +95,8 @@ struct TableReplacement {
         table.settings = table.settings.filter {
             !Self.withheld.contains(ImpliedValues.setting(of: $0.key))
         }
+        // A merged table is copied from its input, which would otherwise have the brokers' retention.
+        for name in ImpliedValues.retention { table.settings[ImpliedValues.name(for: name)] = "-1" }
         table.settings[TopicSettings.replacementName] = mark
         // The time in the name sorts the stages.
         let name: String = prefix + String(call.broker.wallTime.rawValue, radix: 16)
