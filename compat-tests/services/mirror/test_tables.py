@@ -40,5 +40,7 @@ def test_a_table_gets_no_copy_that_would_lack_its_columns_or_its_oldest_rows():
         assert "unless _schemas is copied too" in catch_up(source.broker.bootstrap, target.broker.bootstrap, "whole", succeeds=False)
         assert "only its lake table has" in catch_up(source.broker.bootstrap, target.broker.bootstrap, succeeds=False)
         assert "trimmed" not in strom(target.broker, "topic", "list")
+        assert "strom topic delete whole" in strom(target.broker, "table", "drop", "whole", code=1)
+        assert rows(target, "whole", "id") == ([(1,), (2,)], "")
         finish(source.broker, target.broker, "whole")
         assert rows(target, "whole", "id") == ([(1,), (2,)], "")

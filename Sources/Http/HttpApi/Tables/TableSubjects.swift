@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterMetadata
 import Configuration
 import Encoding
 import SchemaClient
@@ -68,6 +69,8 @@ struct TableSubjects {
             let obstacle: String? =
                 if !call.settings.services.contains(.registry) {
                     "strom.admin.services does not have `registry`"
+                } else if call.broker.image.topics[SchemasTopic.name]?.definition.isMirror == true {
+                    "the registry is a mirror"
                 } else if mode?.hasPrefix("READONLY") == true {
                     "it is read-only"
                 } else if try versions.contains(where: { try isReferenced(name, $0) }) {
