@@ -15,21 +15,22 @@ extension LakeService: VersionCheck {
         newestVersionOf part: RecordPart, of topic: TopicImage, in registry: RecordSchemas,
         on broker: BrokerCore, _ done: @escaping @Sendable (String?) -> Void
     ) {
-        /// Returns the columns with those of the newest version, if that splits a field.
+        /// Returns the columns with those of the newest version, if that splits a field; without stored ones, if any version does.
         @Sendable func split(_ stored: TableColumns?) throws -> TableColumns? {
             var columns: TableColumns = stored ?? TableColumns(mapping: 2)
             let supplier: SubjectSupplier = SubjectSupplier()
             supplier.use(registry, for: part, of: topic, mapping: columns.mapping, on: broker)
+            // A version that is not the table's schema still gives its types to the one that a writer then registers.
+            supplier.lastVersion = nil
             let uses: [SchemaUse] = try supplier.versions().map { SchemaUse(part, .id($0.id)) }
-            for use in uses.dropLast().suffix(stored == nil ? 1 : 0) {
-                try columns.evolve(for: use, by: supplier)
-            }
             let before: [SplitField] = columns.splitFields
             let widens: Bool = topic.definition.rows.formats.allSatisfy { $0 == "iceberg" }
-            try columns.evolve(for: uses[uses.count - 1], by: supplier, widens: widens)
+            for use in stored == nil ? uses[...] : uses.suffix(1) {
+                try columns.evolve(for: use, by: supplier, widens: widens)
+            }
             return columns.splitFields == before ? nil : columns
         }
-        // Most versions change no type, and need not wait for the store.
+        // Most subjects change no type, and need not wait for the store.
         guard let table = broker.image.lakeTables[topic: topic.id], (try? split(nil)) != nil,
             let lake = try? lake(on: broker)
         else { return done(nil) }

@@ -50,7 +50,9 @@ import Testing
                     quotas: QuotaLedger(settings), levels: Logs().levels, mailbox: mailbox,
                     image: broker.enlist(mailbox))
             }
-            let pages = AdminPages(broker, gateway, [PosixDisk(root: "/")], version: "1.2.3", wallTime: { [now] in now })
+            let pages = AdminPages(
+                broker, gateway, [PosixDisk(root: "/")], version: "1.2.3",
+                wallTime: { [now] in now })
             table = RouteTable(pages.routes.filter { $0.method != nil }, .small())
             try gateway.start()
         }
