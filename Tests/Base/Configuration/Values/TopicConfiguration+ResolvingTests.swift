@@ -39,7 +39,7 @@ struct TopicConfigurationResolvingTests {
             "remote.log.copy.disable", "remote.log.delete.on.disable", "strom.mirror.topic.id",
             IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
             TopicSettings.definitionName, TopicSettings.disklessRackName,
-            TopicSettings.protectionName,
+            TopicSettings.protectionName, TopicSettings.replacementName,
         ]
         // Those of tables have a test of their own.
         for row in TopicSettings.all
