@@ -59,9 +59,9 @@ def test_the_nodes_move_to_a_second_user(tmp_path):
             for mode in [], ["--dry-run"]:
                 assert "would lock them out" in do("user", "password", "nodes", *mode, text="new-secret\n", code=1)
                 assert "sasl.jaas.config" in do("user", "delete", "nodes", *mode, code=1)
-            assert "nothing was changed" in do("apply", "-", "--prune", "--yes", text="{\"topics\": [], \"users\": [\"admin\"]}", code=1)
+            assert "Nodes log in as nodes" in do("apply", "-", "--prune", "--yes", text="topics: []\nusers: [admin]", code=1)
             do("apply", "-", "--prune", "--yes", text="users: [nodes, nodes-2]", code=2)
-            assert do("user", "list") == users
+            assert do("user", "list") == users and do("topic", "list") == "orders\n"
             assert "locked out" in do("config", "set", "--broker", "1", login("nodes", "new-secret"), code=1)
             for node in nodes:
                 # Every node refuses while one still depends on the user, also a node that has moved.
