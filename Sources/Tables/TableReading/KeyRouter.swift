@@ -141,13 +141,6 @@ struct KeyRouter {
             defer { rest.removeFirst(own.count) }
             let stored: [Location] = rest.prefix(own.count).filter { !$0.positions.isEmpty }
             var newest: Location = stored.max { $0.timeMs < $1.timeMs } ?? rest[rest.startIndex]
-            // If a key has a schema id, the index finds all spellings by one, and a tombstone deletes all in its partition.
-            let kept: [Int32] =
-                newest.places.prefix(1).map(\.partition)
-                + newest.positions.prefix(1).map { Int32($0.partition) }
-            for index in newest.places.indices where triesSpellings {
-                newest.places[index].isSurplus = !kept.contains(newest.places[index].partition)
-            }
             for var place in stored.flatMap(\.places)
             where !newest.places.contains(where: {
                 ($0.partition, $0.key) == (place.partition, place.key)

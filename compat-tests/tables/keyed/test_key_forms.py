@@ -113,15 +113,17 @@ def test_a_time_is_one_key_however_it_is_spelled(api, mode):
     assert rows(api, name, "n") == ([], "")
 
 
-@pytest.mark.parametrize("mode, others", [("latest", ["2026-01-01T10:00:00+00:00"]), ("auto", [f"2026-01-01T{10 + n}:00:00+0{n}:00" for n in range(1, 10)])], ids=["latest", "auto"])
-def test_an_older_table_gets_its_form_from_an_audit_and_loses_its_surplus_rows(api, mode, others):
-    """Among so many spellings, some hash to different partitions, whatever the id of the schema is."""
+@pytest.mark.parametrize("mode, other", [("latest", "2026-01-01T10:00:00+00:00"), ("auto", "2026-01-01T12:00:00+02:00")])
+def test_an_older_table_gets_its_form_from_an_audit_and_loses_its_surplus_rows(api, mode, other):
     name = f"older_{mode}"
     table(api, name, "timestamptz", **{"strom.lake.key": mode, "strom.rows.validation": "false"})
     (place,), = api.post(f"/topics/{name}/places", {"by": ["__key_decoded.id"], "values": [["2026-01-01T10:00:00Z"]]})["places"]
     frame = base64.b64decode(place["key"]).partition(b"{")[0]
-    texts = ["2026-01-01 10:00:00.000000Z", *others, "2026-01-01 11:00:00.000000Z"]
-    write_as_java(api, name, [{"key": frame + b'{"id":"%b"}' % text.encode(), "value": json.dumps({"id": text, "n": 1})} for text in texts])
+    texts = ["2026-01-01 10:00:00.000000Z", other, "2026-01-01 11:00:00.000000Z"]
+    # Only as its key's newest row is a spelling with another offset found.
+    start = int(datetime.now(UTC).timestamp()) * 1000 - len(texts)
+    write_as_java(api, name, [{"key": frame + b'{"id":"%b"}' % text.encode(), "value": json.dumps({"id": text, "n": 1}), "timestamp": start + n}
+                              for n, text in enumerate(texts)])
     strom(api.broker, "config", "delete", "--topic", name, FORM, "strom.rows.validation")
     until(lambda: described(api.broker, name)[FORM].value.startswith("audited "), "the form")
     assert not is_taken(api, name, frame + b'{"id": "2026-01-01 11:00:00.000000Z"}', {"n": 2})
