@@ -21,7 +21,8 @@ import Testing
             for: SchemaUse(.value, nil),
             schema: try SchemaType.json.parse(Self.schema, references: []))
         let members = try #require(try JSON.read(Array(row.utf8), numbers: .exact).members)
-        let patch = try RowPatch(members, in: WrittenColumn(parts: table[.value]))
+        let shape = WrittenColumn(parts: table[.value], declared: nil) { _, _ in nil }
+        let patch = try RowPatch(members, in: shape)
         return String(
             decoding: try patch.applied(toJSON: Array(text.utf8), removesNulls: removesNulls),
             as: UTF8.self)
