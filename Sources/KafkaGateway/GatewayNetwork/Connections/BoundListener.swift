@@ -106,6 +106,10 @@ package struct BoundListener: Sendable {
                 sockets.append(
                     try ListeningSocket(
                         on: address, backlog: options.backlog, buffers: options.buffers))
+            } catch .addressInUse where endpoint.port == 0 && !sockets.isEmpty {
+                // The port was free only at the first address, which keeps it so that the next try gets another.
+                defer { withExtendedLifetime(sockets) {} }
+                return try bind(addresses, of: endpoint, options)
             } catch {
                 failure = error
                 let isMissing = error == .addressNotAvailable || error == .noAddressFamily
