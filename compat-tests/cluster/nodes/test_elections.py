@@ -1,5 +1,6 @@
 """Who leads after power cuts and restores, and what becomes of committed records that the leader lacks."""
 
+import os
 import signal
 import socket
 from pathlib import Path
@@ -67,6 +68,7 @@ def test_running_snapshot(three_voters) -> None:
     for name in (shared, alone):
         write(third, name, b"old")
     third.pause()
+    os.waitid(os.P_PID, third.process.pid, os.WSTOPPED)
     back_up(third)
     third.resume()
     old = Path(third.home, "backup", "broker-epoch").read_text()
