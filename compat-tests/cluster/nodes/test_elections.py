@@ -60,6 +60,14 @@ def test_old_backup(three_voters) -> None:
     assert holds(third, f"{name}-0", b"on both")
 
 
+def back_up_running(node) -> None:
+    """Copies the files of one moment, as a snapshot of the disk does."""
+    node.pause()
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+    back_up(node)
+    node.resume()
+
+
 def test_running_snapshot(three_voters) -> None:
     """A snapshot of a running node is recognized: it does not lead where another has more, and counts a loss elsewhere."""
     cluster = three_voters([*SETTINGS, "replica.high.watermark.checkpoint.interval.ms=200"])
@@ -67,10 +75,7 @@ def test_running_snapshot(three_voters) -> None:
     shared, alone = create([third, second]), create([third])
     for name in (shared, alone):
         write(third, name, b"old")
-    third.pause()
-    os.waitid(os.P_PID, third.process.pid, os.WSTOPPED)
-    back_up(third)
-    third.resume()
+    back_up_running(third)
     old = Path(third.home, "backup", "broker-epoch").read_text()
     # The node stores an offset before the controller records it, and the next one only after that.
     seen = {old}
@@ -104,9 +109,7 @@ def test_refused_truncation(three_voters) -> None:
     kept, given_up = names = [create([third, second]) for _ in range(2)]
     for name in names:
         write(third, name, b"old")
-    third.pause()
-    back_up(third)
-    third.resume()
+    back_up_running(third)
     for name in names:
         write(third, name, b"committed")
         # The follower learns with this record that the one before is committed.
