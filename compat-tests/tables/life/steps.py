@@ -31,10 +31,10 @@ def shown(batch):
 
 
 def first_rows(dice, table, is_declared):
-    """The rows of a new table. Some fail late, at a null key."""
+    """The rows of a new table. Some fail late, at a null key; in the last row, a load could take it for totals."""
     batch = choices.batch(dice, table.emptied(), choices.columns(dice, table, is_declared), not table.merge)
     if table.is_keyed and not table.is_json and dice.random() < 0.15:
-        return batch._replace(rows=[*batch.rows, batch.rows[0] | {"id": None}]), Refusal("a null key", "id")
+        return batch._replace(rows=[*batch.rows[:-1], batch.rows[0] | {"id": None}, batch.rows[-1]]), Refusal("a null key", "id")
     return batch, None
 
 
