@@ -11,6 +11,9 @@ import ServiceToolkit
 
 /// Objects to a version of a schema after which the numbers of a field could not lie in one column of a lake table.
 extension LakeService: VersionCheck {
+    /// The registry waits for the whole check only a little longer.
+    private static let flushMs: Int32 = 2000
+
     package func check(
         newestVersionOf part: RecordPart, of topic: TopicImage, in registry: RecordSchemas,
         on broker: BrokerCore, _ done: @escaping @Sendable (String?) -> Void
@@ -31,12 +34,11 @@ extension LakeService: VersionCheck {
             return columns.splitFields == before ? nil : columns
         }
         // Most subjects change no type, and need not wait for the store.
-        guard let table = broker.image.lakeTables[topic: topic.id], (try? split(nil)) != nil,
-            let lake = try? lake(on: broker)
-        else { return done(nil) }
-        lake.runner.start {
+        guard (try? split(nil)) != nil, let lake = try? lake(on: broker) else { return done(nil) }
+        @Sendable func judge() {
             // If the table cannot be read now, its committer finds the obstacle later, and raises an alert.
-            guard let (folder, metadata) = try? lake.impatientStore.load(table),
+            guard let table = broker.image.lakeTables[topic: topic.id],
+                let (folder, metadata) = try? lake.impatientStore.load(table),
                 let stored = try? TableColumns(of: metadata), let columns = try? split(stored),
                 let join = try? ColumnJoin(columns, of: metadata, in: folder)
             else { return done(nil) }
@@ -49,5 +51,7 @@ extension LakeService: VersionCheck {
                         + "Keep the field's type, and add a field with another name for the new values."
                 })
         }
+        // The newest rows count too.
+        flush(topic.name, on: broker, withinMs: Self.flushMs) { _ in lake.runner.start { judge() } }
     }
 }

@@ -155,7 +155,6 @@ def test_a_merged_table_checks_plain_json_by_its_own_schema_and_not_by_a_narrowe
 def test_a_schema_that_lacks_a_column_cannot_round_the_rows_of_a_lake_table(api):
     create_table(api, "exact", column("n", "long"), format="plain-json", key=[], configs={"strom.lake": "iceberg"})
     insert(api, "exact", id=1, n=2**53 + 1)
-    strom(api.broker, "lake", "flush", "exact")
     schema = {"type": "object", "properties": {"n": {"type": ["null", "number"]}}}
     with request(api, "/subjects/exact-value/versions", json.dumps({"schemaType": "JSON", "schema": json.dumps(schema)})) as answer:
         assert answer.status == 409
