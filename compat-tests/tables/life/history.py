@@ -49,6 +49,9 @@ class History:
     def attempt(self, text, action, refusal=None):
         """Does something that the model refuses for this reason, or accepts. Returns whether it was done."""
         self.note(text)
+        # The first commit of a lake table can move `__extra` behind an added column, so it must not fall into the step.
+        if refusal and self.table and self.table.has_lake and not self.site.call("GET", f"/tables/{self.name}")["version"]:
+            self.site.call("POST", f"/tables/{self.name}/flush", {})
         before = refusal and self.table and rules.appearance(self.site, self.name)
         try:
             action()
