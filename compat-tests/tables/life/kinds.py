@@ -41,7 +41,8 @@ class Kind(NamedTuple):
         if not (self.is_number and other.is_number) or self == other or other == DOUBLE:
             return self == other
         if self.name == "decimal":
-            return self.scale >= other.scale and self.whole_digits >= other.whole_digits
+            # At 38 digits, a greater scale takes some of the whole digits, but leaves those of a long.
+            return self.scale >= other.scale and self.whole_digits >= min(other.whole_digits, 19 if self.precision == 38 else 38)
         return self == DOUBLE or (self, other) == (LONG, INT)
 
     def fits(self, value):
