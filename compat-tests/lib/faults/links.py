@@ -9,6 +9,7 @@ import os
 import re
 import threading
 from collections.abc import Coroutine
+from pathlib import Path
 from typing import Any
 
 from lib.cluster import Node
@@ -71,7 +72,7 @@ class Links:
         door, port = self.doors[number]
 
         async def connect(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-            source = self.owner(writer.get_extra_info("peername")[1])
+            source = self.owner(writer.get_extra_info("peername")[1], door)
             try:
                 there, back = await asyncio.open_connection("127.0.0.1", port)
             except OSError:
@@ -94,10 +95,11 @@ class Links:
             pass
         writer.close()
 
-    def owner(self, port: int) -> int:
-        """The broker whose connection comes from this port; 0 if it has ended meanwhile."""
-        with open("/proc/net/tcp", encoding="ascii") as file:
-            found = re.search(rf"^ *\d+: 0100007F:{port:04X} (?:\S+ +){{7}}(\d+) ", file.read(), re.MULTILINE)
+    def owner(self, port: int, door: int) -> int:
+        """The broker whose connection goes from this port to a door; 0 if it has ended meanwhile."""
+        # Connections to other addresses share the port, and the table skips rows while other processes close sockets.
+        row = re.compile(rf"^ *\d+: 0100007F:{port:04X} 0100007F:{door:04X} (?:\S+ +){{6}}(\d+) ", re.MULTILINE)
+        found = next(filter(None, (row.search(Path("/proc/net/tcp").read_text("ascii")) for _ in range(5))), None)
         return next((number for number, node in self.nodes.items() if found and has(node, f"socket:[{found[1]}]")), 0)
 
 
