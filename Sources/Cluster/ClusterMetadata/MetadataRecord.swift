@@ -3,7 +3,7 @@ package import KafkaMessages
 
 /// A record of the metadata log: one fact about the cluster.
 ///
-/// Kafka's schemas and numbers: all that Kafka 4.3 writes, and ours for tables and WALs. A type that came later is refused when it
+/// Kafka's schemas and numbers: all that Kafka 4.4 writes, and ours for tables and WALs. A type that came later is refused when it
 /// is read, so that no fact is lost in the next snapshot. A new type therefore needs a feature level.
 ///
 /// Begin a new type in `records_kraft_metadata.txt`, with a number from 10000 on, and with a case here. The compiler
@@ -24,6 +24,7 @@ package enum MetadataRecord: Sendable {
     case producerIDs(ProducerIdsRecord)
     case brokerRegistrationChange(BrokerRegistrationChangeRecord)
     case registerController(RegisterControllerRecord)
+    case unregisterController(UnregisterControllerRecord)
     case accessControlEntry(AccessControlEntryRecord)
     case removeAccessControlEntry(RemoveAccessControlEntryRecord)
     case scramCredential(UserScramCredentialRecord)
@@ -65,6 +66,7 @@ extension MetadataRecord {
         case .brokerRegistrationChange(let record):
             (record, record.cordonedLogDirs == nil ? 2 : 3)
         case .registerController(let record): (record, 0)
+        case .unregisterController(let record): (record, 0)
         case .accessControlEntry(let record): (record, 0)
         case .removeAccessControlEntry(let record): (record, 0)
         case .scramCredential(let record): (record, 0)
@@ -98,7 +100,7 @@ extension MetadataRecord {
         Decoder(delegationToken), Decoder(removeDelegationToken), Decoder(clearEligibleLeaders),
         Decoder(zooKeeperMigration), Decoder(beginTransaction), Decoder(endTransaction),
         Decoder(abortTransaction), Decoder(noOp), Decoder(lakeTable), Decoder(removeLakeTable),
-        Decoder(wal), Decoder(removeWal),
+        Decoder(wal), Decoder(removeWal), Decoder(unregisterController),
     ]
 
     /// Writes the record as the value of a log record.

@@ -1,6 +1,6 @@
 /// What a request asks for: the first number of its header.
 ///
-/// Any number can stand in a header; the ones that Kafka 4.3 knows have a name, and so do Strom's own.
+/// Any number can stand in a header; the ones that Kafka 4.4 knows have a name, and so do Strom's own.
 @usableFromInline package struct ApiKey: RawRepresentable, Hashable, Comparable, Sendable {
     /// The number on the wire.
     @usableFromInline package let rawValue: Int16
@@ -157,6 +157,8 @@ extension ApiKey: CustomStringConvertible {
         "DescribeShareGroupOffsets",
         "AlterShareGroupOffsets",
         "DeleteShareGroupOffsets",
+        "StreamsGroupTopologyDescriptionUpdate",
+        "UnregisterController",
     ]
 }
 
@@ -254,6 +256,8 @@ extension ApiKey {
     package static let describeShareGroupOffsets = ApiKey(rawValue: 90)
     package static let alterShareGroupOffsets = ApiKey(rawValue: 91)
     package static let deleteShareGroupOffsets = ApiKey(rawValue: 92)
+    package static let streamsGroupTopologyDescriptionUpdate: ApiKey = ApiKey(rawValue: 93)
+    package static let unregisterController: ApiKey = ApiKey(rawValue: 94)
 
     package static let locateNodes = ApiKey(rawValue: 10_040)
     package static let describeNode = ApiKey(rawValue: 10_060)

@@ -181,6 +181,9 @@ extension ErrorCode {
     package static let streamsInvalidTopologyEpoch = ErrorCode(rawValue: 131)
     package static let streamsTopologyFenced = ErrorCode(rawValue: 132)
     package static let shareSessionLimitReached = ErrorCode(rawValue: 133)
+    package static let groupDeletionFailed: ErrorCode = ErrorCode(rawValue: 134)
+    package static let streamsTopologyDescriptionUpdateFailed: ErrorCode = ErrorCode(rawValue: 135)
+    package static let controllerIdNotRegistered: ErrorCode = ErrorCode(rawValue: 136)
 }
 
 // MARK: - The table
@@ -340,5 +343,8 @@ extension ErrorCode {
         Row("STREAMS_INVALID_TOPOLOGY_EPOCH"),
         Row("STREAMS_TOPOLOGY_FENCED"),
         Row("SHARE_SESSION_LIMIT_REACHED", .retry),
+        Row("GROUP_DELETION_FAILED"),
+        Row("STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED"),
+        Row("CONTROLLER_ID_NOT_REGISTERED"),
     ]
 }

@@ -251,6 +251,7 @@ extension MetadataSample {
             $0.value = nil
         },
         MetadataSample(RemoveTopicRecord.self) { $0.topicId = topicID },
+        MetadataSample(UnregisterControllerRecord.self) { $0.controllerId = 1 },
         MetadataSample(UnregisterBrokerRecord.self) {
             $0.brokerId = 1
             $0.brokerEpoch = 3

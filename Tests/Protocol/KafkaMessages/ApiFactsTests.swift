@@ -2,14 +2,14 @@ import KafkaMessages
 import Testing
 
 @Suite struct ApiFactsTests {
-    @Test func `each key of Kafka 4,2 is there, in order`() {
+    @Test func `each key of Kafka 4,4 is there, in order`() {
         let keys = ApiFacts.all.map(\.key)
-        #expect(keys.filter { $0 < 10_000 } == Array(0...3) + Array(8...92))
+        #expect(keys.filter { $0 < 10_000 } == Array(0...3) + Array(8...94))
         #expect(keys == keys.sorted())
         for api in ApiFacts.all {
             #expect(ApiFacts.of(key: api.key)?.name == api.name)
         }
-        for key in [-1, 4, 7, 93, .max] as [Int16] {
+        for key in [-1, 4, 7, 95, .max] as [Int16] {
             #expect(ApiFacts.of(key: key) == nil)
         }
     }

@@ -29,7 +29,7 @@ import Testing
         #expect(ApiKey.deleteShareGroupOffsets.name == "DeleteShareGroupOffsets")
     }
 
-    @Test(arguments: [-1, 93, Int16.max])
+    @Test(arguments: [-1, 95, Int16.max])
     func `a number without a name is shown as a number`(number: Int16) {
         #expect(ApiKey(rawValue: number).name == nil)
         #expect(ApiKey(rawValue: number).description == "\(number)")

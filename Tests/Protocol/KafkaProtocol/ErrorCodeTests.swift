@@ -21,7 +21,7 @@ import Testing
         #expect(ErrorCode.shareSessionLimitReached.name == "SHARE_SESSION_LIMIT_REACHED")
     }
 
-    @Test(arguments: [-2, 134, Int16.min, .max])
+    @Test(arguments: [-2, 137, Int16.min, .max])
     func `a number without a name is shown as a number, and not tried again`(number: Int16) {
         let code = ErrorCode(rawValue: number)
         #expect(code.name == nil)

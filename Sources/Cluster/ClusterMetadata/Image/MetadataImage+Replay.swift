@@ -79,6 +79,7 @@ extension MetadataImage {
         case .registerController(let record):
             controllers[record.controllerId] = ControllerImage(record)
             return .nothing
+        case .unregisterController(let record): controllers[record.controllerId] = nil
         case .clearEligibleLeaders(let record): return clearEligibleLeaders(of: record.topicName)
         case .accessControlEntry(let entry): add(entry)
         case .removeAccessControlEntry(let entry):

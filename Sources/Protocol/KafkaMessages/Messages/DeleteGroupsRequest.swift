@@ -6,7 +6,7 @@ package import Bytes
 package struct DeleteGroupsRequest: RequestMessage {
     package typealias Response = DeleteGroupsResponse
     package static var apiKey: Int16 { 42 }
-    package static var versions: ClosedRange<Int16> { 0...2 }
+    package static var versions: ClosedRange<Int16> { 0...3 }
     package static var flexibleFrom: Int16 { 2 }
 
     package var groupsNames: [String] = []

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of DeleteGroups.
 package struct DeleteGroupsResponse: ResponseMessage {
     package static var apiKey: Int16 { 42 }
-    package static var versions: ClosedRange<Int16> { 0...2 }
+    package static var versions: ClosedRange<Int16> { 0...3 }
     package static var flexibleFrom: Int16 { 2 }
 
     package var throttleTimeMs: Int32 = 0
@@ -31,6 +31,8 @@ package struct DeleteGroupsResponse: ResponseMessage {
     package struct Results: Fields {
         package var groupId: String = ""
         package var errorCode: Int16 = 0
+        /// In versions 3+.
+        package var errorMessage: String? = nil
 
         package init() {}
 
@@ -38,6 +40,9 @@ package struct DeleteGroupsResponse: ResponseMessage {
             let flexible = version >= 2
             groupId = reader.string(flexible)
             errorCode = reader.int16()
+            if version >= 3 {
+                errorMessage = reader.optionalString(true, nullable: true)
+            }
             reader.skipTags(flexible)
         }
 
@@ -45,6 +50,9 @@ package struct DeleteGroupsResponse: ResponseMessage {
             let flexible = version >= 2
             writer.string(groupId, flexible)
             writer.errorCode(errorCode)
+            if version >= 3 {
+                writer.optionalString(errorMessage, true, nullable: true)
+            }
             writer.noTags(flexible)
         }
     }

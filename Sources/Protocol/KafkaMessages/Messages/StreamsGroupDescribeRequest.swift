@@ -6,23 +6,31 @@ package import Bytes
 package struct StreamsGroupDescribeRequest: RequestMessage {
     package typealias Response = StreamsGroupDescribeResponse
     package static var apiKey: Int16 { 89 }
-    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var versions: ClosedRange<Int16> { 0...1 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var groupIds: [String] = []
     package var includeAuthorizedOperations: Bool = false
+    /// In versions 1+.
+    package var includeTopologyDescription: Bool = false
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupIds = reader.strings(true)
         includeAuthorizedOperations = reader.bool()
+        if version >= 1 {
+            includeTopologyDescription = reader.bool()
+        }
         reader.skipTags(true)
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.strings(groupIds, true)
         writer.bool(includeAuthorizedOperations)
+        if version >= 1 {
+            writer.bool(includeTopologyDescription)
+        }
         writer.noTags(true)
     }
 }

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of StreamsGroupDescribe.
 package struct StreamsGroupDescribeResponse: ResponseMessage {
     package static var apiKey: Int16 { 89 }
-    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var versions: ClosedRange<Int16> { 0...1 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var throttleTimeMs: Int32 = 0
@@ -36,6 +36,12 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
         package var topology: Topology? = nil
         package var members: [Members] = []
         package var authorizedOperations: Int32 = -2147483648
+        /// In versions 1+.
+        package var topologyDescription: TopologyDescription? = nil
+        /// In versions 1+.
+        package var topologyDescriptionStatus: Int8 = 0
+        /// In versions 1+.
+        package var assignorName: String? = nil
 
         package init() {}
 
@@ -49,6 +55,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
             topology = reader.optionalStruct(version)
             members = reader.structs(true, version)
             authorizedOperations = reader.int32()
+            if version >= 1 {
+                topologyDescription = reader.optionalStruct(version)
+                topologyDescriptionStatus = reader.int8()
+                assignorName = reader.optionalString(true, nullable: true)
+            }
             reader.skipTags(true)
         }
 
@@ -62,6 +73,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
             writer.optionalStruct(topology, version)
             writer.structs(members, true, version)
             writer.int32(authorizedOperations)
+            if version >= 1 {
+                writer.optionalStruct(topologyDescription, version)
+                writer.int8(topologyDescriptionStatus)
+                writer.optionalString(assignorName, true, nullable: true)
+            }
             writer.noTags(true)
         }
 
@@ -170,6 +186,162 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 targetAssignment.encode(to: &writer, version: version)
                 writer.bool(isClassic)
                 writer.noTags(true)
+            }
+        }
+
+        /// What `topologyDescription` holds.
+        package struct TopologyDescription: Fields {
+            package var subtopologies: [Subtopologies] = []
+            package var globalStores: [GlobalStores] = []
+
+            package init() {}
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                subtopologies = reader.structs(true, version)
+                globalStores = reader.structs(true, version)
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.structs(subtopologies, true, version)
+                writer.structs(globalStores, true, version)
+                writer.noTags(true)
+            }
+
+            /// What one of `subtopologies` holds.
+            package struct Subtopologies: Fields {
+                package var subtopologyId: String = ""
+                package var nodes: [Nodes] = []
+
+                package init() {}
+
+                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                    subtopologyId = reader.string(true)
+                    nodes = reader.structs(true, version)
+                    reader.skipTags(true)
+                }
+
+                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                    writer.string(subtopologyId, true)
+                    writer.structs(nodes, true, version)
+                    writer.noTags(true)
+                }
+
+                /// What one of `nodes` holds.
+                package struct Nodes: Fields {
+                    package var name: String = ""
+                    package var nodeType: Int8 = 0
+                    package var sourceTopics: [String] = []
+                    package var sinkTopic: String? = nil
+                    package var stores: [String] = []
+                    package var successors: [String] = []
+
+                    package init() {}
+
+                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                        name = reader.string(true)
+                        nodeType = reader.int8()
+                        sourceTopics = reader.strings(true)
+                        sinkTopic = reader.optionalString(true, nullable: true)
+                        stores = reader.strings(true)
+                        successors = reader.strings(true)
+                        reader.skipTags(true)
+                    }
+
+                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                        writer.string(name, true)
+                        writer.int8(nodeType)
+                        writer.strings(sourceTopics, true)
+                        writer.optionalString(sinkTopic, true, nullable: true)
+                        writer.strings(stores, true)
+                        writer.strings(successors, true)
+                        writer.noTags(true)
+                    }
+                }
+            }
+
+            /// What one of `globalStores` holds.
+            package struct GlobalStores: Fields {
+                package var source: Source = Source()
+                package var processor: Processor = Processor()
+
+                package init() {}
+
+                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                    source = Source(fieldsFrom: &reader, version: version)
+                    processor = Processor(fieldsFrom: &reader, version: version)
+                    reader.skipTags(true)
+                }
+
+                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                    source.encode(to: &writer, version: version)
+                    processor.encode(to: &writer, version: version)
+                    writer.noTags(true)
+                }
+
+                /// What `source` holds.
+                package struct Source: Fields {
+                    package var name: String = ""
+                    package var nodeType: Int8 = 0
+                    package var sourceTopics: [String] = []
+                    package var sinkTopic: String? = nil
+                    package var stores: [String] = []
+                    package var successors: [String] = []
+
+                    package init() {}
+
+                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                        name = reader.string(true)
+                        nodeType = reader.int8()
+                        sourceTopics = reader.strings(true)
+                        sinkTopic = reader.optionalString(true, nullable: true)
+                        stores = reader.strings(true)
+                        successors = reader.strings(true)
+                        reader.skipTags(true)
+                    }
+
+                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                        writer.string(name, true)
+                        writer.int8(nodeType)
+                        writer.strings(sourceTopics, true)
+                        writer.optionalString(sinkTopic, true, nullable: true)
+                        writer.strings(stores, true)
+                        writer.strings(successors, true)
+                        writer.noTags(true)
+                    }
+                }
+
+                /// What `processor` holds.
+                package struct Processor: Fields {
+                    package var name: String = ""
+                    package var nodeType: Int8 = 0
+                    package var sourceTopics: [String] = []
+                    package var sinkTopic: String? = nil
+                    package var stores: [String] = []
+                    package var successors: [String] = []
+
+                    package init() {}
+
+                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                        name = reader.string(true)
+                        nodeType = reader.int8()
+                        sourceTopics = reader.strings(true)
+                        sinkTopic = reader.optionalString(true, nullable: true)
+                        stores = reader.strings(true)
+                        successors = reader.strings(true)
+                        reader.skipTags(true)
+                    }
+
+                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                        writer.string(name, true)
+                        writer.int8(nodeType)
+                        writer.strings(sourceTopics, true)
+                        writer.optionalString(sinkTopic, true, nullable: true)
+                        writer.strings(stores, true)
+                        writer.strings(successors, true)
+                        writer.noTags(true)
+                    }
+                }
             }
         }
     }

@@ -6,7 +6,7 @@ package import Bytes
 package struct StreamsGroupHeartbeatRequest: RequestMessage {
     package typealias Response = StreamsGroupHeartbeatResponse
     package static var apiKey: Int16 { 88 }
-    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var versions: ClosedRange<Int16> { 0...1 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var groupId: String = ""

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of StreamsGroupHeartbeat.
 package struct StreamsGroupHeartbeatResponse: ResponseMessage {
     package static var apiKey: Int16 { 88 }
-    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var versions: ClosedRange<Int16> { 0...1 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var throttleTimeMs: Int32 = 0
@@ -14,12 +14,17 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
     package var memberId: String = ""
     package var memberEpoch: Int32 = 0
     package var heartbeatIntervalMs: Int32 = 0
-    package var acceptableRecoveryLag: Int32 = 0
+    /// In versions 0.
+    package var acceptableRecoveryLagLegacy: Int32 = 0
     package var taskOffsetIntervalMs: Int32 = 0
+    /// In versions 1+.
+    package var acceptableRecoveryLag: Int64 = -1
     package var status: [Status]? = []
     package var activeTasks: [StreamsTaskIds]? = nil
     package var standbyTasks: [StreamsTaskIds]? = nil
     package var warmupTasks: [StreamsTaskIds]? = nil
+    /// In versions 1+.
+    package var topologyDescriptionRequired: Bool = false
     package var endpointInformationEpoch: Int32 = 0
     package var partitionsByUserEndpoint: [PartitionsByUserEndpoint]? = nil
 
@@ -32,12 +37,20 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
         memberId = reader.string(true)
         memberEpoch = reader.int32()
         heartbeatIntervalMs = reader.int32()
-        acceptableRecoveryLag = reader.int32()
+        if version <= 0 {
+            acceptableRecoveryLagLegacy = reader.int32()
+        }
         taskOffsetIntervalMs = reader.int32()
+        if version >= 1 {
+            acceptableRecoveryLag = reader.int64()
+        }
         status = reader.optionalStructs(true, nullable: true, version)
         activeTasks = reader.optionalStructs(true, nullable: true, version)
         standbyTasks = reader.optionalStructs(true, nullable: true, version)
         warmupTasks = reader.optionalStructs(true, nullable: true, version)
+        if version >= 1 {
+            topologyDescriptionRequired = reader.bool()
+        }
         endpointInformationEpoch = reader.int32()
         partitionsByUserEndpoint = reader.optionalStructs(true, nullable: true, version)
         reader.skipTags(true)
@@ -50,12 +63,20 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
         writer.string(memberId, true)
         writer.int32(memberEpoch)
         writer.int32(heartbeatIntervalMs)
-        writer.int32(acceptableRecoveryLag)
+        if version <= 0 {
+            writer.int32(acceptableRecoveryLagLegacy)
+        }
         writer.int32(taskOffsetIntervalMs)
+        if version >= 1 {
+            writer.int64(acceptableRecoveryLag)
+        }
         writer.optionalStructs(status, true, nullable: true, version)
         writer.optionalStructs(activeTasks, true, nullable: true, version)
         writer.optionalStructs(standbyTasks, true, nullable: true, version)
         writer.optionalStructs(warmupTasks, true, nullable: true, version)
+        if version >= 1 {
+            writer.bool(topologyDescriptionRequired)
+        }
         writer.int32(endpointInformationEpoch)
         writer.optionalStructs(partitionsByUserEndpoint, true, nullable: true, version)
         writer.noTags(true)

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of TxnOffsetCommit.
 package struct TxnOffsetCommitResponse: ResponseMessage {
     package static var apiKey: Int16 { 28 }
-    package static var versions: ClosedRange<Int16> { 0...5 }
+    package static var versions: ClosedRange<Int16> { 0...6 }
     package static var flexibleFrom: Int16 { 3 }
 
     package var throttleTimeMs: Int32 = 0
@@ -29,21 +29,34 @@ package struct TxnOffsetCommitResponse: ResponseMessage {
 
     /// What one of `topics` holds.
     package struct Topics: Fields {
+        /// In versions 0-5.
         package var name: String = ""
+        /// In versions 6+.
+        package var topicId: Uuid = .zero
         package var partitions: [Partitions] = []
 
         package init() {}
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3
-            name = reader.string(flexible)
+            if version <= 5 {
+                name = reader.string(flexible)
+            }
+            if version >= 6 {
+                topicId = reader.uuid()
+            }
             partitions = reader.structs(flexible, version)
             reader.skipTags(flexible)
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
-            writer.string(name, flexible)
+            if version <= 5 {
+                writer.string(name, flexible)
+            }
+            if version >= 6 {
+                writer.uuid(topicId)
+            }
             writer.structs(partitions, flexible, version)
             writer.noTags(flexible)
         }

@@ -71,11 +71,11 @@ import Testing
             image.apply(try removal.record(0))
             #expect(image.snapshot.count < before, "\(removal)")
         }
-        // Nothing takes back producer ids that were given, a controller, or the past of a cluster.
-        #expect(image.snapshot.count == 3)
+        // Nothing takes back producer ids that were given, or the past of a cluster.
+        #expect(image.snapshot.count == 2)
     }
 
     @Test func `an unknown type is refused, so that no snapshot is without it`() {
-        #expect(throws: MalformedMessage.self) { try MetadataRecord(reading: [1, 29, 0, 0]) }
+        #expect(throws: MalformedMessage.self) { try MetadataRecord(reading: [1, 30, 0, 0]) }
     }
 }

@@ -12,6 +12,8 @@ package struct StreamsGroupMetadataValue: TypedMessage {
     package var metadataHash: Int64 = 0
     package var validatedTopologyEpoch: Int32 = -1
     package var lastAssignmentConfigs: [StreamsKeyValue]? = nil
+    package var storedDescriptionTopologyEpoch: Int32 = -1
+    package var failedDescriptionTopologyEpoch: Int32 = -1
 
     package init() {}
 
@@ -23,6 +25,8 @@ package struct StreamsGroupMetadataValue: TypedMessage {
             switch tag {
             case 0: validatedTopologyEpoch = reader.int32()
             case 1: lastAssignmentConfigs = reader.optionalStructs(true, nullable: true, version)
+            case 2: storedDescriptionTopologyEpoch = reader.int32()
+            case 3: failedDescriptionTopologyEpoch = reader.int32()
             default: break
             }
         }
@@ -40,6 +44,16 @@ package struct StreamsGroupMetadataValue: TypedMessage {
         if lastAssignmentConfigs != nil {
             writer.begin(1, &tags)
             writer.optionalStructs(lastAssignmentConfigs, true, nullable: true, version)
+            writer.end(&tags)
+        }
+        if storedDescriptionTopologyEpoch != -1 {
+            writer.begin(2, &tags)
+            writer.int32(storedDescriptionTopologyEpoch)
+            writer.end(&tags)
+        }
+        if failedDescriptionTopologyEpoch != -1 {
+            writer.begin(3, &tags)
+            writer.int32(failedDescriptionTopologyEpoch)
             writer.end(&tags)
         }
     }

@@ -1,0 +1,30 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/093_StreamsGroupTopologyDescriptionUpdate.txt.
+package import Bytes
+
+/// The response of StreamsGroupTopologyDescriptionUpdate.
+package struct StreamsGroupTopologyDescriptionUpdateResponse: ResponseMessage {
+    package static var apiKey: Int16 { 93 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var throttleTimeMs: Int32 = 0
+    package var errorCode: Int16 = 0
+    package var errorMessage: String? = nil
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        throttleTimeMs = reader.int32()
+        errorCode = reader.int16()
+        errorMessage = reader.optionalString(true, nullable: true)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.int32(throttleTimeMs)
+        writer.errorCode(errorCode)
+        writer.optionalString(errorMessage, true, nullable: true)
+        writer.noTags(true)
+    }
+}
