@@ -99,14 +99,15 @@ def test_confluents_variables(image, home):
         "KAFKA_ADVERTISED_LISTENERS": "CLIENT://localhost:9092",
         "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "CLIENT:SASL_PLAINTEXT",
         "KAFKA_SASL_ENABLED_MECHANISMS": "PLAIN",
-        "KAFKA_LISTENER_NAME_CLIENT_PLAIN_SASL_JAAS_CONFIG": f'org.apache.kafka.common.security.{MODULES["PLAIN"]} required \\\nuser_alice="apples";\n',
+        "KAFKA_LISTENER_NAME_CLIENT_PLAIN_SASL_JAAS_CONFIG": f'org.apache.kafka.common.security.{MODULES["PLAIN"]} required \\\n'
+        + r'user_alice=\"app\u006ces\" \ user_bob="a\\"b" \' + "\n  ;\n",
         "KAFKA_AUTHORIZER_CLASS_NAME": "kafka.security.authorizer.AclAuthorizer",
         "KAFKA_SSL_TRUSTSTORE_CREDENTIALS": "not-mounted",
     }
     start = ["kafka-server-start", "/etc/kafka/kafka.properties"]
     with Container(image, 2, f"{home}/volume", start, variables) as broker:
         broker.wait_for("started")
-        assert logs_in(broker, "PLAIN", "alice", "apples")
+        assert logs_in(broker, "PLAIN", "bob", r'a\\"b') and logs_in(broker, "PLAIN", "alice", "apples")
         assert inside(broker, "cub zk-ready zookeeper:2181 1; cub kafka-ready -b localhost:9092 -c /tmp/client 1 10").returncode == 0
         assert "AUTHORIZATION_FAILED" in inside(broker, "strom topic create t --command-config /tmp/client").stderr
 
