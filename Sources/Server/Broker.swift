@@ -95,7 +95,7 @@ package struct Broker {
         access.serveKeyAudits(of: broker.core, version: Version.number)
         admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
-        if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
+        if !broker.isServing, startup.isJoining { try checkAddress(startup) }
         while true {
             // Each round is a step of its own; the node itself reports its waits for the cluster.
             watch.wait(for: "the disks to open the logs, or other nodes to name their cluster")
@@ -267,20 +267,15 @@ extension Broker {
         let configuration = startup.configuration
         return try Node(startup, directories, now: .now(), threads: true) {
             environment throws(Failure) in
-            environment.endpoints = endpoints(
-                of: configuration.listeners, configuration.advertisedListeners, listeners
-            ) { _ in "" }
-            environment.nodeEndpoints = endpoints(
-                of: configuration.listeners, configuration.advertisedListeners, listeners,
-                host: nodeHost)
+            let advertised: AdvertisedEndpoints = AdvertisedEndpoints(startup, listeners)
+            environment.endpoints = advertised.alone
+            environment.nodeEndpoints = advertised.clustered
+            environment.controllerEndpoints = advertised.controller
             environment.openFiles = descriptors.forLogs
             environment.descriptors = DescriptorLimit(descriptors.limit)
             environment.journalLimits.segments = { descriptors.forJournalFile }
             environment.journalLimits.sharedSegments = { descriptors.forJournal }
             environment.connect(with: security)
-            environment.controllerEndpoints = endpoints(
-                of: configuration.controllerListeners, configuration.advertisedControllerListeners,
-                listeners, host: nodeHost)
             let store = try startup.open(configuration.tier, of: "strom.tier")
             environment.services = Services.all(
                 store: store,
@@ -316,10 +311,9 @@ extension Broker {
     /// Checks that the address which is advertised to other nodes reaches this node.
     ///
     /// A node that has been a member before only logs a warning, because its cluster may need it.
-    private func checkAddress(_ configuration: BrokerConfiguration) throws(Failure) {
-        let own = Self.endpoints(
-            of: configuration.listeners, configuration.advertisedListeners, listeners,
-            host: Self.nodeHost)
+    private func checkAddress(_ startup: Startup) throws(Failure) {
+        let configuration: BrokerConfiguration = startup.configuration
+        let own: [Endpoint] = AdvertisedEndpoints(startup, listeners).clustered
         guard let endpoint = own.first(where: { $0.name == configuration.quorumListenerName })
         else { return }
         do throws(Failure) {
@@ -332,33 +326,6 @@ extension Broker {
             try directories.forget()
             throw error
         }
-    }
-
-    /// Returns the endpoints to advertise; a missing advertised port or host is taken from the listener and from `host`.
-    ///
-    /// With an empty host, each client is told the address to which it connected.
-    private static func endpoints(
-        of configured: [ListenerEndpoint], _ advertised: [ListenerEndpoint]?,
-        _ listeners: [BoundListener], host: (BoundListener) -> String
-    ) -> [Endpoint] {
-        listeners.filter { listener in
-            configured.contains { $0.name == listener.name }
-        }.map { listener in
-            let advertised = advertised?.first { $0.name == listener.name }
-            let port = advertised?.port ?? 0
-            let security = configured.first { $0.name == listener.name }?.security
-            let named = advertised.flatMap { $0.isWildcard ? nil : $0.host }
-            return Endpoint(
-                name: listener.name, host: named ?? host(listener),
-                port: port == 0 ? listener.address.port : port,
-                securityProtocol: (security ?? .plaintext).number)
-        }
-    }
-
-    /// Where other nodes reach a listener that is not advertised.
-    private static func nodeHost(_ listener: BoundListener) -> String {
-        let address = listener.sockets[0].address.ip
-        return (address.isAny ? LocalAddresses.primary ?? .loopback4 : address).description
     }
 
     private static func gateway(

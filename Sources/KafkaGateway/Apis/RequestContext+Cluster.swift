@@ -11,8 +11,8 @@ extension RequestContext {
 
     /// The address of a broker on the listener that this client is connected to (C-14).
     ///
-    /// If the listener has no advertised host, the client gets the address that it connected to, with the advertised
-    /// port if there is one.
+    /// If the listener has no advertised host, the client gets the listener's host name or else the address that it
+    /// connected to, with the advertised port if there is one.
     ///
     /// - Returns: nil where the broker has no endpoint on that listener, or another broker's has no host.
     func address(of node: BrokerImage) -> NodeAddress? {
@@ -26,9 +26,7 @@ extension RequestContext {
             return NodeAddress(node, host: "localhost", port: Int32(port ?? published))
         }
         let local = connection.localAddress
-        return NodeAddress(
-            node, host: isLocalhost(local.ip) ? "localhost" : local.ip.description,
-            port: Int32(port ?? local.port))
+        return NodeAddress(node, host: ownHost(at: local.ip), port: Int32(port ?? local.port))
     }
 
     /// The port that `advertised.listeners` has for the listener that this client came in on.
@@ -39,11 +37,13 @@ extension RequestContext {
         return advertised.flatMap { $0.port == 0 ? nil : $0.port }
     }
 
-    /// Whether `localhost` leads this client to the broker, whichever of its two addresses the client takes.
-    private func isLocalhost(_ address: IPAddress) -> Bool {
-        guard address == .loopback4 || address == .loopback6 else { return false }
+    /// The host of the listener that this client has reached at `address`, by name where it has one.
+    private func ownHost(at address: IPAddress) -> String {
         let listener = loop.configuration.listeners.first { $0.name == connection.listener }
-        return ["", "localhost"].contains(listener?.host ?? "")
+        if let name = listener?.hostName { return name }
+        // A listener without a host takes both addresses of `localhost`.
+        let isLoopback: Bool = address == .loopback4 || address == .loopback6
+        return isLoopback && listener?.host.isEmpty != false ? "localhost" : address.description
     }
 
     /// The addresses of the live brokers for this client, by ascending id.

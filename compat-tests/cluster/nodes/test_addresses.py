@@ -66,6 +66,29 @@ def test_voters_return_on_new_ports() -> None:
         produce(first, name, 1)
 
 
+def test_listeners_are_advertised_by_their_host_names() -> None:
+    """Alone and in a cluster, for clients and for controllers. Certificates and Kerberos principals have only these names."""
+    with ExitStack() as stack:
+        names = NameServer(stack)
+        names.publish({"alone.test": "127.0.0.1", "first.test": "127.0.0.1"})
+        alone, first, second, quorum = (reserved_port(stack) for _ in range(4))
+        common = ["controller.listener.names=CONTROLLER", f"controller.quorum.voters=1@127.0.0.1:{quorum}"]
+        nodes = [Process(stack, settings, variables=names.variables) for settings in (
+            [f"listeners=PLAINTEXT://alone.test:{alone}"],
+            [*common, "node.id=1", f"listeners=PLAINTEXT://first.test:{first},CONTROLLER://first.test:{quorum}"],
+            [*common, "node.id=2", "process.roles=broker", f"listeners=PLAINTEXT://localhost:{second}"],
+        )]
+        until(lambda: all(node.says("strom ready kafka=127.0.0.1:") for node in nodes), "the ready lines")
+
+        def hosts(port: int, kind: int = 1) -> list[str]:
+            with connect(to=f"127.0.0.1:{port}") as connection:
+                return sorted(node["Host"] for node in connection.call("DescribeCluster", 1, {"EndpointType": kind})["Brokers"])
+
+        assert hosts(alone) == ["alone.test"]
+        until(lambda: hosts(second) == ["first.test", "localhost"], "the names of both brokers")
+        until(lambda: hosts(quorum, 2) == ["first.test"], "the name of the controller")
+
+
 def test_stale_names() -> None:
     """Three pods get each other's IP addresses while the name server still gives the old ones."""
     with ExitStack() as stack:

@@ -7,7 +7,7 @@ extension BrokerSettings {
         ),
         Setting(
             "advertised.listeners", .list, nil, in: .nonEmptyList,
-            "Addresses that clients use to connect, as a list of NAME://host:port. Without this setting, and where the host is empty, each client uses the address of its first connection."
+            "Addresses that clients use to connect, as a list of NAME://host:port. Without a host here, clients get the host of the listener. If that stands for all interfaces, they get the IP address of their first connection, or in a cluster that of the machine."
         ),
         Setting(
             "listener.security.protocol.map", .string,

@@ -20,7 +20,7 @@ package struct BrokerConfiguration: Sendable, Equatable {
 
     /// Where to listen; the first is the one that peers use unless told otherwise.
     package var listeners: [ListenerEndpoint] = []
-    /// The addresses that clients get; if nil, each client gets the address to which it has connected.
+    /// The addresses that clients get; if nil, they get those of ``listeners``.
     package var advertisedListeners: [ListenerEndpoint]?
     package var interBrokerListenerName: String?
     package var controllerListenerNames: [String] = []

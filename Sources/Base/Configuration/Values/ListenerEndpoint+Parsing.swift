@@ -1,3 +1,5 @@
+import Syscalls
+
 extension ListenerEndpoint {
     /// Reads a list of `NAME://host:port`, with IPv6 addresses in brackets.
     ///
@@ -82,6 +84,9 @@ extension ListenerEndpoint {
     ///
     /// No client can connect to it.
     package var isWildcard: Bool { ["", "0.0.0.0", "::", "0:0:0:0:0:0:0:0"].contains(host) }
+
+    /// The host, if it is a name and not an IP address.
+    package var hostName: String? { host.isEmpty || IPAddress(host) != nil ? nil : host }
 
     /// Whether only this machine can connect.
     package var isLoopback: Bool {
