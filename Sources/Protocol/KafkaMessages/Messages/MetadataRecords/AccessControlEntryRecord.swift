@@ -17,6 +17,7 @@ package struct AccessControlEntryRecord: TypedMessage {
     package var operation: Int8 = 0
     package var permissionType: Int8 = 0
     package var isAwake: Bool = false
+    package var isDormant: Bool = false
 
     package init() {}
 
@@ -33,6 +34,7 @@ package struct AccessControlEntryRecord: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 10000: isAwake = reader.bool()
+            case 10001: isDormant = reader.bool()
             default: break
             }
         }
@@ -51,6 +53,11 @@ package struct AccessControlEntryRecord: TypedMessage {
         if isAwake {
             writer.begin(10000, &tags)
             writer.bool(isAwake)
+            writer.end(&tags)
+        }
+        if isDormant {
+            writer.begin(10001, &tags)
+            writer.bool(isDormant)
             writer.end(&tags)
         }
     }
