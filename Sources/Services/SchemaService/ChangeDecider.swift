@@ -75,10 +75,10 @@ final class ChangeDecider: Sendable {
         if let objection = MergedSubject(of: change.request, in: runner.broker.image)?.objection(
             in: copy.use { $0.registry })
         {
-            return .answered(RegistryResponse(error: 409, objection))
+            return .answered(.refusedByTable(objection))
         }
         if let objection = try await decision.objection(to: change.request, in: copy, on: runner) {
-            return .answered(RegistryResponse(error: 409, objection))
+            return .answered(.refusedByTable(objection))
         }
         if let topicProblem = log.topicProblem { throw topicProblem }
         try checkRoom(for: change)

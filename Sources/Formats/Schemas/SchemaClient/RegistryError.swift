@@ -35,6 +35,9 @@ package enum RegistryError: Error, Equatable, CustomStringConvertible {
     /// Whether the registry says that it has no such subject, version, schema or setting.
     package var isMissing: Bool { code.map { $0 / 100 == 404 } ?? false }
 
+    /// Whether the subject's level of compatibility has refused a version; newer registries of Confluent use the second code.
+    package var isIncompatible: Bool { code == 409 || code == 40901 }
+
     /// Whether the fault is the schema's, so that asking again would not help.
     package var isUnusable: Bool { if case .unusable = self { true } else { false } }
 

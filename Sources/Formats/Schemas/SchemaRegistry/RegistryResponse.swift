@@ -42,6 +42,9 @@ package struct RegistryResponse: Error, Equatable, Sendable {
     /// 50001: `_schemas` cannot be read or written.
     package static func storeFailed(_ reason: String) -> Self { Self(error: 50001, reason) }
 
+    /// 40950, a code of Strom's own: a merged table or a lake table could not follow the version.
+    package static func refusedByTable(_ reason: String) -> Self { Self(error: 40950, reason) }
+
     /// 50002: the outcome of a change is not known.
     package static func timedOut(_ reason: String) -> Self { Self(error: 50002, reason) }
 

@@ -82,11 +82,3 @@ struct ValueSubject {
         return present == new
     }
 }
-
-extension RegistryError {
-    /// Whether the subject's level of compatibility has refused a version, and not a merged table or a lake table.
-    var isIncompatible: Bool {
-        guard case .refused(_, 409, _, let message) = self else { return false }
-        return message.hasPrefix("Schema being registered is incompatible")
-    }
-}

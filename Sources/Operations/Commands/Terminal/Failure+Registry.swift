@@ -22,7 +22,7 @@ extension Failure {
                 + "the file of --command-config."
         case .refused(_, 403, _, _): "The user may not do this."
         case .refused(_, 405, _, _): "This registry does not support the request."
-        case .refused(_, 409, _, _):
+        case .refused where error.isIncompatible:
             "`strom schema check` lists the reasons, and `strom schema config` shows the level."
         case .refused(_, _, 40401, _): "`strom schema list` shows all subjects."
         case .refused(_, _, 40402, _): "`strom schema list SUBJECT` shows its versions."
