@@ -9,6 +9,9 @@ import ServiceToolkit
 import Syscalls
 
 /// A service that can object to a new version of a topic's subject; the lake is one, and lies in a higher target.
+///
+/// The check only spares a table a split field. No value depends on it, since records can arrive after it: decoders and
+/// rewrites round no number, whatever versions the registry has taken.
 package protocol VersionCheck {
     /// Calls `done` on any thread, with the objection or with nil; `registry` is as it would be with that version.
     func check(

@@ -10,6 +10,7 @@ package final class ColumnsCache: Sendable {
     struct Origin: Equatable {
         let settings: [String: String]
         let registryRevision: Int
+        let joinsColumns: Bool
         var lakeVersion: Int64?
     }
 

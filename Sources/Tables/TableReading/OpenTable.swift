@@ -39,6 +39,8 @@ final class OpenTable {
     let lakeTable: LakeTable?
     private var settings: LakeTableConfiguration { configuration.definition.rows }
     private let metadataOffset: Offset
+    /// False while the topic's lake table would split a field, since readers have its columns.
+    private let joinsColumns: Bool
     private(set) var origin: ColumnsCache.Origin?
     private var loadedSnapshot: (any LakeSnapshot)?
     private(set) var plan: TablePlan
@@ -51,7 +53,7 @@ final class OpenTable {
     static let columnBytes: Int = 2048
 
     init(_ known: TableTopic, _ query: RowQuery, _ source: any TableSource) {
-        (topic, overrides, configuration, modes, lakeTable, metadataOffset) = known
+        (topic, overrides, configuration, modes, lakeTable, metadataOffset, joinsColumns) = known
         isKeyed = configuration.isKeyed
         let call: any TableCaller = source.caller
         plan = TablePlan(nil, query)
@@ -182,7 +184,8 @@ final class OpenTable {
     func loadColumns(likeSnapshot: Bool = false, mayLag: Bool = false) throws {
         let (registry, revision) = try source.registry(mayLag: mayLag)
         let origin = ColumnsCache.Origin(
-            settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
+            settings: overrides, registryRevision: revision, joinsColumns: joinsColumns,
+            lakeVersion: lakeTable?.pointer.version
         )
         var known: TableColumns? = self.origin == origin ? columns : nil
         if known == nil, let entry = source.columns.entry(of: topic.id) {
@@ -208,6 +211,7 @@ final class OpenTable {
         // ``SelectedColumns`` does that for readers, since it knows which columns are masked.
         columns.fillsFromKey = false
         columns.free(takenNames)
+        columns.keepSplitFields()
         // No file may have a column with the id of one that only readers know.
         columns.skipIDs(upTo: 1 << 28)
         columns.evolve(for: modes)
@@ -215,12 +219,11 @@ final class OpenTable {
         where mode.usesSchemas {
             try columns.evolve(
                 forVersionsOf: part, in: mode, by: supplier(of: part), taken: takenNames,
-                widens: widens)
+                widens: widens, joins: joinsColumns)
         }
         for use in learned.schemas {
             try addColumns(for: use)
         }
-        for part in RecordPart.allCases { try joinNumbers(of: part) }
         isLoaded = true
         learn { if $0.lacksSchemas { $0.ends = [:] } }
         try reserveColumns()
@@ -228,11 +231,8 @@ final class OpenTable {
 
     private func addColumns(for use: SchemaUse) throws {
         try columns.evolve(for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
-        try joinNumbers(of: use.part)
-    }
-
-    private func joinNumbers(of part: RecordPart) throws {
-        if try columns.unwraps || !isPlainJSON(part) { columns.joinNumbers(of: part) }
+        guard joinsColumns, try columns.unwraps || !isPlainJSON(use.part) else { return }
+        columns.joinNumbers(of: use.part)
     }
 
     /// Takes a matching plan from the pool, or begins a new one.

@@ -1,16 +1,19 @@
+import Fields
+
 /// Which types hold the values of which others.
 ///
 /// They are the types that readers give to one column for all versions of a field. So a double counts as holding every
 /// number, and a decimal of 38 digits every whole part if it has room for a long. Only the rows tell whether that is true.
 extension DeclaredColumn {
     /// Readers make a long of every integer, so each counts with the digits of a long.
-    var wholeDigits: Int64 { kind == .decimal ? precision - scale : Self.longDigits }
+    var wholeDigits: Int { (exactDigits ?? .long).whole }
 
-    private static let longDigits: Int64 = 19
+    private var exactDigits: Column.Digits? {
+        guard kind == .decimal else { return kind == .int || kind == .long ? .long : nil }
+        return Column.Digits(precision: Int(precision), scale: Int(scale))
+    }
 
-    private var isExactNumber: Bool { kind == .int || kind == .long || kind == .decimal }
-
-    private var isNumber: Bool { isExactNumber || kind == .float || kind == .double }
+    private var isNumber: Bool { exactDigits != nil || kind == .float || kind == .double }
 
     /// Whether its type has the values of another one.
     func holds(_ old: DeclaredColumn, in format: SchemaGenerator) -> Bool {
@@ -18,8 +21,7 @@ extension DeclaredColumn {
         case (_, .variant), (.int, .long): true
         case (_, .double): old.isNumber
         case (_, .decimal):
-            old.isExactNumber && scale >= old.scale
-                && wholeDigits >= min(old.wholeDigits, precision == 38 ? Self.longDigits : .max)
+            exactDigits.map { old.exactDigits?.joined(with: $0) == $0 } ?? false
         case (.date, .timestamptz), (.date, .string), (.timestamptz, .string): format == .plainJSON
         case (.struct, .struct):
             old.fields.allSatisfy { field(like: $0)?.replaces($0, in: format) == true }
@@ -57,13 +59,10 @@ extension DeclaredColumn {
         } else if other.holds(self, in: format) {
             common = other
         } else if isNumber, other.isNumber {
-            let scale: Int64 = max(scale, other.scale)
-            let whole: Int64 = max(wholeDigits, other.wholeDigits)
-            common =
-                isExactNumber && other.isExactNumber && scale + min(whole, Self.longDigits) <= 38
-                ? DeclaredColumn(
-                    name: name, kind: .decimal, precision: min(38, whole + scale), scale: scale)
-                : DeclaredColumn(name: name, kind: .double)
+            let digits: Column.Digits? = exactDigits.flatMap { other.exactDigits?.joined(with: $0) }
+            common = DeclaredColumn(
+                name: name, kind: digits == nil ? .double : .decimal,
+                precision: Int64(digits?.precision ?? 0), scale: Int64(digits?.scale ?? 0))
         } else {
             return nil
         }

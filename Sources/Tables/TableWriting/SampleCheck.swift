@@ -3,7 +3,7 @@ import Fields
 package import KafkaClient
 import KafkaProtocol
 import KeyedTables
-import LakeColumns
+package import LakeColumns
 package import SchemaClient
 import SchemaCore
 import SchemaFormats
@@ -12,13 +12,17 @@ import SchemaFormats
 package enum SampleCheck {
     private static let maxRecords: Int = 10_000
 
-    /// Gives a ``RecordCheck`` one schema as the only version of its subject.
-    private final class OneVersion: TableSupplier {
+    /// Gives a ``RecordCheck`` one schema as the newest version of its subject.
+    private final class NewestVersion: TableSupplier {
         private let schema: any Schema
+        /// They tell which fields have been longs.
+        private let earlier: [SubjectVersion]
 
-        init(_ schema: any Schema) { self.schema = schema }
+        init(_ schema: any Schema, after earlier: [SubjectVersion]) {
+            (self.schema, self.earlier) = (schema, earlier)
+        }
 
-        func versions() -> [SubjectVersion] { [(schema, 1, 0)] }
+        func versions() -> [SubjectVersion] { earlier + [(schema, 1, 0)] }
 
         func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) -> SchemaLookup {
             .found(schema, id: 1)
@@ -31,8 +35,8 @@ package enum SampleCheck {
 
     /// Throws if a record that the old schema decodes would be bad; the members with `masked` paths are not looked at.
     package static func run(
-        on topic: TopicLeaders, from old: TableSchema, to new: TableSchema, mapping: Int,
-        masked: [[String]], _ catalog: SchemaCatalog
+        on topic: TopicLeaders, from old: TableSchema, to new: TableSchema,
+        after earlier: [SubjectVersion], mapping: Int, masked: [[String]], _ catalog: SchemaCatalog
     ) throws {
         let paths: [[String]] = masked.filter { $0[0] == RecordPart.value.rawValue }
         let checks: [RecordCheck] = try [old, new].map { schema in
@@ -44,8 +48,9 @@ package enum SampleCheck {
             }) {
                 open.setDropped(true, at: position)
             }
-            let supplier: OneVersion = OneVersion(
-                try catalog.compile(open.registered(), named: "table \(topic.name)").schema)
+            let supplier: NewestVersion = NewestVersion(
+                try catalog.compile(open.registered(), named: "table \(topic.name)").schema,
+                after: earlier)
             return try RecordCheck(
                 TableColumns(mapping: mapping), modes: ColumnModes(key: .bytes, value: .latest),
                 isKeyed: false

@@ -56,7 +56,7 @@ final class MemorySource: TableSource, TableCaller {
                 topic.image, topic.overrides, topic.configuration,
                 Self.modes,
                 LakeTable(id: topic.id, of: topic.id, called: "t", pointer),
-                Offset(rawValue: Int64(topic.lake.count + topic.partitions.count))
+                Offset(rawValue: Int64(topic.lake.count + topic.partitions.count)), true
             ), RowQuery(columns: "__offset"), topicID: topicID, readsPartition: true, from: self)
     }
 

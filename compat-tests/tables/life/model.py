@@ -13,6 +13,7 @@ REFUSALS = (
     "a value that does not fit", "a column that the table lacks", "a null key", "a repeated key", "rows for sums",
     "a double for a huge long", "a split of a partition column", "a narrower type", "a greater scale", "a type that records do not fit",
     "a name that is taken", "a change of the key", "a drop of a column in use", "a producer's schema", "another form of the key",
+    "a read that would round",
 )
 
 

@@ -246,6 +246,20 @@ def join_versions(history, dice, table, fields):
         send(history, dice, table, {own: kind for own, kind in table.columns.items() if fields.get(own, kind) == kind})
 
 
+def register_and_delete(history, table, fields, refusal):
+    """The registry sees no values outside a lake table. So readers refuse a number that a version would round, until that is deleted."""
+    site, name, subject = history.site, history.name, f"{history.name}-value"
+    before = site.registry(f"/subjects/{subject}/versions")
+    if not history.attempt(f"register {fields}", lambda: writers.register(site, name, fields, table.is_json), table.refuses_schema(fields)):
+        return
+    if table.is_json:
+        site.call("PATCH", f"/topics/{name}/table", {})
+    if added := site.registry(f"/subjects/{subject}/versions")[len(before):]:
+        history.attempt("read", lambda: readers.command(site, name, table), refusal)
+    for version in added:
+        history.attempt(f"delete version {version}", functools.partial(site.command, "schema", "delete", subject, "--schema-version", str(version)))
+
+
 @step(12)
 def new_producer(history, dice, table):
     """Its schema lacks some columns, and may have dropped fields, a new field, and a wider or narrower number."""
@@ -253,12 +267,13 @@ def new_producer(history, dice, table):
     if (name := choices.unused_name(dice, table)) and dice.random() < 0.6:
         fields[name] = choices.kind(dice, table)
     numbers = [name for name in fields if name != "id" and name in table.columns and fields[name].is_number]
-    if numbers and dice.random() < 0.5:
-        name = dice.choice(numbers)
-        kind = dice.choice([choices.wider(dice, table, fields[name]) or LONG] * 2 + [LONG])
-        # The design leaves open what a table without a lake table does with a long that its new type cannot hold.
-        if table.has_lake or not table.misfit(name, common(kind, fields[name]), "", ""):
-            fields[name] = kind
+    huge = [name for name in numbers if table.misfit(name, DOUBLE, "", "")]
+    if numbers and dice.random() < (0.8 if huge else 0.5):
+        name = dice.choice(huge or numbers)
+        fields[name] = dice.choice([choices.wider(dice, table, fields[name]) or LONG] * 2 + [LONG])
+        refusal = table.misfit(name, common(fields[name], table.columns[name]), "a read that would round", name)
+        if refusal and not table.has_lake:
+            return register_and_delete(history, table, fields, refusal)
     ids = []
     if history.attempt(f"register {fields}", lambda: ids.append(writers.register(history.site, history.name, fields, table.is_json)), table.refuses_schema(fields)):
         if table.is_json:

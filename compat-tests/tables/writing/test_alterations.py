@@ -12,6 +12,7 @@ from lib.keyed import rows
 from lib.records import register, request, served, write
 from lib.rows import read, read_lake
 from lib.tables import change, follow
+from strom import ApiError
 
 from .test_definitions import alter, column, create_table, newest
 
@@ -70,6 +71,21 @@ def test_a_table_keeps_its_format_when_it_is_altered_after_a_schema_without_its_
     alter(api, "untitled", add=[column("score", "long")])
     described = api.get("/topics/untitled/table")
     assert described["format"] == "plain-json" and [each["declaredType"] for each in described["columns"] if each["name"] == "n"] == ["int"]
+
+
+def test_no_schema_makes_a_reader_round_a_long_of_plain_json(api):
+    create_table(api, "stamps", column("n", "long"), format="plain-json")
+    insert(api, "stamps", id=1, n=2**53 + 1)
+    insert(api, "stamps", id=2, n=2)
+    register(api, "stamps-value", {"type": "object", "properties": {"id": {"type": ["null", "integer"]}, "n": {"type": ["null", "number"]}}}, "JSON")
+    alter(api, "stamps")
+    with pytest.raises(ApiError, match="n: a double would round"):
+        read(api, "stamps")
+    assert "would round" in insert(api, "stamps", 422, id=3, n=2**53 + 1)["message"]
+    alter(api, "stamps", modify=[column("n", "long")])
+    assert sorted(read(api, "stamps")["n"].to_pylist()) == [2, 2**53 + 1]
+    alter(api, "stamps", drop=["n"])
+    assert "would round" in alter(api, "stamps", 409, add=[column("n", "double")])["error"]["message"]
 
 
 def test_a_table_that_names_no_version_keeps_its_alterations(api):

@@ -49,6 +49,8 @@ struct Step {
     var kind: Column.Kind = .record
     /// Of a long or a decimal: the type of its column, if that is another or has another scale.
     var wider: WiderNumber?
+    /// Whether its column is a double that must round no long.
+    var keepsLongs: Bool = false
     /// Whether it is the record that becomes the row, inside a change event.
     var isRow: Bool = false
     /// The first of its leaves in the row, or `skipped` or `noted`; in these cases `leaves` only counts.

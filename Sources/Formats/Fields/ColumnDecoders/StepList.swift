@@ -76,6 +76,7 @@ struct StepList {
         {
             step.wider = WiderNumber(column.field.type)
         }
+        step.keepsLongs = column?.wasLong ?? false
         step.definition = level.definition
         step.isInDefault = level.isInDefault
         step.isPlain =

@@ -18,9 +18,29 @@ package struct Column: Equatable, Sendable {
     }
 
     /// The size of a decimal; zeros for other kinds.
-    struct Digits: Equatable, Sendable {
-        var precision: Int = 0
-        var scale: Int = 0
+    package struct Digits: Equatable, Sendable {
+        package var precision: Int
+        package var scale: Int
+
+        /// The size with which a long counts among decimals.
+        package static let long: Digits = Digits(precision: 19)
+
+        package init(precision: Int = 0, scale: Int = 0) {
+            (self.precision, self.scale) = (precision, scale)
+        }
+
+        /// The number of digits before the point.
+        package var whole: Int { precision - scale }
+
+        /// The decimal that takes the numbers of both; nil if their common type is a double.
+        ///
+        /// That is so if 38 digits leave no room for their whole digits or for those of a long.
+        package func joined(with other: Digits) -> Digits? {
+            let scale: Int = max(scale, other.scale)
+            let whole: Int = max(whole, other.whole)
+            guard scale + min(whole, Self.long.whole) <= 38 else { return nil }
+            return Digits(precision: min(38, whole + scale), scale: scale)
+        }
     }
 
     package let id: Int
@@ -40,7 +60,9 @@ package struct Column: Equatable, Sendable {
     package internal(set) var former: [Column] = []
     /// Whether it has the common type of several types of numbers, and takes them all.
     var convertsNumbers: Bool = false
-    /// Whether its field stays split, because a join would change a stored value.
+    /// Whether it is a double of plain JSON whose field has been a long, so that it must round no integer.
+    var wasLong: Bool = false
+    /// Whether a join must leave its field split; this is not stored.
     var isApart: Bool = false
     /// Whether it is a former column that is only there for reading old files; this is not stored.
     package internal(set) var isFormer: Bool = false
@@ -118,7 +140,7 @@ extension Column {
         origin = json["origin"]?.integer.map { Int($0) }
         self.former = former
         convertsNumbers = json["converts"]?.boolean ?? false
-        isApart = json["apart"]?.boolean ?? false
+        wasLong = json["wasLong"]?.boolean ?? false
         let counts: ClosedRange<Int> =
             kind.hasFields ? 1...Int.max : kind == .list ? 1...1 : kind == .map ? 2...2 : 0...0
         let precisions: ClosedRange<Int> = kind == .decimal ? 1...38 : 0...0
@@ -142,7 +164,7 @@ extension Column {
         if let origin { members.append(("origin", JSON(origin))) }
         if !former.isEmpty { members.append(("former", former.json)) }
         if convertsNumbers { members.append(("converts", .bool(true))) }
-        if isApart { members.append(("apart", .bool(true))) }
+        if wasLong { members.append(("wasLong", .bool(true))) }
         if !parts.isEmpty { members.append(("parts", parts.json)) }
         return .object(members)
     }

@@ -25,8 +25,6 @@ struct ColumnShape: Equatable {
     }
 
     /// The type that takes the numbers of both; nil if they have none.
-    ///
-    /// Exact numbers give a decimal, unless its 38 digits leave no room for their whole digits or for those of a long.
     func joined(with other: ColumnShape) -> ColumnShape? {
         if let last = parts.last, let theirs = other.parts.last {
             guard kind == other.kind, parts.dropLast() == other.parts.dropLast() else { return nil }
@@ -39,19 +37,14 @@ struct ColumnShape: Equatable {
             return nil
         }
         guard self != other else { return self }
-        let scale: Int = max(digits.scale, other.digits.scale)
-        let whole: Int = max(wholeDigits, other.wholeDigits)
-        guard both.allSatisfy({ $0.kind == .long || $0.kind == .decimal }),
-            scale + min(whole, Self.longDigits) <= 38
-        else { return ColumnShape(.double, Column.Digits(), []) }
-        return ColumnShape(
-            .decimal, Column.Digits(precision: min(38, whole + scale), scale: scale), [])
+        guard let own = exactDigits, let common = other.exactDigits?.joined(with: own) else {
+            return ColumnShape(.double, Column.Digits(), [])
+        }
+        return ColumnShape(.decimal, common, [])
     }
 
-    private static let longDigits: Int = 19
-
-    private var wholeDigits: Int {
-        kind == .long ? Self.longDigits : digits.precision - digits.scale
+    private var exactDigits: Column.Digits? {
+        kind == .long ? .long : kind == .decimal ? digits : nil
     }
 
     /// Gives its type to a column with the same lists and maps.

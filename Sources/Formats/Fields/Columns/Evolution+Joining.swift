@@ -90,7 +90,7 @@ extension Evolution {
         lastID += 1
         var new: Column = Column(
             id: lastID, name: column.name, kind: column.kind, digits: column.digits,
-            keys: column.keys)
+            keys: column.keys, wasLong: column.wasLong)
         for part in column.parts { new.parts.append(renumbered(part)) }
         return new
     }
@@ -137,6 +137,22 @@ extension [Column] {
             column.parts = column.parts.withFormer
             column.former = []
             return column
+        }
+    }
+
+    /// The ids of the columns of split fields, at any depth.
+    package var splitIDs: [Int] {
+        splitGroups.joined().map { self[$0].id } + flatMap(\.parts.splitIDs)
+    }
+
+    /// Sets ``Column/wasLong`` for the doubles whose field is a long among these, at any depth.
+    package mutating func noteLongs(among fields: [SourceField]) {
+        let byKey: [[UInt8]?: [SourceField]] = Dictionary(grouping: fields, by: \.key)
+        for index in indices {
+            for field in byKey[self[index].keys.first] ?? [] {
+                if field.kind == .long, self[index].kind == .double { self[index].wasLong = true }
+                self[index].parts.noteLongs(among: field.parts)
+            }
         }
     }
 

@@ -65,8 +65,13 @@ struct JSONColumnDecoder: ~Escapable {
             }
             try cells.put(long: number, steps[index], repetition)
         case .double where isNumber:
-            let number = try JSONNumber(&scanner).double(in: scanner.bytes, isLossy: &cells.isLossy)
-            cells.put(number, leaf, repetition)
+            let number: JSONNumber = try JSONNumber(&scanner)
+            let nearest: Double = try number.double(in: scanner.bytes, isLossy: &cells.isLossy)
+            if steps[index].keepsLongs, number.isIntegerRounded(to: nearest), number.integer != nil
+            {
+                throw .bad("a double would round this integer, so its column must be a long again")
+            }
+            cells.put(nearest, leaf, repetition)
         case .float where isNumber || first == "\"":
             let number =
                 try isNumber

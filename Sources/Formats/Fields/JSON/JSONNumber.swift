@@ -76,9 +76,15 @@ struct JSONNumber {
         let isLong = isCut || number.digits >= 100_000_000_000_000_000
         let magnitude = (isLong ? nil : number.quick) ?? slow(text)
         guard magnitude.isFinite else { throw .bad("the number is too large for a double") }
-        let isRounded = exponent == 0 && digits > 1 << 53 && UInt128(exactly: magnitude) != digits
-        if isLong || isRounded || digits != 0 && !magnitude.isNormal { isLossy = true }
+        if isLong || isIntegerRounded(to: magnitude) || digits != 0 && !magnitude.isNormal {
+            isLossy = true
+        }
         return isNegative ? -magnitude : magnitude
+    }
+
+    /// Whether it is written as an integer, and differs from its nearest `double`.
+    @inline(__always) func isIntegerRounded(to nearest: Double) -> Bool {
+        exponent == 0 && digits > 1 << 53 && UInt128(exactly: nearest.magnitude) != digits
     }
 
     /// The correctly rounded magnitude, for digits below 2^64; nil if the exponent needs the slow path.

@@ -242,7 +242,8 @@ extension TableReader {
         try self.init(
             of: (
                 topic, overrides, configuration,
-                ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset
+                ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset,
+                image.joinsColumns || configuration.definition.lake == nil
             ), query, topicID: call.query.text("topicId"), readsPartition: readsPartition,
             from: source)
     }

@@ -4,8 +4,10 @@ import ClusterMetadata
 import Configuration
 import Encoding
 import KafkaClient
+import KeyedTables
 import LakeColumns
 import SchemaClient
+import SchemaFormats
 import TableReading
 import TableWriting
 
@@ -132,7 +134,8 @@ struct TableChange {
         else { return }
         try SampleCheck.run(
             on: TopicLeaders(of: topic, by: call.client), from: old, to: schema,
-            mapping: table.columns.mapping, masked: call.masks(of: topic), OwnRegistry(call).catalog
+            after: table.supplier(of: .value).versions(), mapping: table.columns.mapping,
+            masked: call.masks(of: topic), OwnRegistry(call).catalog
         )
     }
 

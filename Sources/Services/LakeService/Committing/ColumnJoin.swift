@@ -1,4 +1,4 @@
-import ClusterMetadata
+package import ClusterMetadata
 import Fields
 import Iceberg
 import KafkaProtocol
@@ -17,8 +17,6 @@ struct ColumnJoin {
         let reason: String
         /// The ids of its columns.
         let ids: [Int]
-        /// Whether a value would change, so that readers of rows must not join the columns either.
-        let changesValues: Bool
     }
 
     /// The columns after the join.
@@ -49,26 +47,22 @@ struct ColumnJoin {
             let ids: [Int] = new.column.former.map(\.id)
             if let failure {
                 obstacles.append(
-                    Obstacle(reason: failure.reason, ids: ids, changesValues: failure.isInexact))
+                    Obstacle(reason: failure.reason, ids: ids))
             } else if let reason = try Self.misfit(of: new, in: table, folder) {
-                obstacles.append(Obstacle(reason: reason, ids: ids, changesValues: true))
+                obstacles.append(Obstacle(reason: reason, ids: ids))
             } else if Leaf.all(of: new.column.former.map(\.field)).contains(where: {
                 table.partitionSourceIds.contains($0.id)
             }) {
                 // Iceberg's Java library cannot load a table whose spec, even an old one, names a column that is gone.
                 obstacles.append(
                     Obstacle(
-                        reason: "the table is or was partitioned by \(new.name)", ids: ids,
-                        changesValues: false))
+                        reason: "the table is or was partitioned by \(new.name)", ids: ids))
             }
         }
         columns = joined(except: obstacles.flatMap(\.ids))
-        columns.setApart(apartIDs)
+        columns.setApart([])
         isNeeded = columns.lastFieldID > split.lastFieldID
     }
-
-    /// The columns that nobody may join.
-    var apartIDs: Set<Int> { Set(obstacles.filter(\.changesValues).flatMap(\.ids)) }
 
     /// Names a number that the joined column would round, as far as the bounds of the files show one.
     private static func misfit(of new: JoinedColumn, in table: TableMetadata, _ folder: TableFolder)
@@ -110,7 +104,7 @@ extension LakeError {
 
 extension MetadataImage {
     /// Whether all leaders can write joined columns, and those that a key fills.
-    var joinsColumns: Bool { clusterVersion >= 5 }
+    package var joinsColumns: Bool { clusterVersion >= 5 }
 }
 
 extension TableMetadata {

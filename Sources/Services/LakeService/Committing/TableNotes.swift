@@ -39,8 +39,6 @@ struct TableNotes: Sendable {
     /// The split fields of ``version``, and those that the last ``ColumnJoin`` has left.
     var splitFields: [SplitField] = []
     var unjoinedFields: [SplitField] = []
-    /// Whether the feature level allowed that join.
-    var couldJoin: Bool = false
     /// A random number that distinguishes this committer's snapshots from those of a backup or a copy.
     var mark: UInt64
 
@@ -68,7 +66,7 @@ struct TableNotes: Sendable {
 
     /// Whether a join of these fields may give something else than the last one.
     func isJoinDue(of fields: [SplitField], on image: MetadataImage) -> Bool {
-        fields != unjoinedFields || !fields.isEmpty && couldJoin != image.joinsColumns
+        image.joinsColumns && fields != unjoinedFields
     }
 
     /// The warning that the status shows for a table that is written without a failure.

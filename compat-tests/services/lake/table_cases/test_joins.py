@@ -93,10 +93,10 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
     def columns(topic):
         return [name for name in catalog(broker).load_table(("strom", topic)).schema().column_names if name.startswith("price")]
 
-    def plain(kind, price):
+    def plain(topic, kind, price):
         schema = {"type": "object", "properties": {"price": {"type": kind}}}
-        run(broker, "schema", "add", "plain-value", "-", "--type", "json", "--registry", f"http://{broker.admin}", text=json.dumps(schema), code=0)
-        shop.commit("plain", (b"%d" % price, b'{"price": %r}' % price))
+        run(broker, "schema", "add", f"{topic}-value", "-", "--type", "json", "--registry", f"http://{broker.admin}", text=json.dumps(schema), code=0)
+        shop.commit(topic, (b"%d" % price, b'{"price": %r}' % price))
 
     broker = Broker([*http(), "strom.feature.upgrade.enable=false"], seconds=60)
     broker.program = os.environ["STROM_BEFORE"] if is_released else None
@@ -111,9 +111,10 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         create(broker, "large", *NEVER, partitions=1)
         for kind, price in ("long", 2**53 + 1), ("double", 2.5):
             shop.commit("large", (None, shop.framed("large-value", record("Sale", price=kind), {"price": price})))
-        create(broker, "plain", *NEVER, "strom.lake.value=latest", partitions=1)
-        plain("integer", 10)
-        plain("number", 2.5)
+        for topic, price in ("plain", 10), ("stamps", 2**53 + 1):
+            create(broker, topic, *NEVER, "strom.lake.value=latest", partitions=1)
+            plain(topic, "integer", price)
+            plain(topic, "number", 2.5)
         run(broker, "table", "load", "terse", "-", "--primary-key=id", "--format=plain-json", "--partitions=1", "--config=strom.lake=iceberg",
             "--config=strom.lake.key=latest", text="id,n\n1,1\n", code=0)
         shop.commit("terse", (b'{"id":2}', b'{"n":2}'))
@@ -122,16 +123,18 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
         broker.end()
         broker.program = None
         broker.start()
-        for topic, rows in joined.items():
+        for topic in joined:
             assert columns(topic) == ["price", "price__2"]
-            assert values(own_rows(broker, topic)) == rows, topic
-        strom(broker, "lake", "flush", "large")
+            assert [row["price"] or row["price__2"] for row in values(own_rows(broker, topic))] == [10, 2.5], topic
         apart = {"price": [2**53 + 1, None], "price__2": [None, 2.5]}
-        assert package.read(f"http://{broker.admin}", "large", columns=list(apart)).to_pydict() == apart
+        for topic in "large", "listed":
+            assert own_rows(broker, topic).select(list(apart)).to_pydict() == apart
+        assert values(own_rows(broker, "listed"))[0]["rates"] == {"a": 2**53 + 1}
         until(lambda: run(broker, "cluster", "upgrade").returncode == 0, "the upgrade")
         for topic, rows in joined.items():
             strom(broker, "lake", "flush", topic)
             assert values(catalog(broker).load_table(("strom", topic)).scan().to_arrow()) == rows, topic
+            assert values(own_rows(broker, topic)) == rows, topic
             assert values(attached(broker).execute(f"FROM lake.strom.{topic}").to_arrow_table()) == rows, topic
             strom(broker, "lake", "verify", topic)
         until(lambda: strom(broker, "lake", "flush", "terse") and values(catalog(broker).load_table("strom.terse").scan().to_arrow())[1]["id"] == 2,
@@ -142,3 +145,9 @@ def test_a_table_that_was_split_is_joined_at_level_5(is_released):
             assert f"the table of {topic}" in alert(broker) and "would not keep" in status(broker, topic)["splitFields"][0]["reason"]
             assert columns(topic) == ["price", "price__2"]
             assert own_rows(broker, topic).select(list(apart)).to_pydict() == apart
+        # In plain JSON, the newest version decodes all records.
+        with pytest.raises(package.ApiError, match="price: a double would round"):
+            own_rows(broker, "stamps")
+        strom(broker, "lake", "flush", "stamps")
+        assert "would not keep" in status(broker, "stamps")["splitFields"][0]["reason"]
+        assert [row["price"] or row["price__2"] for row in values(catalog(broker).load_table("strom.stamps").scan().to_arrow())] == [2**53 + 1, 2.5]

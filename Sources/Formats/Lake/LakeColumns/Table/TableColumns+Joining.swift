@@ -5,7 +5,8 @@ package import SchemaFormats
 
 /// Keeps each field in one column when its type changes.
 ///
-/// Readers of rows join their columns at once. The committer of a lake table does so when it has rewritten the files.
+/// Readers of rows join their columns at once, except those that a lake table has stored as split. Only its committer sees
+/// whether all their values fit, when it rewrites the files.
 extension TableColumns {
     /// Joins the split fields of a part that are numbers.
     package mutating func joinNumbers(of part: RecordPart) {
@@ -27,6 +28,22 @@ extension TableColumns {
     /// Keeps the fields split that have a column with one of these ids, and no others.
     package mutating func setApart(_ ids: Set<Int>) {
         for part in RecordPart.allCases { change(part) { $1.setApart(ids) } }
+    }
+
+    /// Keeps all fields split that are so now.
+    package mutating func keepSplitFields() {
+        setApart(Set(self[.value].splitIDs + self[.key].splitIDs))
+    }
+
+    /// Makes a record of plain JSON bad if a double would round its long, where one of the versions has a long.
+    ///
+    /// The newest version decodes the records of all, so without this it would change a value that was read exactly before.
+    package mutating func keepLongs(of part: RecordPart, in versions: [SubjectVersion]) {
+        for version in versions.dropLast() {
+            guard let old = try? source(version.schema, for: SchemaUse(part, nil), lineage: nil)
+            else { continue }
+            change(part) { $1.noteLongs(among: old.root.parts) }
+        }
     }
 
     package var joinedColumns: [JoinedColumn] { JoinedColumn.all(in: self[.value] + self[.key]) }

@@ -164,9 +164,10 @@ package struct TableColumns: Equatable, Sendable {
     /// Adds the columns of all versions of a part's subject, except Protobuf schemas with several messages.
     ///
     /// In plain JSON, the newest version decides the type of each column. Otherwise numbers get their common type.
+    /// Unless it `joins`, each type of a field has its own column.
     package mutating func evolve(
         forVersionsOf part: RecordPart, in mode: ColumnMode, by supplier: any TableSupplier,
-        taken: [String], widens: Bool
+        taken: [String], widens: Bool, joins: Bool = true
     ) throws {
         let storedID: Int = lastFieldID
         let versions: [SubjectVersion]
@@ -175,10 +176,11 @@ package struct TableColumns: Equatable, Sendable {
         for version in versions where Self.hasOneRoot(version.schema) {
             try evolve(
                 for: SchemaUse(part, .id(version.id)), by: supplier, taken: taken, widens: widens)
-            if !isPlainJSON { joinNumbers(of: part) }
+            if joins, !isPlainJSON { joinNumbers(of: part) }
         }
         guard isPlainJSON, let newest = versions.last?.schema else { return }
-        join(part, byJSONSchema: newest, storedUpTo: storedID)
+        keepLongs(of: part, in: versions)
+        if joins { join(part, byJSONSchema: newest, storedUpTo: storedID) }
     }
 
     /// Creates the first columns of the key or value as readers of rows have seen them, if version `first` would give others.
