@@ -18,7 +18,7 @@ package final class KeyAudit {
     /// The live records that are not in the partition which the topic's declared hash gives.
     package private(set) var misplacedCount: Int = 0
     /// The key encodings of the live records only, so a repaired topic has a single encoding even before it is compacted.
-    package var forms: KeyForms { families.values.reduce(KeyForms()) { $0.adding($1) } }
+    package var forms: KeyForms { families.values.reduce(times) { $0.adding($1) } }
     /// The key encodings of the live records, by family; nil stands for the keys that exceed the limit on encodings.
     private(set) var families: [KeyFamily?: KeyForms] = [:]
     /// The range of offsets that the audit reads in each partition.
@@ -32,6 +32,8 @@ package final class KeyAudit {
     var recordBytes: Int { totals.bytes / max(1, totals.records) }
     /// Whether the audit has read so little that it took less than about half a second of CPU time.
     package var isSmall: Bool { totals.records < 100_000 && totals.bytes < 64 << 20 }
+    /// It has only the spellings of the keys' times.
+    private var times: KeyForms = KeyForms()
     private let keepsPartitionsApart: Bool
     private let declared: KeyPartitioner?
     private let maxBytes: Int
@@ -229,6 +231,7 @@ package final class KeyAudit {
         var identity: [UInt8] = rowKey
         if keepsPartitionsApart { identity += [UInt8](numbers: [Int64(partition)]) }
         let form: KeyForm = keys.form
+        if isLive { times.noteSpellings(in: key, form) }
         let number: Int = numberedForms.firstIndex { $0.form == form } ?? numberedForms.count
         if number == numberedForms.count, number < 64 {
             numberedForms.append((form, KeyFamily(of: form)))

@@ -11,10 +11,19 @@ extension FileLoad {
             members.reserveCapacity(columns.count)
             for index in columns.indices {
                 let value: JSON = try value(at: index, of: row)
-                if !value.isNull { members.append((columns[index].name, value)) }
+                if !value.isNull || namesNull(at: index, of: row) {
+                    members.append((columns[index].name, value))
+                }
             }
             try body(.object(members), row.line)
         }
+    }
+
+    /// Whether a row must name its null, because a column that it lacks would get its default; a new table has none.
+    private func namesNull(at index: Int, of row: FileRow) -> Bool {
+        guard !isNew, !key.contains(columns[index].name) else { return false }
+        return survey.isCSV || row.values.dropFirst(index).first?.isNull == false
+            || row.givenNulls.contains(index)
     }
 
     /// Checks the values of the key and of the columns at these positions.

@@ -7,6 +7,8 @@ struct FileRow {
     let line: Int
     /// Whether one of its cells has lost the blanks around it.
     var isTrimmed: Bool = false
+    /// The positions of the members that an object in JSON sets to null; it lacks the other nulls.
+    var givenNulls: [Int] = []
 }
 
 /// One pass through the rows of a file in CSV or JSON; its content tells the format.

@@ -98,6 +98,7 @@ struct JSONRows {
         }
         var row: FileRow = FileRow(values: names.map { _ in .null }, line: text.line)
         for (name, value) in object.members ?? [] {
+            if value.isNull { row.givenNulls.append(positions[name] ?? names.count) }
             if let position = positions[name] {
                 row.values[position] = value
                 continue

@@ -8,6 +8,7 @@ import KeyedTables
 import LakeColumns
 import RecordText
 import RowPages
+import SchemaFormats
 import ServiceMessages
 import TableWriting
 
@@ -15,7 +16,7 @@ import TableWriting
 ///
 /// Unless all keys are known to have one encoding and one hash, the index is asked for each key. It is also asked for
 /// plain JSON, whose layout does not tell the order of inner members, or which of them may be missing. A key with a time is
-/// asked for in each spelling that a writer may have stored, unless the table has checked all its keys.
+/// asked for in the common spellings and in those that the topic's keys have, unless the table has checked all its keys.
 struct KeyRouter {
     private let table: OpenTable
     private let forms: KeyForms
@@ -77,11 +78,12 @@ struct KeyRouter {
         let places: [JSON] = found.map { all in
             .array(
                 all.map {
-                    .object([
-                        ("partition", JSON($0.partition)),
-                        ("key", .string(Base64.text($0.key.bytes))),
-                        ("header", JSON($0.key.header.map { Base64.text($0) })),
-                    ])
+                    .object(
+                        [
+                            ("partition", JSON($0.partition)),
+                            ("key", .string(Base64.text($0.key.bytes))),
+                            ("header", JSON($0.key.header.map { Base64.text($0) })),
+                        ] + ($0.isSurplus ? [("surplus", .bool(true))] : []))
                 })
         }
         return .object([
@@ -119,7 +121,8 @@ struct KeyRouter {
         let serializer: TypedKeySerializer = try TypedKeySerializer(of: names, in: table, forms)
         let triesSpellings: Bool = mayLookUp && serializer.hasSpellings && !table.hasExactKeys
         let spellings: [[[JSON]]] = keys.map {
-            triesSpellings ? serializer.spellings(of: $0) : [serializer.usual($0)]
+            triesSpellings
+                ? serializer.spellings(of: $0, among: forms.spellings) : [serializer.usual($0)]
         }
         var byteCount: Int = 0
         let usual: [KeyPlacer.Destination] = try spellings.joined().map { values in
@@ -137,16 +140,27 @@ struct KeyRouter {
         guard asking || triesSpellings else { return usual.map { Location(places: [$0]) } }
         var rest: ArraySlice<Location> = try find(usual, of: Array(spellings.joined()), by: names)[
             ...]
-        return spellings.map { own in
+        let definition: TopicDefinition = table.configuration.definition
+        let rowKeys: TopicKeys = TopicKeys(
+            KeySchemas { try table.supplier(of: .key).schemas.get() })
+        func rowKey(of place: KeyPlacer.Destination) throws -> [UInt8] {
+            try rowKeys.rowKey(of: place.key.bytes, header: place.key.header)
+        }
+        return try spellings.map { own in
             defer { rest.removeFirst(own.count) }
             let stored: [Location] = rest.prefix(own.count).filter { !$0.positions.isEmpty }
             var newest: Location = stored.max { $0.timeMs < $1.timeMs } ?? rest[rest.startIndex]
-            for var place in stored.flatMap(\.places)
-            where !newest.places.contains(where: {
-                ($0.partition, $0.key) == (place.partition, place.key)
-            }) {
-                place.isSurplus = true
+            for place in stored.flatMap(\.places) where !newest.places.contains(place) {
                 newest.places.append(place)
+            }
+            // A merged table would lose the changes of a surplus row.
+            guard triesSpellings, !definition.isMerged, definition.deletes == .allow else {
+                return newest
+            }
+            // A tombstone in another encoding of the same spelling would delete the new row too.
+            for index in newest.places.indices.dropFirst() {
+                newest.places[index].isSurplus =
+                    try rowKey(of: newest.places[index]) != rowKey(of: newest.places[0])
             }
             return newest
         }

@@ -68,10 +68,10 @@ final class TypedKeySerializer {
         return zip(values, columns).map { $0.spelled(as: $1) }
     }
 
-    /// Returns the values in each spelling that a stored key may have, the usual one first.
-    func spellings(of values: [JSON]) -> [[JSON]] {
+    /// Returns the values in each spelling that a stored key may have, the usual one first; `found` are those of the topic's keys.
+    func spellings(of values: [JSON], among found: [KeySpelling]) -> [[JSON]] {
         var seen: Set<String> = []
-        let all: [[JSON]] = KeySpelling.all.map { spelling in
+        let all: [[JSON]] = (KeySpelling.all + found).map { spelling in
             zip(values, columns).map { $0.spelled(as: $1, spelling) }
         }
         return (all + [values]).filter { seen.insert(JSON.array($0).text).inserted }

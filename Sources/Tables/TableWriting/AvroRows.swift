@@ -11,6 +11,8 @@ struct AvroRows {
     private let patcher: AvroPatcher
     /// The position of `after` among the fields of an event; nil if the whole payload is the row.
     private let after: Int?
+    /// Whether a field that cannot be null has a default, which a new payload then has in the place of no value.
+    let hasRequiredDefault: Bool
 
     private var fields: [AvroType.Field] { schema.types[schema.root].fields }
     private var rowType: Int { after.map { fields[$0].type } ?? schema.root }
@@ -23,6 +25,9 @@ struct AvroRows {
         self.schema = schema
         patcher = AvroPatcher(schema)
         after = unwraps ? names.firstIndex(of: "after") : nil
+        hasRequiredDefault = schema.types[schema.root].fields.contains {
+            schema.null(of: $0.type) == nil && schema.absent($0, of: schema.root) != nil
+        }
     }
 
     /// Whether a type is a record, or a union of null and one record.
@@ -51,11 +56,13 @@ struct AvroRows {
     }
 
     /// Returns the payload of a row that has these values, and the fields of `old` otherwise.
-    func payload(of row: JSON, over old: ArraySlice<UInt8>?, ignoresUnknownNulls: Bool)
-        throws(DataError) -> [UInt8]
-    {
+    func payload(
+        of row: JSON, over old: ArraySlice<UInt8>?, ignoresUnknownNulls: Bool,
+        prefersDefaults: Bool = false
+    ) throws(DataError) -> [UInt8] {
         var patcher: AvroPatcher = patcher
         patcher.ignoresUnknownNulls = ignoresUnknownNulls
+        patcher.prefersDefaults = prefersDefaults
         var payload: [UInt8] = []
         guard let after else {
             try patcher.write(row, as: rowType, over: old, into: &payload)

@@ -16,7 +16,7 @@ package struct KeyPlacer {
     package struct Destination: Equatable {
         package let partition: Int32
         package let key: SerializedKey
-        /// Whether it has an older row of the key in another spelling, which a new row does not replace.
+        /// Whether it has an older row of the key in another spelling, which a writer of a new row must delete.
         package var isSurplus: Bool = false
 
         package init(partition: Int32, key: SerializedKey) {

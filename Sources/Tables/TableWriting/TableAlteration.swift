@@ -1,4 +1,5 @@
 import Configuration
+import Encoding
 import Fields
 import LakeColumns
 import SchemaClient
@@ -70,7 +71,7 @@ package struct TableAlteration {
                     common.fields.isEmpty && common.typeName != old.typeName
                         ? "The type \(common.typeName) holds both." : nil
                 }
-                    ?? "A column can only get a wider type, and a struct further fields. Add a new column instead."
+                    ?? "A column can only get a wider type, and a struct further fields. Add a new column, or \(rewriting(schema, with: new))."
             )
         }
         guard old.isRequired || !new.isRequired else {
@@ -193,6 +194,28 @@ package struct TableAlteration {
             throw TableWriteError(.conflict, "the table's schema has no column \(name.prefix(200))")
         }
         return position
+    }
+
+    /// Returns how to make the table anew with another type for one column, which is how a MODIFY is undone.
+    private func rewriting(_ schema: TableSchema, with new: DeclaredColumn) -> String {
+        let fields: [DeclaredColumn] = schema.fields.indices.filter { !schema.isDropped(at: $0) }
+            .map { schema.fields[$0].name == new.name ? new : schema.fields[$0] }
+        let loadable: [DeclaredColumn.Kind] = [
+            .string, .boolean, .int, .long, .float, .double, .decimal, .date, .timestamp,
+            .timestamptz,
+        ]
+        // A load would guess the other types, and store the masks.
+        guard !table.hasMasks, fields.allSatisfy({ loadable.contains($0.kind) }) else {
+            return
+                "write all rows again with REPLACE TABLE in Flink or Spark, or `strom.write(replace=True)` in Python"
+        }
+        let file: String = "./\(table.name).jsonl"
+        let types: String = fields.map {
+            " --type " + "\(own($0)?.name ?? $0.name)=\($0.typeName)".shellWord
+        }.joined()
+        return
+            "stop the table's writers, and load its rows again: `\(commandLine("table read", table.name, options: " --json")) > \(file)`, "
+            + "and then `\(commandLine("table load", table.name, file, options: " --replace" + types))`"
     }
 
     private func wasDropped(_ name: String) -> TableWriteError {

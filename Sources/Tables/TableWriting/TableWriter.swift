@@ -2,6 +2,7 @@ import Configuration
 import Encoding
 import Fields
 package import KafkaProtocol
+import KeyedTables
 import LakeColumns
 package import RecordText
 import SchemaCore
@@ -80,7 +81,10 @@ package final class TableWriter {
                 if isKeyed, change.position == nil { keys[index] = try key(of: change) }
             }
         }
-        let placed: [Int] = keys.keys.sorted().filter { changes[$0].kind != .update }
+        let hasSpellings: Bool = table.keyColumns.contains { $0.column.hasSpellings }
+        let placed: [Int] = keys.keys.sorted().filter {
+            changes[$0].kind != .update || hasSpellings
+        }
         let sought: [Int] = keys.keys.sorted().filter { readsRow(for: changes[$0]) }
         var destinations: [Int: [KeyPlacer.Destination]] = [:]
         var positions: [[RowPosition]] = changes.map { $0.position.map { [$0] } ?? [] }
@@ -112,7 +116,9 @@ package final class TableWriter {
                     change.kind != .update && positions[index].isEmpty
                     ? try newRecords(for: change, to: destinations[index])
                     : try changedRecords(for: change, at: positions[index], among: stored)
-                if change.kind == .insert { records += tombstones(among: destinations[index]) }
+                if change.kind != .delete, let found = destinations[index], found.count > 1 {
+                    records += tombstones(among: found, beside: records[0])
+                }
                 try records.forEach(checkSize)
                 guard !stored.isEmpty else { return records }
                 for record in records
@@ -202,11 +208,12 @@ package final class TableWriter {
         }
     }
 
-    /// The tombstones for the older rows that an inserted key has in other spellings; a merged table would lose their changes.
-    private func tombstones(among destinations: [KeyPlacer.Destination]?) -> [ProducedRecord] {
-        guard !definition.isMerged, definition.deletes == .allow else { return [] }
-        return ProducedRecord(key: nil, value: nil, headers: []).copies(
-            for: destinations?.filter(\.isSurplus) ?? [])
+    /// The tombstones for the older rows that the key of a written row has in other spellings.
+    private func tombstones(among destinations: [KeyPlacer.Destination], beside row: ProducedRecord)
+        -> [ProducedRecord]
+    {
+        ProducedRecord(key: nil, value: nil, headers: []).copies(
+            for: destinations.filter { $0.isSurplus && $0.key.bytes != row.key })
     }
 
     /// Whether a name is that of a column of the key, and of no other field of the value.
@@ -221,11 +228,18 @@ package final class TableWriter {
     {
         var record: ProducedRecord = ProducedRecord(key: nil, value: nil, headers: [])
         if change.kind == .insert {
-            let row: [(String, JSON)] = try change.row.filter { name, _ in
+            let row: [(String, JSON)] = try assignments(of: change).filter { name, _ in
                 // A member of the value that is named `__key` has a column with another name.
                 try name != "__key" && (values().hasColumn(name) || !(isKeyed && isOfKey(name)))
             }
-            record.value = try values().value(of: row)
+            // A default must not replace the value that a merged row has.
+            let mergesFields: Bool =
+                if case .merged(.fields) = definition.role { true } else { false }
+            record.value = try values().value(of: row, prefersDefaults: !mergesFields)
+            if mergesFields, let names = try values().givenFields(of: row) {
+                record.headers.append(
+                    (Self.columnsHeader, Array(names.joined(separator: ",").utf8)))
+            }
         }
         guard let destinations else {
             guard let key = JSON.object(change.row)["__key"], !key.isNull else { return [record] }

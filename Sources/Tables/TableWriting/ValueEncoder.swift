@@ -87,11 +87,17 @@ final class ValueEncoder {
         row.compactMap { shape[$0.0]?.fieldName }
     }
 
-    /// Returns the value of a new row; a column that the row lacks is null.
-    func value(of row: [(String, JSON)]) throws -> [UInt8]? {
+    /// Returns the fields to which a new row gives a value; nil if all others are null in its record.
+    func givenFields(of row: [(String, JSON)]) throws -> [String]? {
+        guard let newest, try version(newest).avro?.hasRequiredDefault == true else { return nil }
+        return try RowPatch(row, in: shape).fields.filter { !$1.isNull }.map(\.0)
+    }
+
+    /// Returns the value of a new row; a column that the row lacks is null, or with `prefersDefaults` has its default.
+    func value(of row: [(String, JSON)], prefersDefaults: Bool = false) throws -> [UInt8]? {
         guard newest != nil else { return try wholeValue(of: row) }
         let patch: RowPatch = try RowPatch(row, in: shape)
-        return try value(ofFields: patch.fieldValue)
+        return try value(ofFields: patch.fieldValue, prefersDefaults: prefersDefaults)
     }
 
     /// Returns a stored record with new values in some columns.
@@ -117,7 +123,7 @@ final class ValueEncoder {
         guard !table.hasMasks || stored.fields == nil else {
             throw maskedRefusal("only its lake table has this row")
         }
-        let bytes: [UInt8] = try stored.fields.map(value(ofFields:)) ?? record.value ?? []
+        let bytes: [UInt8] = try stored.fields.map { try value(ofFields: $0) } ?? record.value ?? []
         let (own, frameCount) = try version(
             of: bytes, header: stored.fields == nil ? header : nil, at: record.timestamp ?? -1)
         let payload: ArraySlice<UInt8> = bytes.dropFirst(frameCount)
@@ -176,14 +182,15 @@ final class ValueEncoder {
         return bytes
     }
 
-    private func value(ofFields fields: JSON) throws -> [UInt8] {
+    private func value(ofFields fields: JSON, prefersDefaults: Bool = false) throws -> [UInt8] {
         guard let newest else { preconditionFailure("fields need a schema") }
         let version: Version = try version(newest)
         let given: JSON = isStruct ? fields : fields["value"] ?? .null
         let value: JSON = try converted(given, for: version)
         var payload: [UInt8] = []
         if let avro = version.avro {
-            payload = try avro.payload(of: value, over: nil, ignoresUnknownNulls: true)
+            payload = try avro.payload(
+                of: value, over: nil, ignoresUnknownNulls: true, prefersDefaults: prefersDefaults)
         } else {
             let message: [Int] = newest.type == .protobuf ? [0] : []
             try newest.encode(

@@ -84,12 +84,15 @@ package struct KeyForms: Sendable {
         }
     }
 
+    /// The ways in which keys in JSON spell their times.
+    package private(set) var spellings: [KeySpelling] = []
     private var uses: [Use] = []
     /// The only form that the table takes.
     private var required: Use?
 
     /// Producers choose the forms, so their number and their sizes are bounded.
     private static let maxCount: Int = 16
+    private static let maxSpellings: Int = 64
     static let maxPatternBytes: Int = 16 << 10
 
     package init() {}
@@ -148,6 +151,25 @@ package struct KeyForms: Sendable {
         }
     }
 
+    /// Notes how a key spells its times, if it is JSON.
+    package mutating func noteSpellings(in key: RawSpan, _ form: KeyForm?) {
+        guard let form, form.isJSON else { return }
+        // A time has no escapes, so it fills the space between two quotation marks.
+        var start: Int = 0
+        for index in 0..<key.byteCount where key[at: index] == UInt8(ascii: "\"") {
+            if index - start >= 10, let spelling = KeySpelling(of: key.extracting(start..<index)) {
+                note(spelling)
+            }
+            start = index + 1
+        }
+    }
+
+    private mutating func note(_ spelling: KeySpelling) {
+        if spellings.count < Self.maxSpellings, !spellings.contains(spelling) {
+            spellings.append(spelling)
+        }
+    }
+
     /// Returns the counts of both.
     package func adding(_ other: KeyForms) -> KeyForms {
         var sum: KeyForms = self
@@ -155,6 +177,7 @@ package struct KeyForms: Sendable {
             let index: Int = sum.place(of: use.form)
             sum.uses[index].add(use)
         }
+        for spelling in other.spellings { sum.note(spelling) }
         return sum
     }
 

@@ -3,10 +3,11 @@ package import Encoding
 import SchemaCore
 
 /// A way to write the times and the numbers of a key in JSON, which has several texts for one value.
-package struct KeySpelling: Sendable {
+package struct KeySpelling: Equatable, Sendable {
     private let separator: String
-    /// How many digits the fraction of a second may have; the fewest that hold it are taken.
-    private let places: [Int]
+    /// A bit for each length that the time of day may have, such as 5 for `10:00`; the shortest that holds it is taken.
+    private let lengths: UInt32
+    private var decimalMark: String = "."
     private let zone: String
     /// Whether a whole double ends with `.0`.
     private let hasPoint: Bool
@@ -23,22 +24,51 @@ package struct KeySpelling: Sendable {
             (" ", [0], "Z"), (" ", [3], "Z"), (" ", [6], "Z"), (" ", [9], "Z"),
         ].map { KeySpelling(separator: $0, places: $1, zone: $2, hasPoint: false) }
 
+    /// The length of `10:00:00.000000000`.
+    private static let maxLength: Int = 18
+
+    /// `places` are the numbers of digits that the fraction of a second may have.
+    private init(separator: String, places: [Int], zone: String, hasPoint: Bool) {
+        (self.separator, self.zone, self.hasPoint) = (separator, zone, hasPoint)
+        lengths = places.reduce(0) { $0 | 1 << ($1 == 0 ? 8 : 9 + $1) }
+    }
+
+    /// Finds the spelling of a time, and allocates only for the name of a zone; nil if the text is no time.
+    init?(of text: RawSpan) {
+        guard TimeText.instant(text) != nil else { return nil }
+        let hasClock: Bool = text[at: 13] == UInt8(ascii: ":") && text[at: 11] &- 0x30 < 10
+        let start: Int = hasClock ? 11 : 10
+        var end: Int = start
+        // The digits, the colon, the point and the comma.
+        while hasClock, 0x30...0x3a ~= text[at: end] || text[at: end] | 2 == 0x2e { end += 1 }
+        guard end - start <= Self.maxLength else { return nil }
+        separator = text.extracting(10..<start).string
+        lengths = 1 << (end - start)
+        zone = text.extracting(droppingFirst: end).string
+        hasPoint = false
+        if end > 19 { decimalMark = text.extracting(19..<20).string }
+    }
+
     /// Nil if the text is no time, or if this spelling cannot hold it.
     fileprivate func time(_ text: String, isDate: Bool) -> String? {
         let bytes: [UInt8] = Array(text.utf8)
-        guard let instant = unsafe TimeText.instant(bytes.span.bytes) else { return nil }
+        let epoch: [UInt8] = Array("1970-01-01T00:00\(isDate ? "" : zone)".utf8)
+        guard let utc = unsafe TimeText.instant(bytes.span.bytes),
+            let shift = unsafe TimeText.instant(epoch.span.bytes)
+        else { return nil }
+        let instant: Int128 = utc - shift
         let second: Int128 = Int128(TimeText.second)
         let nanos: Int128 = (instant % second + second) % second
         var writer: JSONWriter = JSONWriter()
         TimeFormat.localMillis.write(Int64((instant - nanos) / 1_000_000), to: &writer)
         let parts: [Substring] = writer.text.dropFirst().prefix(19).split(separator: "T")
         let digits: Substring = String(second + nanos).dropFirst()
-        guard parts.count == 2,
-            let count = places.first(where: { digits.dropFirst($0).allSatisfy { $0 == "0" } })
+        guard parts.count == 2 else { return nil }
+        let clock: String = "\(parts[1])\(decimalMark)\(digits)"
+        let needed: Int = clock.utf8.reversed().drop { !(0x31...0x39 ~= $0) }.count
+        guard let length = (needed...Self.maxLength).first(where: { lengths >> $0 & 1 == 1 })
         else { return nil }
-        guard !isDate else { return String(parts[0]) }
-        let fraction: String = count == 0 ? "" : ".\(digits.prefix(count))"
-        return "\(parts[0])\(separator)\(parts[1])\(fraction)\(zone)"
+        return isDate ? String(parts[0]) : "\(parts[0])\(separator)\(clock.prefix(length))\(zone)"
     }
 
     fileprivate func number(_ text: String, isWhole: Bool) -> JSON? {

@@ -22,6 +22,7 @@ package struct KeyStatistics: Sendable {
     package mutating func add(_ key: RawSpan, _ form: KeyForm?, at offset: Int64) {
         guard keyFilter?.has(key) != false else { return }
         forms.note(form, KeyTraits(of: key, form, in: partition, of: partitionCount))
+        forms.noteSpellings(in: key, form)
         end = max(end, offset + 1)
     }
 }

@@ -7,6 +7,8 @@ package import SchemaCore
 package struct AvroPatcher {
     /// Whether a member may name a field that the schema lacks, provided that it is null.
     package var ignoresUnknownNulls: Bool = true
+    /// Whether a field that the JSON lacks has its default also if it can be null.
+    package var prefersDefaults: Bool = false
     private let schema: AvroSchema
     private let unions: [UnionChoice?]
 
@@ -124,7 +126,8 @@ package struct AvroPatcher {
                 if let value = given[position] {
                     try write(value, as: field.type, over: kept?[position], into: &payload)
                 } else if let bytes = kept?[position]
-                    ?? (schema.null(of: field.type) ?? schema.absent(field, of: record))?[...]
+                    ?? ((prefersDefaults ? nil : schema.null(of: field.type))
+                    ?? schema.absent(field, of: record))?[...]
                 {
                     payload += bytes
                 } else {

@@ -73,9 +73,9 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
             writer.check_sums()
         if rows is not None and not last_row_wins:
             frames["insert"] = writer.refusing_repeats(frames["insert"])
-        if rows is not None and widen:
-            frames["insert"] = writer.widen(frames["insert"])
-        count = sum(writer.send(frame, verb, delete is not None) for verb, frame in frames.items())
+        # Wider columns stay, so they come after the deletes, which may fail.
+        count = sum(writer.send(writer.widen(frame) if widen and verb == "insert" else frame, verb, delete is not None)
+                    for verb, frame in frames.items())
         writer.commit()
     except BaseException as error:
         writer.undo(error)
