@@ -4,7 +4,6 @@ import datetime
 import decimal
 import functools
 import json
-import pathlib
 import random
 import shutil
 
@@ -205,14 +204,14 @@ def test_a_checkpoint_replaces_the_log_before_it(table, commits):
 
 
 @pytest.mark.parametrize("reader", [pytest.param(name, marks=APART) for name in ("pypaimon", "hudi")])
-def test_a_column_that_is_replaced_keeps_its_values(broker_with, reader):
+def test_a_column_that_is_replaced_keeps_its_values(broker_with, reader, tmp_path):
     """Only a broker rewrites files for a new type."""
-    broker, (name, read) = broker_with(["strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all"]), READERS[reader]
+    broker, (name, read) = broker_with(["strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all", f"strom.lake.store=file://{tmp_path}"]), READERS[reader]
     strom(broker, "topic", "create", "sales", f"--config=strom.lake=iceberg,{name}")
     for kind, price in ("long", 10), ("double", 2.5):
         schema = {"type": "record", "name": "Sale", "fields": [{"name": "price", "type": kind}, {"name": "n", "type": "long"}]}
         strom(broker, "schema", "add", "sales-value", "-", "--type", "avro", text=json.dumps(schema))
         strom(broker, "produce", "sales", "--schema", text=json.dumps({"price": price, "n": 1}))
         strom(broker, "lake", "flush", "sales")
-    (folder,) = pathlib.Path(broker.data).glob("lake/**/metadata")
+    (folder,) = tmp_path.glob("**/metadata")
     assert sorted((row["price"], row["n"]) for row in read(str(folder.parent), None)) == [(2.5, 1), (10.0, 1)]

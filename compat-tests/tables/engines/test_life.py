@@ -66,6 +66,14 @@ class Engine:
     def write_back(self, name):
         self.run(f"INSERT INTO {name} SELECT * FROM {name}")
 
+    def can_modify(self, old, new):
+        """Spark itself refuses a type that is no upcast by its rules, in which a long has 20 digits."""
+        if self.is_flink or new == STRING:
+            return True
+        if new.precision:
+            return new.holds(old) and new.whole_digits >= (old.whole_digits if old.precision else 20)
+        return old in (INT, LONG) and new in (LONG, DOUBLE)
+
     def alter(self, name, verb, column, kind):
         forms = {"add": "ADD {} {}", "modify": "MODIFY {} {}", "drop": "DROP {}"} if self.is_flink else {
             "add": "ADD COLUMN {} {}", "modify": "ALTER COLUMN {} TYPE {}", "drop": "DROP COLUMN {}"}

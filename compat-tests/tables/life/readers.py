@@ -62,8 +62,8 @@ def command(site, name, table):
 
 
 def lake_table(site, name, namespace="strom"):
-    headers = {f"header.{own}": value for own, value in site.api.headers.items()}
-    return catalog(site.broker, **headers).load_table((namespace, name))
+    login = {"credential": site.api.login, "oauth2-server-uri": f"http://{site.broker.admin}/iceberg/v1/oauth/tokens"}
+    return catalog(site.broker, **login if site.api.login else {}).load_table((namespace, name))
 
 
 def iceberg(site, name, table):

@@ -297,7 +297,8 @@ def old_producer(history, dice, table):
 def alter(history, verb, name, kind, refusal):
     """An engine gets only changes that must succeed, because it refuses others in its own words."""
     text = f"{verb} {name} {kind or ''}"
-    if history.engine and not refusal and history.dice.random() < 0.5:
+    is_for_engine = history.engine and not refusal and (verb != "modify" or history.engine.can_modify(history.table.columns[name], kind))
+    if is_for_engine and history.dice.random() < 0.5:
         return history.attempt(f"{text} by the engine", lambda: history.engine.alter(history.name, verb, name, kind))
     body = {verb: [kind.declared(name) if kind else name]}
     return history.attempt(text, lambda: history.site.call("PATCH", f"/topics/{history.name}/table", body), refusal)
