@@ -17,6 +17,7 @@ from lib.records import base64_of, create, register, request, write
 from lib.rows import Topic, read, record
 from lib.tables import adopt_schema, change, current, open_transaction
 
+from tables.keyed.test_key_forms import HOUR, with_spellings
 from tables.writing.formats import FORMATS
 from tables.writing.generated import AvroTypes, JsonTypes
 from tables.writing.model import Command, Owner, Refused, Rows, Table, Writer
@@ -240,6 +241,32 @@ def test_flink_follows_the_fields_that_producers_add_and_guards_its_expressions(
     assert "computed column" in flink.api.patch("/topics/computed/table", {"drop": ["a"]}, 409)["message"]
     flink.api.patch("/topics/computed/table", {"drop": ["b"], "add": [{"name": "twice", "type": "int"}]})
     assert [row[0] for row in flink.batch("DESCRIBE computed")] == ["id", "a", "twice"]
+
+
+def test_an_insert_gives_a_default_only_to_a_column_that_it_does_not_name(engine):
+    topic = Topic(engine.api, "defaulted", {"id": "long"})
+    defaults = {"tier": ("string", "it's"), "unit": (["string", "null"], "kg"), "n": (["null", "int"], 7), "tags": ({"type": "array", "items": "long"}, []),
+                "day": ([{"type": "int", "logicalType": "date"}, "null"], 1)}
+    schema = record("Row", id="long")
+    schema["fields"] += [{"name": name, "type": kind, "default": default} for name, (kind, default) in defaults.items()]
+    topic.encoder("value", schema)
+    insert = "INSERT INTO defaulted ({}) VALUES ({})".format
+    if isinstance(engine, Flink):
+        engine.batch(insert("id", "1"))
+    elif engine.version < "4.1":
+        pytest.xfail("Spark itself wants a value for each column")
+    else:
+        assert "Give the column a value" in failure(engine.batch, insert("id", "1"))
+        engine.batch(insert("id, `day`", "1, DATE '1970-01-02'"))
+    engine.batch(insert("id, unit, `day`", "2, CAST(NULL AS STRING), CAST(NULL AS DATE)"))
+    assert "cannot be null" in failure(engine.batch, insert("id, tier, `day`", "3, CAST(NULL AS STRING), CAST(NULL AS DATE)"))
+    assert rows(engine.api, "defaulted", "id", *defaults)[0] == [(1, "it's", "kg", 7, [], date(1970, 1, 2)), (2, "it's", None, 7, [], None)]
+
+
+def test_an_insert_deletes_the_rows_that_its_key_has_in_other_spellings(engine):
+    with_spellings(engine.api, "spelled", "latest", ["2026-01-01 10:00:00.000000Z", "2026-01-01T12:00+02:00", "2026-01-01T10:00:00Z"])
+    engine.batch("INSERT INTO spelled SELECT DISTINCT id, 2 FROM spelled")
+    assert rows(engine.api, "spelled", "id", "n")[0] == [(HOUR, 2)]
 
 
 def test_show_create_table_has_the_types_and_the_key_that_another_engine_has_declared(engine):

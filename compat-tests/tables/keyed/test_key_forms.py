@@ -113,22 +113,31 @@ def test_a_time_is_one_key_however_it_is_spelled(api, mode):
     assert rows(api, name, "n") == ([], "")
 
 
-@pytest.mark.parametrize("mode, other", [("latest", "2026-01-01T10:00:00+00:00"), ("auto", "2026-01-01T12:00:00+02:00")])
-def test_an_older_table_gets_its_form_from_an_audit_and_loses_its_surplus_rows(api, mode, other):
-    name = f"older_{mode}"
+def with_spellings(api, name, mode, texts):
+    """Makes a table as 0.5.0 has left it, with a row for each text; returns the bytes before the JSON of a key."""
     table(api, name, "timestamptz", **{"strom.lake.key": mode, "strom.rows.validation": "false"})
     (place,), = api.post(f"/topics/{name}/places", {"by": ["__key_decoded.id"], "values": [["2026-01-01T10:00:00Z"]]})["places"]
     frame = base64.b64decode(place["key"]).partition(b"{")[0]
-    texts = ["2026-01-01 10:00:00.000000Z", other, "2026-01-01 11:00:00.000000Z"]
-    # Only as its key's newest row is a spelling with another offset found.
     start = int(datetime.now(UTC).timestamp()) * 1000 - len(texts)
     write_as_java(api, name, [{"key": frame + b'{"id":"%b"}' % text.encode(), "value": json.dumps({"id": text, "n": 1}), "timestamp": start + n}
                               for n, text in enumerate(texts)])
     strom(api.broker, "config", "delete", "--topic", name, FORM, "strom.rows.validation")
     until(lambda: described(api.broker, name)[FORM].value.startswith("audited "), "the form")
+    return frame
+
+
+@pytest.mark.parametrize("mode", ["latest", "auto"])
+def test_an_older_table_gets_its_form_from_an_audit_and_loses_its_surplus_rows(api, mode):
+    name = f"older_{mode}"
+    frame = with_spellings(api, name, mode, [
+        "2026-01-01T12:00+02:00", "2025-12-31T23:30:00,00-1030", "2026-01-01 10:00:00.000000Z", "2026-01-01 10:00",
+        "2026-01-01 11:00:00.000000Z", "2026-01-01T12:00:00+01:00[Europe/Oslo]",
+        "2026-01-01T00:00:00Z", "2026-01-01", "2026-01-01T01:00+01"])
     assert not is_taken(api, name, frame + b'{"id": "2026-01-01 11:00:00.000000Z"}', {"n": 2})
     assert is_taken(api, name, frame + b'{"id":"2026-01-01 11:00:00.000000Z"}', {"n": 2})
     change(api, name, "insert", {"id": "2026-01-01T10:00:00Z", "n": 3})
-    assert rows(api, name, "id", "n")[0] == [(HOUR, 3), (HOUR.replace(hour=11), 2)]
+    change(api, name, "update", {"id": "2026-01-01T00:00:00Z", "n": 4})
+    assert rows(api, name, "id", "n")[0] == [(HOUR.replace(hour=0), 4), (HOUR, 3), (HOUR.replace(hour=11), 1), (HOUR.replace(hour=11), 2)]
     change(api, name, "delete", {"id": "2026-01-01T11:00:00Z"})
-    assert rows(api, name, "id", "n")[0] == [(HOUR, 3)]
+    change(api, name, "insert", {"id": "2026-01-01T10:00:00Z", "n": 5})
+    assert rows(api, name, "id", "n")[0] == [(HOUR.replace(hour=0), 4), (HOUR, 5)]

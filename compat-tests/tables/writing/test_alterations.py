@@ -7,8 +7,9 @@ from decimal import Decimal
 
 import pyarrow
 import pytest
+import strom as package
 from lib.commands import strom
-from lib.keyed import rows
+from lib.keyed import caught_up, rows
 from lib.records import register, request, served, write
 from lib.rows import read, read_lake
 from lib.tables import change, follow
@@ -213,6 +214,56 @@ def test_a_long_becomes_a_double_only_if_no_row_would_change(api):
     alter(api, "ids", modify=exact)
     insert(api, "ids", id=2, n=0.5, small=0.5)
     assert rows(api, "ids", "id", "n", "small")[0] == [(1, Decimal(2**53 + 1), 2.0**53), (2, Decimal("0.5"), 0.5)]
+
+
+def test_a_narrower_type_is_refused_with_commands_that_undo_the_wider_one(api, tmp_path):
+    create_table(api, "regretted", column("n", "long"), column("small", "int"), column("code", "string"), column("price", "decimal", precision=9, scale=2))
+    before = api.get("/topics/regretted/table")
+    insert(api, "regretted", id=1, n=1, code="007", price=1.5)
+    alter(api, "regretted", modify=[column("n", "double")])
+    insert(api, "regretted", id=2, n=2.0, code="NA")
+    reading, loading = re.findall(r"`(.+?)`", alter(api, "regretted", 409, modify=[column("n", "long")])["advice"])
+    command, file = reading.split(" > ")
+    (tmp_path / file).write_text(follow(api, f"`{command}`", "regretted"))
+    follow(api, f"`{loading.replace(file, str(tmp_path / file))}`", "regretted")
+    assert [api.get("/topics/regretted/table")[part] for part in ("columns", "key")] == [before["columns"], before["key"]]
+    assert rows(api, "regretted", "id", "n", "code", "price")[0] == [(1, 1, "007", Decimal("1.50")), (2, 2, "NA", None)]
+
+
+def with_defaults(api, name, **options):
+    create_table(api, name, column("n", "long"), **options)
+    schema = json.loads(newest(api, f"{name}-value")["schema"])
+    added = [{"name": "unit", "type": ["string", "null"], "default": "kg"}, {"name": "tier", "type": "string", "default": "basic"}]
+    register(api, f"{name}-value", schema | {"fields": schema["fields"] + added})
+
+
+@pytest.mark.parametrize("key", [["id"], []])
+def test_every_writer_gives_a_default_only_to_a_column_that_it_does_not_name(api, key):
+    with_defaults(api, name := f"defaulted{len(key)}", key=key)
+    insert(api, name, id=1)
+    insert(api, name, id=2, unit=None)
+    api.post(f"/topics/{name}/rows", {"rows": [{"insert": {"id": 3}}], "columns": ["id", "unit"]})
+    for text in "id,n\n4,1\n", "id,unit\n5,\n", '{"id":6,"n":1,"tier":"basic"}\n{"id":7,"unit":null}\n{"id":8}':
+        strom(api.broker, "table", "load", name, "-", text=text)
+    for row in {"id": 9}, {"id": 10, "unit": None}:
+        package.write(f"http://{api.broker.admin}", name, [row])
+    insert(api, name, 422, id=11, tier=None)
+    assert rows(api, name, "id", "unit", "tier")[0] == [(id, "kg" if id in (1, 4, 6, 8, 9) else None, "basic") for id in range(1, 11)]
+
+
+def test_a_default_replaces_no_value_of_a_merged_row(api):
+    with_defaults(api, "kept", configs={"strom.merge": "partial"})
+    insert(api, "kept", id=1, unit="g", tier="gold")
+    insert(api, "kept", id=1, n=2, unit=None)
+    caught_up(api, "kept")
+    assert rows(api, "kept", "n", "unit", "tier")[0] == [(2, "g", "gold")]
+
+
+def test_a_write_whose_delete_is_refused_widens_nothing(api):
+    create_table(api, "unwidened")
+    with pytest.raises(package.ApiError, match="of delete"):
+        package.write(f"http://{api.broker.admin}", "unwidened", [{"id": 1, "city": "Oslo"}], delete=[{"id": "x"}], widen=True)
+    assert columns_of(api, "unwidened") == ["id"]
 
 
 def test_widening_adds_and_widens_only_what_is_needed_and_leaves_the_compatibility(api):

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Writes the default of a field, which its schema has as JSON, in Avro's binary form. */
 final class AvroDefault {
@@ -13,10 +15,16 @@ final class AvroDefault {
     /** Appends a value of a type; `names` knows the schema's named types. */
     static void write(Json value, Json given, AvroEncoder names, ByteArrayOutputStream out) {
         Json type = names.resolve(given);
-        // The default of a union is that of its first branch.
         if (type.value instanceof List) {
-            out.write(0);
-            write(value, type.items().get(0), names, out);
+            // Since Avro 1.12, a default can have the type of any branch.
+            List<Json> branches = type.items();
+            int branch =
+                    IntStream.range(0, branches.size())
+                            .filter(at -> fits(value, names.resolve(branches.get(at))))
+                            .findFirst()
+                            .orElse(0);
+            AvroEncoder.number(branch, out);
+            write(value, branches.get(branch), names, out);
             return;
         }
         switch (AvroEncoder.typeOf(type)) {
@@ -69,6 +77,30 @@ final class AvroDefault {
                     Json own = value.has(name) ? value.get(name) : field.get("default");
                     write(own, field.get("type"), names, out);
                 }
+        }
+    }
+
+    private static boolean fits(Json value, Json type) {
+        switch (AvroEncoder.typeOf(type)) {
+            case "null":
+                return value.value == null;
+            case "boolean":
+                return value.value instanceof Boolean;
+            case "int":
+            case "long":
+                return value.toString().matches("-?\\d+");
+            case "float":
+            case "double":
+                return value.value instanceof Number;
+            case "enum":
+                return type.get("symbols").texts().contains(value.value);
+            case "array":
+                return value.value instanceof List;
+            case "map":
+            case "record":
+                return value.value instanceof Map;
+            default:
+                return value.value instanceof String;
         }
     }
 

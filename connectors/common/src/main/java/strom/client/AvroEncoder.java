@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,16 +25,16 @@ final class AvroEncoder {
     /** The named types by their simple names. */
     private final Map<String, Json> named = new HashMap<>();
 
-    private boolean usesDefaults;
+    private final Predicate<Column> takesDefault;
+
+    /** The defaults that its writers give to columns, unless they are null. */
+    final Map<Column, Json> defaults = new HashMap<>();
 
     /**
-     * Engines give null for a column that an INSERT does not name. With `usesDefaults`, a field
-     * that cannot be null then gets its default.
+     * The columns for which `takesDefault` holds get their fields' defaults, whatever a row has.
      */
-    static Writer compile(Json schema, Column column, boolean usesDefaults) {
-        AvroEncoder encoder = new AvroEncoder();
-        encoder.usesDefaults = usesDefaults;
-        return encoder.writer(schema, column);
+    AvroEncoder(Predicate<Column> takesDefault) {
+        this.takesDefault = takesDefault;
     }
 
     private static StromException misfit(Column column, String reason) {
@@ -256,19 +257,16 @@ final class AvroEncoder {
             unused.remove(source);
             int position = column.fields.indexOf(source);
             Writer writer = writer(field.get("type"), source);
-            boolean takesDefault =
-                    usesDefaults
-                            && field.get("default").value != null
-                            && !field.get("type").texts().contains("null");
-            writers.add(
-                    (value, out) -> {
-                        Object own = ((Object[]) value)[position];
-                        if (own == null && takesDefault) {
-                            AvroDefault.write(field.get("default"), field.get("type"), this, out);
-                        } else {
-                            writer.accept(own, out);
-                        }
-                    });
+            Json fallback = field.get("default");
+            if (fallback.value != null && takesDefault.test(source)) {
+                defaults.put(source, fallback);
+                ByteArrayOutputStream constant = new ByteArrayOutputStream();
+                AvroDefault.write(fallback, field.get("type"), this, constant);
+                byte[] bytes = constant.toByteArray();
+                writers.add((value, out) -> out.writeBytes(bytes));
+            } else {
+                writers.add((value, out) -> writer.accept(((Object[]) value)[position], out));
+            }
         }
         int[] dropped = unused.stream().mapToInt(column.fields::indexOf).toArray();
         return (value, out) -> {

@@ -11,11 +11,13 @@ import java.util.stream.Collectors;
  * {@code u}. The other fields describe a database that had no part in it, so they are null or zero.
  */
 final class AvroEnvelope {
-    private final AvroEncoder encoder = new AvroEncoder();
+    private final AvroEncoder encoder;
 
-    private AvroEnvelope() {}
+    private AvroEnvelope(AvroEncoder encoder) {
+        this.encoder = encoder;
+    }
 
-    static AvroEncoder.Writer compile(Json schema, Column row) {
+    static AvroEncoder.Writer compile(Json schema, Column row, AvroEncoder encoder) {
         if (!schema.get("fields").items().stream()
                 .map(each -> each.get("name").text())
                 .collect(Collectors.toList())
@@ -25,9 +27,9 @@ final class AvroEnvelope {
                             + row.name
                             + ", whose newest schema is no change event of Debezium.");
         }
-        AvroEnvelope envelope = new AvroEnvelope();
+        AvroEnvelope envelope = new AvroEnvelope(encoder);
         // The row's type is defined in `before`, which is not compiled.
-        envelope.encoder.define(schema);
+        encoder.define(schema);
         List<AvroEncoder.Writer> fields =
                 schema.get("fields").items().stream()
                         .map(field -> envelope.writer(field, row))

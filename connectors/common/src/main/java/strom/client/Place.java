@@ -21,7 +21,11 @@ final class Place {
     /** The value of the header that names the key's schema, or null. */
     final byte[] schemaId;
 
-    Place(Integer partition, byte[] key, byte[] schemaId) {
+    /** Whether it has an older row of the key in another spelling, which a new row must delete. */
+    final boolean isSurplus;
+
+    Place(Integer partition, byte[] key, byte[] schemaId, boolean isSurplus) {
+        this.isSurplus = isSurplus;
         this.partition = partition;
         this.key = key;
         this.schemaId = schemaId;
@@ -31,12 +35,13 @@ final class Place {
         return new Place(
                 (int) json.get("partition").number(),
                 bytes(json.get("key")),
-                bytes(json.get("header")));
+                bytes(json.get("header")),
+                json.get("surplus").isTrue());
     }
 
     /** The same key, for a producer with a partitioner of its own. */
     Place anywhere() {
-        return new Place(null, key, schemaId);
+        return new Place(null, key, schemaId, isSurplus);
     }
 
     RecordWriter.Outgoing record(byte[] value) {

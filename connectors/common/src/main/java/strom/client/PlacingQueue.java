@@ -107,8 +107,12 @@ final class PlacingQueue implements AutoCloseable {
                             .iterator();
             for (Row row : rows) {
                 List<Place> all = found.next();
-                (row.value == null ? all : all.subList(0, 1))
-                        .forEach(place -> next.accept(place, row.value));
+                next.accept(all.get(0), row.value);
+                for (Place other : all.subList(1, all.size())) {
+                    if (row.value == null || other.isSurplus) {
+                        next.accept(other, null);
+                    }
+                }
             }
         } catch (RuntimeException | Error error) {
             // The executor would swallow it, and the rows would be lost in silence.

@@ -69,11 +69,12 @@ public final class RecordEncoder implements Serializable {
 
     /**
      * Lets each row change only these columns, if the table merges columns. Without this call it
-     * changes those that are not null.
+     * changes those that are not null. In any other table, the other columns get their defaults.
      *
      * @param isPartial whether a delete only clears them, so that other writers keep their columns
      */
     public RecordEncoder changing(List<TableField> columns, boolean isPartial, Nulls nulls) {
+        values.keepOnly(at -> columns.contains(fields.get(at)));
         if (table.mergesColumns()) {
             setColumns = nulls == Nulls.CLEAR ? header(columns.stream()) : null;
             clearedColumns =
@@ -89,6 +90,13 @@ public final class RecordEncoder implements Serializable {
                             + " is none.");
         }
         return this;
+    }
+
+    /** The defaults in JSON, other than null, that a new row gets for the columns that it lacks. */
+    public static Map<String, Json> defaults(TopicTable table) {
+        return new ValueEncoder(table, List.of())
+                .defaults().entrySet().stream()
+                        .collect(Collectors.toMap(each -> each.getKey().name, Map.Entry::getValue));
     }
 
     private byte[] header(Stream<TableField> columns) {

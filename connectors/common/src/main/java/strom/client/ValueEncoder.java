@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Turns rows into the values of a topic's records, with the table's schema. */
 final class ValueEncoder implements Serializable {
@@ -91,7 +93,37 @@ final class ValueEncoder implements Serializable {
         return version;
     }
 
+    /** Treats the columns at the other positions of a row as missing, and not as null. */
+    void keepOnly(IntPredicate isNamed) {
+        Arrays.setAll(
+                positions,
+                at -> positions[at] >= 0 && isNamed.test(positions[at]) ? positions[at] : -1);
+    }
+
+    /** The defaults, other than null, of the columns that its rows lack. */
+    Map<Column, Json> defaults() {
+        AvroEncoder encoder = avroEncoder();
+        compile(encoder);
+        return encoder.defaults;
+    }
+
+    private AvroEncoder avroEncoder() {
+        // A field of a struct can equal a column.
+        return new AvroEncoder(
+                column ->
+                        usesDefaults
+                                && IntStream.range(0, positions.length)
+                                        .anyMatch(
+                                                at ->
+                                                        positions[at] < 0
+                                                                && columns.get(at) == column));
+    }
+
     Function<Object[], byte[]> compile() {
+        return compile(avroEncoder());
+    }
+
+    private Function<Object[], byte[]> compile(AvroEncoder encoder) {
         if (version == null) {
             return this::withoutSchema;
         }
@@ -113,8 +145,8 @@ final class ValueEncoder implements Serializable {
                 entry.get("schemaType").text().equals("JSON")
                         ? jsonWriter(root, schema)
                         : hasEnvelope
-                                ? AvroEnvelope.compile(schema, root)
-                                : AvroEncoder.compile(schema, root, usesDefaults);
+                                ? AvroEnvelope.compile(schema, root, encoder)
+                                : encoder.writer(schema, root);
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);
