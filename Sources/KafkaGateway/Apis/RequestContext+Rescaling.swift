@@ -75,10 +75,14 @@ extension RequestContext {
     /// Whether one of these topics is being rescaled, so that a commit of its offsets needs the latest metadata.
     ///
     /// A consumer passes over a parent's moved keys as soon as its leader knows of the switch. A coordinator that did not
-    /// know yet would let the children inherit that offset, and the group would skip those keys.
+    /// know yet would let the children inherit that offset, and the group would skip those keys. No switch
+    /// follows while the controller is lost, so only a topic that is closed for its switch waits then.
     func isRescaling(_ topics: some Sequence<String>) -> Bool {
         !image.derivedTopics.isEmpty
-            && topics.contains { image.topics[$0]?.scaling?.attempt?.hidesMovedKeys == true }
+            && topics.contains { topic in
+                guard let attempt = image.topics[topic]?.scaling?.attempt, attempt.hidesMovedKeys else { return false }
+                return attempt.phase == .closed || !loop.broker.core.hasLostController
+            }
     }
 
     /// Calls `commit` when the broker has the latest metadata, or with false if that cannot be confirmed.

@@ -148,7 +148,7 @@ package final class SharePartition: Sendable {
         Mailbox.post(.advanced(callWatch), to: callers)
         if let call { begin(call) }
         guard confirms else { return }
-        broker?.core.catchUpMetadata { [self] isCurrent in
+        broker?.core.catchUpMetadataUnlessLost { [self] isCurrent in
             let latest: DeliveryRules? = isCurrent ? settings.map(DeliveryRules.init) : nil
             let now: Instant = context.clock()
             withLock { $0.state.endConfirmation(with: latest, now: now) }
@@ -176,7 +176,7 @@ package final class SharePartition: Sendable {
             }
         case .read(let check) where withLock({ $0.state.checks.done == 0 }):
             // The settings decide for good where the group begins, which records it gets, and which it gives up.
-            broker?.core.catchUpMetadata { [self] isCurrent in
+            broker?.core.catchUpMetadataUnlessLost { [self] isCurrent in
                 isCurrent ? read(check: check) : end(call, with: .notController)
             }
         case .read(let check): read(check: check)

@@ -107,7 +107,12 @@ final class CatchUp: Sendable {
     }
 
     /// Returns whether `_schemas` really does not exist; it may be so new that the image lacks it.
+    ///
+    /// Without a controller nobody creates it, and readers and writers of plain records must go on.
     private func confirmAbsence(since start: Instant) async throws -> Bool {
+        guard !runner.broker.hasLostController else {
+            return runner.broker.image.topics[SchemasTopic.name] == nil
+        }
         let goal = try await runner.result {
             runner.broker.readMetadataEnd(withinMs: Self.metadataMs, $0)
         }

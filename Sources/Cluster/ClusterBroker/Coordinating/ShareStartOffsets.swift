@@ -82,7 +82,7 @@ final class ShareStartOffsets: Sendable {
         let kept: Offsets = unstored.withLock { $0.removeValue(forKey: groupID) }?.starts ?? [:]
         let seemedLatest: Bool = beginsAtEnd(groupID)
         let decide: @Sendable (Offsets) -> Void = { [weak self] early in
-            self?.core.catchUpMetadata { [weak self] isCurrent in
+            self?.core.catchUpMetadataUnlessLost { [weak self] isCurrent in
                 guard let self, isCurrent else { return then(early, false) }
                 guard beginsAtEnd(groupID) else { return then(added, true) }
                 guard !seemedLatest else { return then(early, true) }

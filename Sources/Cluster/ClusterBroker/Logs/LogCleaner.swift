@@ -13,23 +13,18 @@ private struct Cleaning {
     /// They are keyed by name, not by topic id. A thread may still be compacting a topic that was deleted and
     /// recreated, and would write into the same folder as a thread that compacts the new topic.
     var busy: Set<TopicPartition> = []
-    /// Partitions whose logs could not be compacted: all others come first.
-    var postponed: Set<TopicPartition> = []
+    /// The partitions that were due when this round began, and have not had their turn.
+    var round: Set<TopicPartition> = []
     /// Whether a log is compacted further than the checkpoint says.
     var isCheckpointDue = false
     /// Whether the gate has opened, and no thread has woken for that.
     var isGateOpen: Bool = false
-
-    /// Whether a thread may pick this partition now.
-    func isFree(_ partition: TopicPartition) -> Bool {
-        !busy.contains(partition) && !postponed.contains(partition)
-    }
 }
 
 /// Schedules log compaction: each cleaner thread picks the log with the highest dirty ratio.
 ///
-/// Only one thread works on a partition at a time. A log whose compaction fails is postponed until all others have had
-/// their turn, so that it cannot starve them. Each compaction waits for the latest settings (``MetadataGate``).
+/// Only one thread works on a partition at a time. A round waits once for the latest settings (``MetadataGate``), and then
+/// gives one turn to each log that was due by them. So a log whose compaction fails cannot starve the others.
 package final class LogCleaner: Sendable {
     private let core: BrokerCore
     private let trustedClock: TrustedClock
@@ -52,18 +47,37 @@ package final class LogCleaner: Sendable {
         progress: @escaping (Int) -> Void = { _ in }
     ) -> Bool {
         let trustedTime = trustedClock.time(wallTime, at: now.advanced(byMilliseconds: asleepMs))
-        let wake: @Sendable () -> Void = { [cleaning] in
+        if takeTurn(now: trustedTime, progress) { return true }
+        let due: [Replica] = beginRound(now: trustedTime)
+        cleaning.withLock { $0.round.formUnion(due.map(\.partition)) }
+        return takeTurn(now: trustedTime, progress)
+    }
+
+    /// Returns the logs of the next round; none while it waits for the gate.
+    private func beginRound(now: Timestamp) -> [Replica] {
+        let all: [Replica] = core.replicas.inUse
+        // An open gate is passed even if nothing is dirty any more, since its answer would be old for a later log.
+        guard gate.isOpen || !due(among: all, now: now).isEmpty else { return [] }
+        let time: Timestamp? = gate.pass(at: now, on: core) { [cleaning] in
             cleaning.withLock { $0.isGateOpen = true }
             cleaning.wakeAll()
         }
-        // An open gate is passed even if nothing is dirty any more, since its answer would be old for a later log.
-        if core.decidesAlone || gate.isOpen || dirtiest(now: trustedTime) != nil {
-            guard let time = gate.pass(at: trustedTime, on: core, wake: wake) else { return false }
-            while let replica = dirtiest(now: time), pause(replica.partition) {
-                if compact(replica, now: time, progress) { return true }
+        return due(among: time == nil ? core.replicasShortOfRoom : all, now: time ?? now).map(\.replica)
+    }
+
+    /// Compacts the dirtiest log of the round that can be compacted; false means that the round is over.
+    private func takeTurn(now: Timestamp, _ progress: @escaping (Int) -> Void) -> Bool {
+        while case let round = cleaning.withLock({ $0.round }), !round.isEmpty {
+            let waiting: [Replica] = core.replicas.inUse.filter { round.contains($0.partition) }
+            guard let next = due(among: waiting, now: now).max(by: { $0.ratio < $1.ratio })?.replica else {
+                cleaning.withLock { $0.round.subtract(round) }
+                break
             }
+            let isTaken: Bool = cleaning.withLock {
+                $0.round.remove(next.partition) != nil && $0.busy.insert(next.partition).inserted
+            }
+            if isTaken, compact(next, now: now, progress) { return true }
         }
-        cleaning.withLock { $0.postponed = [] }
         return false
     }
 
@@ -86,11 +100,7 @@ package final class LogCleaner: Sendable {
         }
         cleaning.withLock { cleaning in
             cleaning.busy.remove(replica.partition)
-            if isCleaned {
-                cleaning.isCheckpointDue = true
-            } else {
-                cleaning.postponed.insert(replica.partition)
-            }
+            if isCleaned { cleaning.isCheckpointDue = true }
         }
         return isCleaned
     }
@@ -129,17 +139,15 @@ package final class LogCleaner: Sendable {
     /// Notes that a truncation has lowered the cleaned offset of a log.
     func noteTruncation() { cleaning.withLock { $0.isCheckpointDue = true } }
 
-    private func dirtiest(now: Timestamp) -> Replica? {
-        guard !cleaning.withLock({ $0.isStopping }) else { return nil }
-        var dirtiest: (replica: Replica, ratio: Double)?
-        for replica in core.replicas.inUse {
+    /// The logs that need compaction, and on which no thread works.
+    private func due(among replicas: [Replica], now: Timestamp) -> [(replica: Replica, ratio: Double)] {
+        guard !cleaning.withLock({ $0.isStopping }) else { return [] }
+        return replicas.compactMap { replica in
             guard let dirtiness = replica.dirtiness(now: now), dirtiness.isDue,
-                dirtiness.ratio > dirtiest?.ratio ?? -1,
-                cleaning.withLock({ $0.isFree(replica.partition) })
-            else { continue }
-            dirtiest = (replica, dirtiness.ratio)
+                !cleaning.withLock({ $0.busy.contains(replica.partition) })
+            else { return nil }
+            return (replica, dirtiness.ratio)
         }
-        return dirtiest?.replica
     }
 
     /// Writes the checkpoints of cleaned offsets if any offset has changed.

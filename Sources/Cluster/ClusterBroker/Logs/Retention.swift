@@ -7,7 +7,7 @@ import Syscalls
 ///
 /// Deletion and expiry use the time of ``TrustedClock`` instead of the raw wall clock, which can jump. They
 /// wait for the latest settings (``MetadataGate``), except in a full directory: a node that has no room for metadata
-/// would never get them.
+/// would never get them. Without a controller, they go on before a disk or the memory is full.
 final class Retention: Sendable {
     private let core: BrokerCore
     private let checkpoints: Checkpoints
@@ -25,11 +25,7 @@ final class Retention: Sendable {
     var tasks: [PeriodicTask] {
         let interval = core.configuration.logs.retentionCheckIntervalMs
         let first = min(core.configuration.logs.initialTaskDelayMs, interval)
-        let expiry: [PeriodicTask] = PeriodicTask.withLatestSettings(
-            of: core, everyMs: core.configuration.transactions.producerExpirationCheckIntervalMs
-        ) { [self] round in
-            if round.trustsStamps { expireProducers(now: round.trustedTime) }
-        }
+        let expiryMs: Int64 = core.configuration.transactions.producerExpirationCheckIntervalMs
         return [
             PeriodicTask(everyMs: interval, first: first) { [self] _ in applySoon() },
             PeriodicTask { [self] round in
@@ -39,12 +35,16 @@ final class Retention: Sendable {
             },
             PeriodicTask(everyMs: 1000) { [self] round in
                 guard isDue.withLock({ $0 }) else { return }
-                applyRetention(to: core.replicasInFullDirectories, now: round.trustedTime)
+                applyRetention(
+                    to: core.replicasInFullDirectories + core.replicasShortOfRoom, now: round.trustedTime)
             },
             PeriodicTask(everyMs: interval, first: first) { [self] round in
                 reportFutureTimestamps(now: round.wallTime)
             },
-        ] + expiry
+            PeriodicTask(everyMs: expiryMs) { [self] round in
+                if core.hasLostController { expireProducers(in: round) }
+            },
+        ] + PeriodicTask.withLatestSettings(of: core, everyMs: expiryMs, expireProducers)
     }
 
     /// Removes the folders of deleted topics in every round.
@@ -89,10 +89,11 @@ final class Retention: Sendable {
         core.faults.keptByTimestamps(kept)
     }
 
-    private func expireProducers(now: Timestamp) {
+    private func expireProducers(in round: SchedulerRound) {
+        guard round.trustsStamps else { return }
         let age = core.settings.configuration(in: core.image).transactions.producerExpirationMs
         for replica in core.replicas.all {
-            replica.expireProducers(after: age, now: now)
+            replica.expireProducers(after: age, now: round.trustedTime)
         }
     }
 }

@@ -61,6 +61,12 @@ package final class PauseDetector: Sendable {
         }
     }
 
+    /// Whether the broker has run, and could store metadata, for a whole session in which no heartbeat was answered.
+    func hasLostController(at now: Instant) -> Bool {
+        check(at: now)
+            && state.withLock { $0.confirmedAt }.map { now.milliseconds(since: $0) > limitMs } == true
+    }
+
     /// Notes that a broker follows this one.
     package func note(fetchBy follower: Int32, at now: Instant) {
         state.withLock { $0.fetchedAt[follower] = now }

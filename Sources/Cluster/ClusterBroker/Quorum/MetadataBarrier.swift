@@ -14,6 +14,9 @@ import Telemetry
 /// a read does in Raft (§8).
 ///
 /// One round runs at a time, and serves all who asked before it began. The only voter needs none.
+///
+/// Without a quorum no round succeeds. Reads, writes and deliveries must outlast that, so what they depend on goes on
+/// once the broker has lost its controller (``BrokerCore/hasLostController``).
 final class MetadataBarrier: Sendable {
     typealias Waiter = @Sendable (Bool) -> Void
 
@@ -67,7 +70,7 @@ final class MetadataBarrier: Sendable {
     private func report(isCurrent: Bool, to log: Log) {
         guard !isCurrent else { return log.info("this node knows the latest settings again") }
         log.warning(
-            "this node may lack the latest settings; retention, compaction, uploads and decisions of share groups wait"
+            "this node may lack the latest settings; uploads wait, and so do retention and compaction while there is room"
         )
     }
 }
@@ -84,5 +87,20 @@ extension BrokerCore {
     /// controller answers or this node cannot follow it.
     package func catchUpMetadata(_ done: @escaping @Sendable (Bool) -> Void) {
         decidesAlone ? done(true) : barrier.add(done, on: self)
+    }
+
+    /// Whether no controller has answered this broker for a whole session.
+    ///
+    /// Either there is no quorum, and no setting can change. Or the controller has fenced this broker, and has given its
+    /// partitions to other replicas, which acknowledge nothing that it decides.
+    package var hasLostController: Bool {
+        !decidesAlone && storage.disks.metadataFault != .hanging
+            && pauseDetector.hasLostController(at: clock())
+    }
+
+    /// As ``catchUpMetadata(_:)``, but a broker that has lost its controller goes on with the image that it has.
+    package func catchUpMetadataUnlessLost(_ done: @escaping @Sendable (Bool) -> Void) {
+        guard !hasLostController else { return done(true) }
+        catchUpMetadata { [weak self] isCurrent in done(isCurrent || self?.hasLostController == true) }
     }
 }
