@@ -129,7 +129,8 @@ extension LocalBroker {
             id: nodeID, incarnation: incarnation,
             endpoints: core.isClustered ? environment.nodeEndpoints : environment.endpoints,
             rack: configuration.rack, directories: environment.registeredDirectories,
-            relayPorts: configuration.diskless.relayPorts)
+            relayPorts: configuration.diskless.relayPorts,
+            settings: RegisteredSettings(of: configuration))
         own.storedEpochs = core.member.directoryEpochs.found
         own.losses = core.storage.losses.report
         let registration = try controller.register(own, now: now)

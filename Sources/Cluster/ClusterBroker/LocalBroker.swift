@@ -126,7 +126,7 @@ package final class LocalBroker: Sendable {
         liveness = BrokerLiveness(core)
         forwarder = RequestForwarder(core)
         streamsTopics = StreamsTopicRequests(core, forwarder)
-        topicCreator = AutoTopicCreator(core)
+        topicCreator = AutoTopicCreator(core, forwarder)
         quorumServer = QuorumServer(
             core, admission: admission, growth: growth, snapshotter: snapshotter)
         quorumListener = QuorumListener(

@@ -139,7 +139,8 @@ extension Draft {
             rack: broker.rack, directories: broker.directories, features: features,
             isFenced: isRepeated ? before?.isFenced ?? true : true,
             isInControlledShutdown: isRepeated && before?.isInControlledShutdown == true,
-            cordonedDirectories: cordoned, relayPorts: broker.relayPorts)
+            cordonedDirectories: cordoned, relayPorts: broker.relayPorts,
+            settings: image.clusterVersion >= 5 ? broker.settings : RegisteredSettings())
         if next != before { add(.registerBroker(RegisterBrokerRecord(next))) }
         return next.epoch
     }

@@ -159,7 +159,9 @@ extension Draft {
     private func checkDeadLetterTopic(_ name: String) throws(SettingError) {
         guard !name.isEmpty else { return }
         let key = GroupSettings.deadLetterTopic
-        let prefix = configuration.shares.deadLetterPrefix
+        let prefix: String =
+            valuesOfBrokers(RegisteredSettings.deadLetterPrefix).first
+            ?? configuration.shares.deadLetterPrefix
         guard TopicName.validationError(about: name) == nil, !name.hasPrefix("__"),
             name != SchemasTopic.name
         else {
@@ -206,6 +208,11 @@ extension Draft {
         image.layers(ofBroker: configuration.nodeID, given: configuration.layers.given)
     }
 
+    /// The values that a separate controller takes from the brokers in place of its own; none if this node is a broker.
+    func valuesOfBrokers(_ name: String) -> [String] {
+        configuration.roles.isBroker ? [] : image.registeredValues(of: name)
+    }
+
     private func checkExists(_ resource: ConfigResource) throws(ClusterError) {
         switch resource.kind {
         case .topic:
@@ -222,7 +229,9 @@ extension Draft {
             guard let id = Int32(resource.name) else {
                 throw .invalidRequest("Broker id '\(resource.name)' is not a number.")
             }
-            guard image.brokers[id] != nil else { throw .brokerNotRegistered(id) }
+            guard image.brokers[id] != nil || image.controllers[id] != nil else {
+                throw .brokerNotRegistered(id)
+            }
         case .broker: break
         case .group:
             guard !resource.name.isEmpty else {

@@ -13,10 +13,15 @@ extension Controller {
     {
         try decide(now: now) { draft in
             var topics = InternalTopic.all(draft.configuration).map {
-                ($0.name, $0.replicationFactor)
+                topic in
+                let ofBrokers: [Int] = draft.valuesOfBrokers(topic.replicationFactor.name)
+                    .compactMap { Int($0) }
+                return (topic.name, ofBrokers.max() ?? topic.replicationFactor.value)
             }
-            if SchemasTopic.isOwn(in: draft.image) {
-                topics.append((SchemasTopic.name, draft.configuration.offsets.replicationFactor))
+            if SchemasTopic.isOwn(in: draft.image),
+                let offsets = topics.first(where: { $0.0 == TopicName.consumerOffsets })
+            {
+                topics.append((SchemasTopic.name, offsets.1))
             }
             return topics.compactMap { draft.replicate($0, times: $1) ? $0 : nil }
         }

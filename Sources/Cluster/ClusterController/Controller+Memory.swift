@@ -45,20 +45,25 @@ extension Draft {
 }
 
 extension Draft {
-    /// Refuses to allow larger messages than before if `strom.memory.bytes` is set and too small for them.
+    /// Refuses to allow larger messages than before if the brokers' `strom.memory.bytes` is set and too small for them.
     ///
     /// `name` is the setting that allows them, and `present` the bytes allowed so far.
     func checkMemory(
         for values: [String: String], _ name: String, present: Int
     ) throws(SettingError) {
-        guard configuration.memory.maxBytes > 0, let bytes = values[name].flatMap({ Int($0) }),
+        let limit: Int64 =
+            configuration.roles.isBroker
+            ? configuration.memory.maxBytes
+            : valuesOfBrokers(RegisteredSettings.memory).compactMap { Int64($0) }.filter { $0 > 0 }
+                .min() ?? 0
+        guard limit > 0, let bytes = values[name].flatMap({ Int($0) }),
             bytes > present
         else { return }
         let needed = configuration.memoryBytes(forMessagesOf: bytes)
-        guard needed > configuration.memory.maxBytes else { return }
+        guard needed > limit else { return }
         throw .conflict(
             [name, "strom.memory.bytes"],
             "\(name)=\(bytes) needs strom.memory.bytes=\(needed) or more, "
-                + "but it is \(configuration.memory.maxBytes)")
+                + "but it is \(limit)")
     }
 }

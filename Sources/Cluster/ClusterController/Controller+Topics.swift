@@ -179,7 +179,7 @@ extension Draft {
         }
         let partitions =
             topic.partitionCount == -1
-            ? configuration.topics.defaultPartitionCount : Int(topic.partitionCount)
+            ? configuration.topics.defaultPartitionCount ?? 1 : Int(topic.partitionCount)
         let factor =
             topic.replicationFactor == -1
             ? configuration.topics.defaultReplicationFactor ?? image.automaticReplicationFactor

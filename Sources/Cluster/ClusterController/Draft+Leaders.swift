@@ -127,8 +127,14 @@ extension Draft {
         let keepsHistory = image.usesOwnRecords
         // Apache Kafka never waits for disks.
         let isOfKafka = absent.flatMap { image.brokers[$0] }?.isOfKafka == true
-        let configurations = TopicConfigurations(
-            image, on: configuration.nodeID, given: configuration)
+        var layers: BrokerLayers = brokerLayers
+        // A broker that does not wait for its disk can lose records in a crash, whatever this node's file says.
+        if image.registeredValues(of: RegisteredSettings.durability).contains(where: {
+            $0.lowercased() == "async"
+        }) {
+            layers.given[RegisteredSettings.durability] = "async"
+        }
+        let configurations: TopicConfigurations = TopicConfigurations(image, layers: layers)
         let usable = image.brokers.compactMap { $0 != absent && $1.isUsable ? $0 : nil }
         let demoted = image.demotedNodes
         var unindexed: [Uuid: [Int32]] = [:]

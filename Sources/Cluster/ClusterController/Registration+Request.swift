@@ -10,7 +10,8 @@ extension Registration {
             endpoints: request.listeners.map { $0.endpoint },
             rack: request.rack, directories: request.logDirs,
             features: request.features.compactMap { $0.feature },
-            relayPorts: RelayPorts(request.relayPorts) ?? RelayPorts())
+            relayPorts: RelayPorts(request.relayPorts) ?? RelayPorts(),
+            settings: RegisteredSettings(lines: request.settings))
         hasAbandonedHistory = request.hasAbandonedHistory
         losses = LossReport(request)
         previousEpoch = request.previousBrokerEpoch

@@ -10,6 +10,7 @@ package struct Registration: Sendable {
     package let endpoints: [Endpoint]
     package let rack: String?
     package let relayPorts: RelayPorts
+    package let settings: RegisteredSettings
     package let directories: [Uuid]
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]
@@ -24,13 +25,14 @@ package struct Registration: Sendable {
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], rack: String?, directories: [Uuid],
         features: [SupportedFeature] = SupportedFeature.ofThisBuild,
-        relayPorts: RelayPorts = RelayPorts()
+        relayPorts: RelayPorts = RelayPorts(), settings: RegisteredSettings = RegisteredSettings()
     ) {
         self.id = id
         self.incarnation = incarnation
         self.endpoints = endpoints
         self.rack = rack
         self.relayPorts = relayPorts
+        self.settings = settings
         self.directories = directories
         self.features = features
     }

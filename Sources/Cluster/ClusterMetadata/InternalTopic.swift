@@ -7,7 +7,7 @@ package struct InternalTopic: Sendable {
 
     package let name: String
     package let partitionCount: Setting
-    package let replicationFactor: Int
+    package let replicationFactor: Setting
     /// The topic's configs that are copied from settings when it is created.
     package let configs: [(name: String, setting: Setting)]
     /// The configs that say how its old records go.
@@ -27,14 +27,16 @@ package struct InternalTopic: Sendable {
             InternalTopic(
                 name: TopicName.consumerOffsets,
                 partitionCount: ("offsets.topic.num.partitions", offsets.partitionCount),
-                replicationFactor: offsets.replicationFactor,
+                replicationFactor: ("offsets.topic.replication.factor", offsets.replicationFactor),
                 configs: [("segment.bytes", ("offsets.topic.segment.bytes", offsets.segmentBytes))]),
             InternalTopic(
                 name: TopicName.transactionState,
                 partitionCount: (
                     "transaction.state.log.num.partitions", transactions.partitionCount
                 ),
-                replicationFactor: transactions.replicationFactor,
+                replicationFactor: (
+                    "transaction.state.log.replication.factor", transactions.replicationFactor
+                ),
                 configs: [
                     (
                         "segment.bytes",
@@ -51,7 +53,9 @@ package struct InternalTopic: Sendable {
                 partitionCount: (
                     "share.coordinator.state.topic.num.partitions", shares.partitionCount
                 ),
-                replicationFactor: shares.replicationFactor,
+                replicationFactor: (
+                    "share.coordinator.state.topic.replication.factor", shares.replicationFactor
+                ),
                 configs: [
                     (
                         "segment.bytes",

@@ -10,8 +10,12 @@ package struct TopicConfigurations {
     package let common: TopicConfiguration
 
     package init(_ image: MetadataImage, on node: Int32, given: BrokerConfiguration) {
+        self.init(image, layers: image.layers(ofBroker: node, given: given.layers.given))
+    }
+
+    package init(_ image: MetadataImage, layers: BrokerLayers) {
         self.image = image
-        layers = image.layers(ofBroker: node, given: given.layers.given)
+        self.layers = layers
         common = TopicConfiguration(overrides: [:], broker: layers)
     }
 

@@ -80,7 +80,8 @@ extension RequestContext {
     func isRescaling(_ topics: some Sequence<String>) -> Bool {
         !image.derivedTopics.isEmpty
             && topics.contains { topic in
-                guard let attempt = image.topics[topic]?.scaling?.attempt, attempt.hidesMovedKeys else { return false }
+                guard let attempt = image.topics[topic]?.scaling?.attempt, attempt.hidesMovedKeys
+                else { return false }
                 return attempt.phase == .closed || !loop.broker.core.hasLostController
             }
     }

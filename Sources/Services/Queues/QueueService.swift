@@ -160,7 +160,7 @@ package final class QueueService: Service {
     private func load(_ key: SharePartitionKey, on broker: LocalBroker) -> Bool {
         let now: Instant = context.clock()
         let settings = ShareGroupSettings(
-            of: key.groupID, in: broker.image, broker.configuration.shares)
+            of: key.groupID, in: broker.image, broker.configuration)
         guard let replica = broker.core.replica(of: key.topicID, key.partition),
             let partition = try? open(
                 key, of: replica, DeliveryRules(settings), on: broker, now: now)

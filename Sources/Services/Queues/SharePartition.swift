@@ -202,7 +202,7 @@ package final class SharePartition: Sendable {
 
     /// The group's settings in the broker's newest image; a fetch that has waited for the state began with older ones.
     package var settings: ShareGroupSettings? {
-        broker.map { ShareGroupSettings(of: key.groupID, in: $0.image, $0.configuration.shares) }
+        broker.map { ShareGroupSettings(of: key.groupID, in: $0.image, $0.configuration) }
     }
 
     /// Ends a read that has succeeded.

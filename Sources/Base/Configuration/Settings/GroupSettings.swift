@@ -72,13 +72,31 @@ package enum GroupSettings {
     private static func check(
         _ name: String, _ text: String, _ broker: BrokerLayers
     ) throws(SettingError) {
-        guard let limits = limits[name], let most = bound(limits.most, broker),
-            let value = Int64(text)
-        else { return }
-        let least = limits.least.flatMap { bound($0, broker) } ?? 0
+        guard let (least, most) = bounds(of: name, broker), let value = Int64(text) else { return }
         guard value >= least, value <= most else {
             throw .badValue(name, value: text, allowed: "from \(least) to \(most)")
         }
+    }
+
+    /// The settings of a group within this broker's bounds, which may be narrower than the controller's.
+    package static func clamp(_ overrides: [String: String], broker: BrokerLayers) -> [String:
+        String]
+    {
+        var result: [String: String] = overrides
+        for (name, text) in overrides {
+            guard let (least, most) = bounds(of: name, broker), let value = Int64(text),
+                value < least || value > most
+            else { continue }
+            result[name] = String(value < least ? least : most)
+        }
+        return result
+    }
+
+    private static func bounds(of name: String, _ broker: BrokerLayers) -> (
+        least: Int64, most: Int64
+    )? {
+        guard let limits = limits[name], let most = bound(limits.most, broker) else { return nil }
+        return (limits.least.flatMap { bound($0, broker) } ?? 0, most)
     }
 
     /// The broker's settings that limit the values of a group.

@@ -2,14 +2,15 @@
 package struct TopicCreationConfiguration: Sendable, Equatable {
     package var isAutoCreationEnabled: Bool
     package var isDeletionEnabled: Bool
-    package var defaultPartitionCount: Int
+    /// Nil where it is not set: the controller's value then counts, or else 1.
+    package var defaultPartitionCount: Int?
     /// Nil where it depends on the number of brokers.
     package var defaultReplicationFactor: Int?
 
     init(_ values: SettingValues) {
         isAutoCreationEnabled = values.flag("auto.create.topics.enable")
         isDeletionEnabled = values.flag("delete.topic.enable")
-        defaultPartitionCount = values.number("num.partitions")
+        defaultPartitionCount = values.given("num.partitions")
         defaultReplicationFactor = values.given("default.replication.factor")
     }
 

@@ -1,8 +1,10 @@
+import Bytes
 package import ClusterController
 package import ClusterMetadata
+import ClusterPeers
 import ClusterRaft
 import Configuration
-import KafkaMessages
+package import KafkaMessages
 import KafkaProtocol
 package import Syscalls
 
@@ -11,21 +13,31 @@ package import Syscalls
 /// On the active controller, the topic is created directly. Any other node sends CreateTopics without waiting for the
 /// result, with at most one request per topic in flight.
 package final class AutoTopicCreator: Sendable {
+    package typealias Envelope = (CreateTopicsRequest) -> RequestForwarder.ForwardedRequest
+
     private let core: BrokerCore
+    private let forwarder: RequestForwarder
     /// Topics that the controller of another node was asked to create.
     private let requestedTopics = Lock<Set<String>>([])
 
-    init(_ core: BrokerCore) {
+    /// Bounds the requests for clients' topics that wait for a controller; a client asks again later.
+    private static let maxRequested: Int = 1000
+
+    init(_ core: BrokerCore, _ forwarder: RequestForwarder) {
         self.core = core
+        self.forwarder = forwarder
     }
 
     /// Creates a topic that a client wants to use, with the broker's defaults (M-2, M-3).
     ///
     /// If another node is the active controller, this only sends the request, so returning does not imply success.
+    /// `envelope` adds the client's identity, so that the controller applies its permissions and its quota to an
+    /// ordinary topic.
     ///
     /// - Throws: why the topic cannot be created; an existing topic is no error.
     package func createAutomatically(
-        _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
+        _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp,
+        envelope: Envelope? = nil
     ) throws(ClusterError) -> Controller.Decision<Void> {
         guard core.image.deletion(ofInput: name) == nil else {
             throw .policyViolation(
@@ -38,9 +50,9 @@ package final class AutoTopicCreator: Sendable {
             && !core.image.isMigrating
         let topic =
             NewTopic.internalTopic(name, core.configuration, core.image, onlyVoter: core.onlyVoter)
-            ?? (isOfRegistry ? core.schemasTopic : NewTopic(name: name))
+            ?? (isOfRegistry ? core.schemasTopic : NewTopic(name: name, core.configuration.topics))
         guard core.controller.isActive else {
-            requestTopic(topic)
+            requestTopic(topic, topic.isOwn ? nil : envelope)
             return .init(value: (), offset: core.image.offset.advanced(by: 1), allowance: allowance)
         }
         let decision = try core.controller.createTopics([topic], within: allowance, now: now)
@@ -54,17 +66,30 @@ package final class AutoTopicCreator: Sendable {
     /// Asks the controller to create a topic, unless it is asked already.
     ///
     /// Clients see the topic when it is there, and ask again until then.
-    private func requestTopic(_ topic: NewTopic) {
-        guard requestedTopics.withLock({ $0.insert(topic.name).inserted }) else { return }
-        core.member.ask(CreateTopicsRequest([topic]), of: core.quorum) { [weak self] result in
+    private func requestTopic(_ topic: NewTopic, _ envelope: Envelope?) {
+        guard
+            requestedTopics.withLock({
+                (topic.isOwn || $0.count < Self.maxRequested) && $0.insert(topic.name).inserted
+            })
+        else { return }
+        let request: CreateTopicsRequest = CreateTopicsRequest([topic])
+        let end: @Sendable (CreateTopicsResponse?) -> Void = { [weak self] response in
             guard let self else { return }
             requestedTopics.withLock { names in _ = names.remove(topic.name) }
-            guard let answer = (try? result.get())?.topics.first else { return }
+            guard let answer = response?.topics.first else { return }
             let error = ErrorCode(rawValue: answer.errorCode)
             guard error != .none, error != .topicAlreadyExists, error != .notController else {
                 return
             }
             core.brokerLog.cannotCreate(topic.name, because: error, answer.errorMessage)
+        }
+        guard let envelope else {
+            return core.member.ask(request, of: core.quorum) { end(try? $0.get()) }
+        }
+        let deadline: Instant = core.clock().advanced(
+            byMilliseconds: core.configuration.requests.timeoutMs)
+        forwarder.forward(envelope(request), until: deadline) {
+            end(CreateTopicsResponse(forwarded: $0))
         }
     }
 }
@@ -119,6 +144,14 @@ extension BrokerCore {
 }
 
 extension NewTopic {
+    /// A topic with this broker's defaults where they are set, and otherwise with the controller's.
+    fileprivate init(name: String, _ defaults: TopicCreationConfiguration) {
+        self.init(
+            name: name,
+            partitionCount: defaults.defaultPartitionCount.map(Int32.init(clamping:)) ?? -1,
+            replicationFactor: defaults.defaultReplicationFactor.map(Int16.init(clamping:)) ?? -1)
+    }
+
     /// A topic of the brokers' own, as the settings say; nil for other names.
     static func internalTopic(
         _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage,
@@ -134,7 +167,7 @@ extension NewTopic {
                 (ImpliedValues.name(for: $0, at: image.clusterVersion), $1)
             })
         topic.placeAsOwn(
-            replicas: wanted.replicationFactor,
+            replicas: wanted.replicationFactor.value,
             minInSync: wanted.configs.first { $0.name == ClusterMinInSync.name }?.setting.value,
             configuration, image, onlyVoter: onlyVoter)
         return topic
@@ -167,7 +200,29 @@ extension NewTopic {
     }
 }
 
+extension CreateTopicsResponse {
+    /// Reads the answer to ``CreateTopicsRequest/frame(clientID:)``.
+    init?(forwarded result: RequestForwarder.ForwardingResult) {
+        guard case .answered(let bytes, _) = result,
+            let response: Self = try? PeerFrame(bytes: bytes[...]).response(
+                version: CreateTopicsRequest.forwardedVersion)
+        else { return nil }
+        self = response
+    }
+}
+
 extension CreateTopicsRequest {
+    fileprivate static let forwardedVersion: Int16 = 7
+
+    /// Header and body, as a client would have sent them.
+    package func frame(clientID: String) -> [UInt8] {
+        // Repairing invalid UTF-8 may have made the id longer than a header allows.
+        let frame: ByteBuffer = PeerFrame.request(
+            self, version: Self.forwardedVersion, correlationID: 0,
+            clientID: clientID.utf8.count <= Int16.max ? clientID : "")
+        return frame.bytes.extracting(droppingFirst: 4).array
+    }
+
     init(_ topics: [NewTopic]) {
         self.init()
         self.topics = topics.map(Self.entry)

@@ -1,8 +1,6 @@
-import Bytes
 package import ClusterController
-import ClusterPeers
 import Configuration
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
 
@@ -20,8 +18,6 @@ package final class StreamsTopicRequests: Sendable {
         var failure: String?
     }
 
-    /// The version in which CreateTopics is forwarded.
-    private static let version: Int16 = 7
     /// Bounds the requests in flight; another group tries again with a later heartbeat.
     private static let maxRunning: Int = 16
     /// Bounds the memory for failed attempts, which are forgotten at this number.
@@ -36,8 +32,8 @@ package final class StreamsTopicRequests: Sendable {
     ///
     /// - Returns: why the last attempt failed, if it did.
     package func request(
-        _ topics: [NewTopic], of groupID: String, clientID: String,
-        envelope: (RawSpan) -> RequestForwarder.ForwardedRequest
+        _ topics: [NewTopic], of groupID: String,
+        envelope: (CreateTopicsRequest) -> RequestForwarder.ForwardedRequest
     ) -> String? {
         let (begins, failure) = attempts.withLock { all -> (Bool, String?) in
             let last = all[groupID]
@@ -48,12 +44,8 @@ package final class StreamsTopicRequests: Sendable {
             return (true, last?.failure)
         }
         guard begins else { return failure }
-        // Repairing invalid UTF-8 may have made the id longer than a header allows.
-        let frame = PeerFrame.request(
-            CreateTopicsRequest(topics), version: Self.version, correlationID: 0,
-            clientID: clientID.utf8.count <= Int16.max ? clientID : "")
         let deadline = core.clock().advanced(byMilliseconds: core.configuration.requests.timeoutMs)
-        forwarder.forward(envelope(frame.bytes.extracting(droppingFirst: 4)), until: deadline) {
+        forwarder.forward(envelope(CreateTopicsRequest(topics)), until: deadline) {
             [weak self] result in
             let attempt = Self.failure(in: result).map { Attempt(isRunning: false, failure: $0) }
             self?.attempts.withLock { $0[groupID] = attempt }
@@ -62,9 +54,7 @@ package final class StreamsTopicRequests: Sendable {
     }
 
     private static func failure(in result: RequestForwarder.ForwardingResult) -> String? {
-        guard case .answered(let bytes, _) = result,
-            let response: CreateTopicsResponse = try? PeerFrame(bytes: bytes[...])
-                .response(version: version)
+        guard let response = CreateTopicsResponse(forwarded: result)
         else { return "Auto topic creation timed out." }
         return failure(
             of: response.topics.map {

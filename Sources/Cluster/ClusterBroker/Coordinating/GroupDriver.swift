@@ -26,7 +26,7 @@ package final class GroupDriver: Sendable {
         of groupID: String, in image: MetadataImage
     ) -> ConsumerGroup.Settings {
         var settings = core.groups.settings.consumer
-        let own = image.overrides(of: ConfigResource(.group, groupID))
+        let own = image.overrides(ofGroup: groupID, within: core.configuration)
         if let session = own["consumer.session.timeout.ms"].flatMap({ Int64($0) }) {
             settings.sessionTimeoutMs = session
         }

@@ -94,7 +94,7 @@ final class ShareStartOffsets: Sendable {
     }
 
     private func beginsAtEnd(_ groupID: String) -> Bool {
-        ShareGroupSettings(of: groupID, in: core.image, core.configuration.shares).offsetReset
+        ShareGroupSettings(of: groupID, in: core.image, core.configuration).offsetReset
             == .latest
     }
 

@@ -62,14 +62,16 @@ package final class LogCleaner: Sendable {
             cleaning.withLock { $0.isGateOpen = true }
             cleaning.wakeAll()
         }
-        return due(among: time == nil ? core.replicasShortOfRoom : all, now: time ?? now).map(\.replica)
+        return due(among: time == nil ? core.replicasShortOfRoom : all, now: time ?? now).map(
+            \.replica)
     }
 
     /// Compacts the dirtiest log of the round that can be compacted; false means that the round is over.
     private func takeTurn(now: Timestamp, _ progress: @escaping (Int) -> Void) -> Bool {
         while case let round = cleaning.withLock({ $0.round }), !round.isEmpty {
             let waiting: [Replica] = core.replicas.inUse.filter { round.contains($0.partition) }
-            guard let next = due(among: waiting, now: now).max(by: { $0.ratio < $1.ratio })?.replica else {
+            guard let next = due(among: waiting, now: now).max(by: { $0.ratio < $1.ratio })?.replica
+            else {
                 cleaning.withLock { $0.round.subtract(round) }
                 break
             }
@@ -140,7 +142,9 @@ package final class LogCleaner: Sendable {
     func noteTruncation() { cleaning.withLock { $0.isCheckpointDue = true } }
 
     /// The logs that need compaction, and on which no thread works.
-    private func due(among replicas: [Replica], now: Timestamp) -> [(replica: Replica, ratio: Double)] {
+    private func due(among replicas: [Replica], now: Timestamp) -> [(
+        replica: Replica, ratio: Double
+    )] {
         guard !cleaning.withLock({ $0.isStopping }) else { return [] }
         return replicas.compactMap { replica in
             guard let dirtiness = replica.dirtiness(now: now), dirtiness.isDue,

@@ -36,7 +36,8 @@ final class Retention: Sendable {
             PeriodicTask(everyMs: 1000) { [self] round in
                 guard isDue.withLock({ $0 }) else { return }
                 applyRetention(
-                    to: core.replicasInFullDirectories + core.replicasShortOfRoom, now: round.trustedTime)
+                    to: core.replicasInFullDirectories + core.replicasShortOfRoom,
+                    now: round.trustedTime)
             },
             PeriodicTask(everyMs: interval, first: first) { [self] round in
                 reportFutureTimestamps(now: round.wallTime)

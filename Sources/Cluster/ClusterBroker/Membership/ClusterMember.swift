@@ -459,6 +459,7 @@ extension BrokerRegistrationRequest {
         incarnationId = registration.incarnation
         rack = registration.rack
         relayPorts = "\(registration.relayPorts)"
+        settings = registration.settings.lines
         logDirs = registration.directories
         storedEpochs = registration.storedEpochs.map { stored in
             var entry = StoredEpochs()

@@ -64,7 +64,8 @@ package final class PauseDetector: Sendable {
     /// Whether the broker has run, and could store metadata, for a whole session in which no heartbeat was answered.
     func hasLostController(at now: Instant) -> Bool {
         check(at: now)
-            && state.withLock { $0.confirmedAt }.map { now.milliseconds(since: $0) > limitMs } == true
+            && state.withLock { $0.confirmedAt }.map { now.milliseconds(since: $0) > limitMs }
+                == true
     }
 
     /// Notes that a broker follows this one.

@@ -101,6 +101,8 @@ extension BrokerCore {
     /// As ``catchUpMetadata(_:)``, but a broker that has lost its controller goes on with the image that it has.
     package func catchUpMetadataUnlessLost(_ done: @escaping @Sendable (Bool) -> Void) {
         guard !hasLostController else { return done(true) }
-        catchUpMetadata { [weak self] isCurrent in done(isCurrent || self?.hasLostController == true) }
+        catchUpMetadata { [weak self] isCurrent in
+            done(isCurrent || self?.hasLostController == true)
+        }
     }
 }

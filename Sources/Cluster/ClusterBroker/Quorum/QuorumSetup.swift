@@ -21,7 +21,8 @@ extension ClusterMember {
                 id: configuration.nodeID, incarnation: incarnation,
                 endpoints: environment.nodeEndpoints, rack: configuration.rack,
                 directories: environment.registeredDirectories,
-                relayPorts: configuration.diskless.relayPorts),
+                relayPorts: configuration.diskless.relayPorts,
+                settings: RegisteredSettings(of: configuration)),
             directoryEpochs: DirectoryEpochs(environment.partitionDirectories),
             controller: configuration.roles.isController
                 ? ControllerImage(

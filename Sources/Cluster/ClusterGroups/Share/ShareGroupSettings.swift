@@ -18,8 +18,8 @@ package struct ShareGroupSettings: Sendable, Equatable {
     package var retryBackoffMs: Int64
     package var retryBackoffMaxMs: Int64
 
-    package init(of groupID: String, in image: MetadataImage, _ broker: ShareConfiguration) {
-        self.init(broker, own: image.overrides(of: ConfigResource(.group, groupID)))
+    package init(of groupID: String, in image: MetadataImage, _ broker: BrokerConfiguration) {
+        self.init(broker.shares, own: image.overrides(ofGroup: groupID, within: broker))
     }
 
     package init(_ broker: ShareConfiguration, own: [String: String] = [:]) {
@@ -48,6 +48,13 @@ package struct ShareGroupSettings: Sendable, Equatable {
 }
 
 extension MetadataImage {
+    /// The settings that a group of any kind has of its own, within the bounds of a broker.
+    package func overrides(ofGroup id: String, within broker: BrokerConfiguration) -> [String:
+        String]
+    {
+        GroupSettings.clamp(overrides(of: ConfigResource(.group, id)), broker: broker.layers)
+    }
+
     /// Whether the cluster has finalized share groups; nothing of them is written before.
     package var hasShareGroups: Bool { features[SupportedFeature.shareVersion, default: 0] >= 1 }
 }

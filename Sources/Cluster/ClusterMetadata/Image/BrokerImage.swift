@@ -12,6 +12,8 @@ package struct BrokerImage: Sendable, Equatable {
     package let rack: String?
     /// Where it relays the clients of its rack to other brokers.
     package let relayPorts: RelayPorts
+    /// What it has told the controller of its own settings.
+    package let settings: RegisteredSettings
     /// The identifiers of its data directories that work.
     package internal(set) var directories: [Uuid]
     /// Those of its data directories that get no new replicas (KIP-1066).
@@ -26,7 +28,7 @@ package struct BrokerImage: Sendable, Equatable {
         id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?,
         directories: [Uuid], features: [SupportedFeature], isFenced: Bool,
         isInControlledShutdown: Bool, cordonedDirectories: [Uuid] = [],
-        relayPorts: RelayPorts = RelayPorts()
+        relayPorts: RelayPorts = RelayPorts(), settings: RegisteredSettings = RegisteredSettings()
     ) {
         self.id = id
         self.incarnation = incarnation
@@ -34,6 +36,7 @@ package struct BrokerImage: Sendable, Equatable {
         self.endpoints = endpoints
         self.rack = rack
         self.relayPorts = relayPorts
+        self.settings = settings
         self.directories = directories
         self.cordonedDirectories = cordonedDirectories
         self.features = features

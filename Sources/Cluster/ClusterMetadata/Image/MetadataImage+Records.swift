@@ -71,6 +71,7 @@ extension RegisterBrokerRecord {
         features = broker.features.map(Features.init)
         rack = broker.rack
         relayPorts = "\(broker.relayPorts)"
+        settings = broker.settings.lines
         fenced = broker.isFenced
         inControlledShutdown = broker.isInControlledShutdown
         logDirs = broker.directories

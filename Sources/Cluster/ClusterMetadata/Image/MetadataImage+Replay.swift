@@ -107,7 +107,8 @@ extension MetadataImage {
             features: record.features.compactMap { $0.feature },
             isFenced: record.fenced, isInControlledShutdown: record.inControlledShutdown,
             cordonedDirectories: record.cordonedLogDirs ?? [],
-            relayPorts: RelayPorts(record.relayPorts) ?? RelayPorts())
+            relayPorts: RelayPorts(record.relayPorts) ?? RelayPorts(),
+            settings: RegisteredSettings(lines: record.settings))
         return .broker(record.brokerId)
     }
 

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterGroups
 import ClusterMetadata
 import Configuration
 package import KafkaMessages
@@ -93,7 +94,9 @@ package enum DescribeConfigs: Api {
         case .group:
             guard !name.isEmpty else { throw .invalidRequest("The group id may not be empty.") }
             return GroupSettings.describe(
-                names, overrides: context.image.overrides(of: ConfigResource(.group, name)),
+                names,
+                overrides: context.image.overrides(
+                    ofGroup: name, within: context.loop.configuration),
                 broker: context.brokerLayers)
         case .clientMetrics:
             guard !name.isEmpty else {

@@ -21,7 +21,8 @@ package enum StreamsGroupHeartbeat: Api {
             try context.requireStreamsProtocol()
             try request.check()
             let partition = try context.groups(of: request.groupId)
-            let own = context.image.overrides(of: ConfigResource(.group, request.groupId))
+            let own = context.image.overrides(
+                ofGroup: request.groupId, within: context.loop.configuration)
             let heartbeat = StreamsHeartbeat(
                 request, clientID: context.header.clientID ?? "", clientHost: context.clientHost,
                 settings: context.loop.configuration.groups.streams.overridden(by: own))
@@ -74,8 +75,7 @@ package enum StreamsGroupHeartbeat: Api {
         if let objection = Access(context)?.objection(toCreating: topics) { return objection }
         guard context.broker.controller.isActive else {
             return context.broker.streamsTopics.request(
-                topics, of: groupID, clientID: context.header.clientID ?? ""
-            ) { context.envelope($0) }
+                topics, of: groupID, envelope: context.envelope(creating:))
         }
         do throws(ClusterError) {
             let decision = try context.broker.controller.createTopics(

@@ -26,7 +26,7 @@ struct ShareCall {
             throw ShareFailure(.invalidRequest, "Invalid member id in the request.")
         }
         let settings = ShareGroupSettings(
-            of: group, in: context.loop.image, context.broker.configuration.shares)
+            of: group, in: context.loop.image, context.broker.configuration)
         self.queues = queues
         self.context = context
         access = Access(context)

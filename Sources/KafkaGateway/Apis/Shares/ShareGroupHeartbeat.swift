@@ -30,7 +30,7 @@ package enum ShareGroupHeartbeat: Api {
             let partition = try context.shareGroups(of: id)
             let step = try partition.shareHeartbeat(
                 heartbeat, of: id,
-                settings: ShareGroupSettings(of: id, in: context.image, loop.configuration.shares),
+                settings: ShareGroupSettings(of: id, in: context.image, loop.configuration),
                 topics: context.topicDirectory, now: loop.now, wallTime: loop.wallTime)
             if let plan = step.value.plan {
                 context.broker.shareGroups.initialize(

@@ -1,9 +1,13 @@
+import ClusterBroker
 import ClusterController
 import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 
 /// ListPartitionReassignments (key 46): which partitions are moving to other brokers (KIP-455).
+///
+/// In Kafka the controller answers, and its tools take a move that is not listed for finished. So their answer waits for the
+/// latest metadata. Strom's commands also ask about a cluster that is in trouble, and get this broker's view at once.
 package enum ListPartitionReassignments: Api {
     package static let key = ApiKey.listPartitionReassignments
     package static let versions: ClosedRange<Int16> = 0...0
@@ -14,8 +18,23 @@ package enum ListPartitionReassignments: Api {
         _ request: ListPartitionReassignmentsRequest, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
+        guard !context.connection.isFromStrom, !context.broker.core.hasLostController else {
+            return answer(request, isCurrent: true, context)
+        }
+        return context.withLatestMetadata(keptByteCount: frame.byteCount) {
+            answer(request, isCurrent: $0, context)
+        }
+    }
+
+    private static func answer(
+        _ request: ListPartitionReassignmentsRequest, isCurrent: Bool, _ context: RequestContext
+    ) -> Outcome {
         var response = ListPartitionReassignmentsResponse()
         response.errorMessage = nil
+        guard isCurrent else {
+            response.errorCode = ErrorCode.requestTimedOut.rawValue
+            return .reply(context.reply(response))
+        }
         response.topics =
             if let asked = request.topics {
                 asked.compactMap { topic in

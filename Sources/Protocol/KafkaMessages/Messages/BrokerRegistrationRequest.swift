@@ -26,6 +26,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
     package var isRestored: Bool = false
     package var doubtfulLogs: [DoubtfulLogs] = []
     package var relayPorts: String = ""
+    package var settings: [String] = []
 
     package init() {}
 
@@ -53,6 +54,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
             case 10022: isRestored = reader.bool()
             case 10023: doubtfulLogs = reader.structs(true, version)
             case 10030: relayPorts = reader.string(true)
+            case 10031: settings = reader.strings(true)
             default: break
             }
         }
@@ -98,6 +100,11 @@ package struct BrokerRegistrationRequest: RequestMessage {
         if !relayPorts.isEmpty {
             writer.begin(10030, &tags)
             writer.string(relayPorts, true)
+            writer.end(&tags)
+        }
+        if !settings.isEmpty {
+            writer.begin(10031, &tags)
+            writer.strings(settings, true)
             writer.end(&tags)
         }
     }

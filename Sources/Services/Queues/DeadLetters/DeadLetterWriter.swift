@@ -82,7 +82,7 @@ final class DeadLetterWriter: Sendable {
         let key = partition.key
         let source = partition.replica.partition
         let settings = ShareGroupSettings(
-            of: key.groupID, in: broker.image, broker.configuration.shares)
+            of: key.groupID, in: broker.image, broker.configuration)
         // A group that reads its own dead letters would write them again and again.
         guard !due.isEmpty, let name = settings.deadLetterTopic, name != source.topic else {
             return done(.success(.max))

@@ -27,6 +27,7 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var servedDirs: [Uuid] = []
     package var storedOffset: Int64 = -1
     package var relayPorts: String = ""
+    package var settings: [String] = []
 
     package init() {}
 
@@ -53,6 +54,7 @@ package struct RegisterBrokerRecord: TypedMessage {
             case 10021: servedDirs = reader.uuids(true)
             case 10022: storedOffset = reader.int64()
             case 10030: relayPorts = reader.string(true)
+            case 10031: settings = reader.strings(true)
             default: break
             }
         }
@@ -101,6 +103,11 @@ package struct RegisterBrokerRecord: TypedMessage {
         if !relayPorts.isEmpty {
             writer.begin(10030, &tags)
             writer.string(relayPorts, true)
+            writer.end(&tags)
+        }
+        if !settings.isEmpty {
+            writer.begin(10031, &tags)
+            writer.strings(settings, true)
             writer.end(&tags)
         }
     }
