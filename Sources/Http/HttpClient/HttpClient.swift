@@ -74,7 +74,7 @@ package final class HttpClient: Sendable {
             }
         }
         let lines = request.headers.map { "\($0.name): \($0.value)\n" }.joined()
-        var limits = timeouts.limits(for: max(request.body.count, request.room))
+        var limits = timeouts.limits(for: request)
         limits.total_ms = min(limits.total_ms, request.maxMilliseconds ?? .max)
         var status: Int32 = 0
         let body = unsafe [UInt8](unsafeUninitializedCapacity: request.room) { room, count in
@@ -132,10 +132,22 @@ package struct HttpTimeouts: Sendable {
 
     package init() {}
 
-    /// The limits for a request that moves so many bytes: it may not be slower than 64 KiB/s.
-    func limits(for count: Int) -> web_timeouts {
-        web_timeouts(
-            connect_ms: connectMilliseconds, stall_seconds: stallSeconds,
+    /// The time for a lengthy request; Amazon speaks of several minutes.
+    private static let lengthyMilliseconds: Int = 30 * 60_000
+
+    /// The limits for a request, which may not be slower than 64 KiB/s unless it is lengthy.
+    ///
+    /// A lengthy one may be silent for twice the time of a stall, which by default is botocore's 60 seconds.
+    func limits(for request: HttpRequest) -> web_timeouts {
+        guard !request.isLengthy else {
+            return web_timeouts(
+                connect_ms: connectMilliseconds, stall_seconds: 0,
+                silence_seconds: 2 * stallSeconds,
+                total_ms: Self.lengthyMilliseconds)
+        }
+        let count: Int = max(request.body.count, request.room)
+        return web_timeouts(
+            connect_ms: connectMilliseconds, stall_seconds: stallSeconds, silence_seconds: 0,
             total_ms: minMilliseconds + (growsWithSize ? count / 65 : 0))
     }
 }

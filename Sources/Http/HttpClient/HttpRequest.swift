@@ -11,6 +11,8 @@ package struct HttpRequest {
     package var ignoresProxy: Bool
     /// A time limit below the client's own; a request that reaches it loses its connection.
     package var maxMilliseconds: Int?
+    /// Whether the server may work for minutes, and meanwhile send only a blank now and then.
+    package var isLengthy: Bool = false
 
     package init(
         method: String, url: String, headers: [(name: String, value: String)] = [],

@@ -54,9 +54,10 @@ package enum ObjectStores {
         let profiles = AwsProfiles(environment)
         let profile = profiles.read()[
             configuration.profile ?? environment["AWS_PROFILE"] ?? "default"]
-        let region =
+        let given: String? =
             configuration.region ?? environment["AWS_REGION"] ?? environment["AWS_DEFAULT_REGION"]
-            ?? profile?["region"] ?? "us-east-1"
+            ?? profile?["region"]
+        let region: String = given.flatMap { $0 == "aws-global" ? nil : $0 } ?? "us-east-1"
         let http = try client(
             authorities: configuration.authorities ?? environment["AWS_CA_BUNDLE"]
                 ?? profile?["ca_bundle"])

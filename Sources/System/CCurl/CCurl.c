@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 // What we need of <curl/curl.h> (the ABI of libcurl.so.4), so that nothing has to be installed to build a broker.
 
@@ -20,14 +21,15 @@ enum {
     CAPATH = POINTER + 97, SSL_CTX_DATA = POINTER + 109, SSL_CTX_FUNCTION = FUNCTION + 108,
     SSLVERSION = LONG + 32, SSL_VERIFYPEER = LONG + 64, SSL_VERIFYHOST = LONG + 81,
     WRITEFUNCTION = FUNCTION + 11, READFUNCTION = FUNCTION + 12, HEADERFUNCTION = FUNCTION + 79,
-    SEEKFUNCTION = FUNCTION + 167,
+    SEEKFUNCTION = FUNCTION + 167, XFERINFOFUNCTION = FUNCTION + 219, XFERINFODATA = POINTER + 57,
+    NOPROGRESS = LONG + 43,
     LOW_SPEED_LIMIT = LONG + 19, LOW_SPEED_TIME = LONG + 20, NOBODY = LONG + 44, UPLOAD = LONG + 46,
     HTTP_VERSION = LONG + 84, BUFFERSIZE = LONG + 98, NOSIGNAL = LONG + 99, TIMEOUT_MS = LONG + 155,
     CONNECTTIMEOUT_MS = LONG + 156, PROTOCOLS = LONG + 181, PATH_AS_IS = LONG + 234,
     UPLOAD_BUFFERSIZE = LONG + 280, INFILESIZE_LARGE = OFFSET + 115,
 };
-enum { OK = 0, WRITE_ERROR = 23, SSL_CIPHER = 59, PEER_FAILED_VERIFICATION = 60, CACERT_BADFILE = 77,
-       ISSUER_ERROR = 83 };
+enum { OK = 0, WRITE_ERROR = 23, ABORTED_BY_CALLBACK = 42, SSL_CIPHER = 59, PEER_FAILED_VERIFICATION = 60,
+       CACERT_BADFILE = 77, ISSUER_ERROR = 83 };
 
 /// The functions of the library, once it is loaded; set before any session exists, and never again.
 static struct {
@@ -79,6 +81,9 @@ struct web_session {
     size_t size, count;
     const char *body;
     size_t body_count, sent;
+    /// How many bytes the request has moved, and the second in which it moved the last.
+    int64_t moved;
+    long moved_at, silence_seconds;
     char *authorities;
     int ignores_proxy;
     web_tls_setup tls_setup;
@@ -167,6 +172,23 @@ static int seek_body(void *context, int64_t offset, int origin) {
     return 0;
 }
 
+static long seconds(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec;
+}
+
+/// Ends a request that has been silent for too long; libcurl's own limit cannot be below one byte a second.
+static int watch_silence(void *context, int64_t to_receive, int64_t received, int64_t to_send, int64_t sent) {
+    (void)to_receive, (void)to_send;
+    web_session *session = context;
+    if (received + sent != session->moved) {
+        session->moved = received + sent;
+        session->moved_at = seconds();
+    }
+    return seconds() - session->moved_at > session->silence_seconds;
+}
+
 static int set_up_tls(CURL *handle, void *theirs, void *context) {
     (void)handle;
     web_session *session = context;
@@ -214,6 +236,11 @@ static void prepare(web_session *session, web_timeouts timeouts, const char *met
     curl.setopt(handle, TIMEOUT_MS, timeouts.total_ms);
     curl.setopt(handle, LOW_SPEED_LIMIT, 1000L);
     curl.setopt(handle, LOW_SPEED_TIME, timeouts.stall_seconds);
+    session->silence_seconds = timeouts.silence_seconds;
+    session->moved = -1;
+    curl.setopt(handle, NOPROGRESS, (long)!timeouts.silence_seconds);
+    curl.setopt(handle, XFERINFOFUNCTION, watch_silence);
+    curl.setopt(handle, XFERINFODATA, session);
     curl.setopt(handle, ERRORBUFFER, session->problem);
     curl.setopt(handle, HEADERFUNCTION, take_header);
     curl.setopt(handle, HEADERDATA, session);
@@ -261,6 +288,9 @@ int web_perform(web_session *session, web_timeouts timeouts, const char *method,
     *received = session->count;
     // A server may refuse a body before it has read it, and close the connection.
     if (code == OK || session->status >= 300) return session->status;
+    if (code == ABORTED_BY_CALLBACK)
+        snprintf(session->problem, sizeof session->problem, "the server is silent for %ld seconds",
+                 timeouts.silence_seconds);
     if (!session->problem[0]) snprintf(session->problem, sizeof session->problem, "%s", curl.strerror(code));
     return failure(session, code);
 }

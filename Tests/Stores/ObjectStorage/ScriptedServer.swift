@@ -36,6 +36,8 @@ final class ScriptedServer: Sendable {
         var cut: Int?
         /// Milliseconds before the reply.
         var pause = 0
+        /// How many blanks precede the body, two in a second.
+        var blanks = 0
 
         static func text(_ status: Int, _ text: String, _ headers: String...) -> Reply {
             Reply(status: status, headers: headers, body: Array(text.utf8))
@@ -90,9 +92,15 @@ final class ScriptedServer: Sendable {
             let head =
                 ["HTTP/1.1 \(reply.status) X"]
                 + (reply.headers.contains { $0.hasPrefix("content-length") }
-                    ? [] : ["content-length: \(reply.body.count)"]) + reply.headers
+                    ? [] : ["content-length: \(reply.blanks + reply.body.count)"]) + reply.headers
             let body = isEmpty ? [] : reply.body.prefix(reply.cut ?? .max)
-            try send(Array((head.joined(separator: "\r\n") + "\r\n\r\n").utf8) + body, connection)
+            var unsent = Array((head.joined(separator: "\r\n") + "\r\n\r\n").utf8)
+            for _ in 0..<reply.blanks {
+                try send(unsent + [0x20], connection)
+                unsent = []
+                Thread.sleep(milliseconds: 500)
+            }
+            try send(unsent + body, connection)
             if reply.cut != nil { return }
         }
     }

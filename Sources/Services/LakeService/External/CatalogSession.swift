@@ -65,7 +65,7 @@ struct CatalogSession: Sendable {
             throw .permanent("a request to the catalog cannot be signed: \(error.reason)")
         }
         let reply = try perform(request, at: "the catalog \(settings.url)")
-        if reply.status == 403 { signer?.forgetKeys() }
+        if reply.status == 403 { signer?.doubtKeys() }
         return reply
     }
 

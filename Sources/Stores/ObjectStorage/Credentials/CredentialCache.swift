@@ -3,48 +3,60 @@ import Syscalls
 /// Caches the credentials of a store, and renews them before they expire.
 ///
 /// One caller renews them, outside the lock, while the others continue with the old ones. If the
-/// renewal fails, the old credentials are used for as long as they are valid.
+/// renewal fails, the old credentials are used for as long as they are valid. Amazon accepts keys beyond their expiry
+/// while the service that renews them is down. So those are used until the store refuses them, as botocore does.
 final class CredentialCache: Sendable {
     let source: CredentialSource
     private let state = Lock(State())
 
     private struct State {
         var held: Credentials?
-        /// Until this time, no other caller renews credentials that are still valid.
-        var pause = Timestamp(rawValue: 0)
+        /// Until this time, nobody renews credentials that can be used.
+        var renewal: Timestamp = Timestamp(rawValue: 0)
+        /// Whether the credentials are used beyond their expiry, because there are no better ones.
+        var isExtended: Bool = false
+
+        func usable(at now: Timestamp) -> Credentials? {
+            isExtended || now.rawValue < held?.expiry?.rawValue ?? .max ? held : nil
+        }
     }
 
     /// Keys are renewed when they are valid for less than this.
     private static let renewalMarginMs: Int64 = 5 * 60_000
-    /// The time between attempts to renew keys that are still valid.
-    private static let pause: Int64 = 30_000
+    /// The time between attempts to renew keys that can still be used.
+    private static let pauseMs: Int64 = 30_000
 
     init(_ source: CredentialSource) {
         self.source = source
     }
 
-    /// Returns valid keys.
+    /// Returns the best keys that there are.
     ///
     /// It may ask a server for them.
     func current(at now: Timestamp = .now()) throws(ObjectStoreError) -> Credentials {
+        let next: Timestamp = Timestamp(rawValue: now.rawValue + Self.pauseMs)
         let usable = state.withLock { state -> Credentials? in
-            guard let held = state.held else { return nil }
-            let left = (held.expiry?.rawValue ?? .max) - now.rawValue
-            guard left < Self.renewalMarginMs else { return held }
-            guard left > 0, now < state.pause else {
-                state.pause = Timestamp(rawValue: now.rawValue + Self.pause)
-                return nil
-            }
-            return held
+            if now < state.renewal, let usable = state.usable(at: now) { return usable }
+            state.renewal = next
+            return nil
         }
         if let usable { return usable }
         do throws(ObjectStoreError) {
             let fresh = try source.fetch(at: now)
-            state.withLock { $0.held = fresh }
+            let end: Int64 = fresh.expiry?.rawValue ?? .max
+            state.withLock {
+                $0 = State(
+                    held: fresh,
+                    renewal: max(next, Timestamp(rawValue: end - Self.renewalMarginMs)),
+                    isExtended: end <= now.rawValue && source.extendsKeys(after: nil))
+            }
             return fresh
         } catch {
-            let held = state.withLock { $0.held }
-            guard let held, let expiry = held.expiry, now < expiry else { throw error }
+            let held: Credentials? = state.withLock { state in
+                state.isExtended = source.extendsKeys(after: error)
+                return state.usable(at: now)
+            }
+            guard let held else { throw error }
             return held
         }
     }
@@ -52,5 +64,10 @@ final class CredentialCache: Sendable {
     /// Forgets keys that the server refuses, so that the next request asks for new ones.
     func forget() {
         state.withLock { $0.held = nil }
+    }
+
+    /// Has the next request ask for new keys, but keeps these for the case that there are none.
+    func doubt() {
+        state.withLock { $0.renewal = Timestamp(rawValue: 0) }
     }
 }

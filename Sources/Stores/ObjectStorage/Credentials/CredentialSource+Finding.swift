@@ -148,7 +148,7 @@ extension CredentialSource.Dependencies {
     ) throws(SettingError) -> SecurityTokenService {
         let url =
             environment["AWS_ENDPOINT_URL_STS"] ?? environment["AWS_ENDPOINT_URL"]
-            ?? S3Bucket.amazon("sts", in: region)
+            ?? AmazonHosts.url(of: "sts", in: region)
         guard let endpoint = ResourceAddress(url), endpoint.scheme != .file else {
             throw .conflict(["strom.tier"], "strom.tier: \(url) is not an address for Amazon's STS")
         }

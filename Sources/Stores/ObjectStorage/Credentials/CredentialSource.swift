@@ -19,6 +19,17 @@ indirect enum CredentialSource: Sendable {
     /// The service account of a machine or a pod in Google's cloud.
     case googleMetadata(GoogleMetadata)
 
+    /// Whether keys are used beyond their expiry after a renewal has failed, or has given expired ones without an error.
+    ///
+    /// A token service that refuses a role is not down.
+    func extendsKeys(after error: ObjectStoreError?) -> Bool {
+        switch self {
+        case .instance, .container: true
+        case .webIdentity, .role: if case .refused = error { false } else { true }
+        case .given, .profile, .process, .googleAccount, .googleMetadata: false
+        }
+    }
+
     /// Returns new keys.
     func fetch(at now: Timestamp) throws(ObjectStoreError) -> Credentials {
         switch self {

@@ -18,6 +18,8 @@ package struct KeyVendor: Sendable {
 
     private let role: ReaderRole
     private let client: S3Client
+    /// The region of the settings, whose token service the broker asks wherever the bucket is.
+    private let ownRegion: String
 
     /// The lifetimes that are asked for; Amazon allows no shorter one.
     private static let seconds: ClosedRange<Int64> = 900...3600
@@ -32,6 +34,7 @@ package struct KeyVendor: Sendable {
         }
         self.role = role
         client = bucket.client
+        ownRegion = client.region
     }
 
     /// Asks for keys to a folder, whose URL ends with a slash; `user` names the session in the store's logs.
@@ -41,11 +44,13 @@ package struct KeyVendor: Sendable {
         throws(ObjectStoreError) -> Keys
     {
         let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.retryMs)
+        // Readers follow no redirection to another region.
+        if case .bucket = role.store.location { try client.learnRegion() }
         var attempts: Attempts = Attempts()
         while true {
             do {
                 let found: Keys = try keys(to: url, for: user, until: end, at: .now())
-                client.noteSuccess()
+                client.noteSuccess(after: attempts)
                 return found
             } catch {
                 guard case .unavailable(let problem) = error, .now() < deadline else { throw error }
@@ -72,7 +77,7 @@ package struct KeyVendor: Sendable {
 
     /// The server of the bucket if it is not Amazon's; such a server is its own token service.
     private var otherServer: String? {
-        client.bucket.endpoint.flatMap { $0.contains(".amazonaws.com") ? nil : $0 }
+        client.bucket.endpoint.flatMap { AmazonHosts.has($0) ? nil : $0 }
     }
 
     private func assumed(for prefix: String, by user: String, seconds: Int64, at now: Timestamp)
@@ -80,13 +85,13 @@ package struct KeyVendor: Sendable {
     {
         let url: String =
             role.endpoint ?? Environment.value(of: "AWS_ENDPOINT_URL_STS") ?? otherServer
-            ?? S3Bucket.amazon("sts", in: client.region)
+            ?? AmazonHosts.url(of: "sts", in: ownRegion)
         guard let endpoint = ResourceAddress(url) else { throw .refused("\(url) is no address") }
         let letters = user.filter {
             $0.isASCII && ($0.isLetter || $0.isNumber || "_+=,.@-".contains($0))
         }
         let service = SecurityTokenService(
-            http: client.http, endpoint: endpoint, region: client.region, role: role.name,
+            http: client.http, endpoint: endpoint, region: ownRegion, role: role.name,
             session: "strom-" + letters.prefix(58), duration: String(seconds),
             policy: policy(for: prefix).text)
         let keys: Credentials = try service.credentials(

@@ -21,9 +21,6 @@ struct SecurityTokenService: Sendable {
     /// A policy in JSON that narrows the permissions of the role.
     var policy: String?
 
-    /// Errors with the status 400 that are not the request's fault.
-    private static let retriableCodes = ["Throttling", "IDPCommunicationError"]
-
     /// Asks for keys with a web identity token.
     func credentials(forToken token: String) throws(ObjectStoreError) -> Credentials {
         try ask(
@@ -68,7 +65,10 @@ struct SecurityTokenService: Sendable {
             let error = XmlText(reply.errorBody)
             let problem =
                 "no keys for the role \(role): \(endpoint) answers \(reply.status) \(error["Message"] ?? "")"
-            let isBusy = reply.status == 429 || Self.retriableCodes.contains(error["Code"] ?? "")
+            let code: String = error["Code"] ?? ""
+            let isBusy: Bool =
+                reply.status == 429 || code == "IDPCommunicationError"
+                || S3Outcome.isRetriable(code)
             throw 300..<500 ~= reply.status && !isBusy ? .refused(problem) : .unavailable(problem)
         }
         return Credentials(

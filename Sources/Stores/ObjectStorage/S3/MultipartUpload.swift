@@ -60,6 +60,7 @@ struct MultipartUpload {
         request.body = Array(
             "<CompleteMultipartUpload>\(parts.joined())</CompleteMultipartUpload>".utf8)
         request.expected = .document("ETag")
+        request.isLengthy = true
         do throws(ObjectStoreError) {
             _ = try client.send(request)
         } catch {

@@ -3,11 +3,11 @@ import Scheduling
 /// A token bucket that allows retries only while most requests succeed, as in Amazon's own clients.
 ///
 /// Retries multiply the load on a server that is already failing. So all requests of a store share one
-/// budget: a retry costs five tokens, and a success earns one.
+/// budget: a retry costs five tokens, and gets them back if it succeeds. A first attempt that succeeds earns one.
 struct RetryBudget: Sendable {
     /// The capacity of the bucket, which allows a burst of 100 retries.
     private static let maxTokens = 500
-    /// The tokens for one retry; in the long run, at most one retry follows five successes.
+    /// The tokens for one retry.
     private static let cost = 5
     private var tokens = Self.maxTokens
 
@@ -21,8 +21,8 @@ struct RetryBudget: Sendable {
     }
 
     /// Notes that a request has succeeded.
-    mutating func earn() {
-        tokens = min(tokens + 1, Self.maxTokens)
+    mutating func earn(after attempts: Attempts) {
+        tokens = min(tokens + (attempts.count > 1 ? Self.cost : 1), Self.maxTokens)
     }
 }
 
@@ -33,7 +33,7 @@ struct Attempts {
     /// The limit on the backoff, and also on the pause that a server can request.
     private static let maxPauseMs: Int64 = 10_000
     private static let backoff = Backoff(firstMs: 400, maxMs: maxPauseMs)
-    private var count = 1
+    private(set) var count = 1
 
     /// How many milliseconds to wait before the next attempt; nil if there should be none.
     ///

@@ -21,17 +21,12 @@ struct S3Bucket: Sendable {
 
     /// The host that is signed, and the path in front of a key; the scheme comes with them.
     func address(in region: String) -> (scheme: String, host: String, path: String) {
-        let endpoint = endpoint ?? Self.amazon("s3", in: region)
+        let endpoint = endpoint ?? AmazonHosts.url(of: "s3", in: region)
         let scheme = endpoint.hasPrefix("http://") ? "http" : "https"
         // Proxies may drop the scheme's own port, so it is neither sent nor signed.
         let host =
             ResourceAddress(endpoint)?.authority ?? String(endpoint.dropFirst(scheme.count + 3))
         return usesPath
             ? (scheme, host, "/\(name.percentEncoded)") : (scheme, "\(name).\(host)", "")
-    }
-
-    /// Amazon's address of a service in a region.
-    static func amazon(_ service: String, in region: String) -> String {
-        "https://\(service).\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")"
     }
 }

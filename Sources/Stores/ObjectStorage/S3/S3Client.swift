@@ -20,6 +20,8 @@ final class S3Client: Sendable {
     /// The state that requests share, including the corrections from earlier responses.
     private struct State {
         var region: String
+        /// Whether the bucket has been asked for its region.
+        var knowsRegion: Bool = false
         /// How many milliseconds the server's clock is ahead of ours.
         var clockOffsetMs: Int64 = 0
         /// Whether uploads need the header `Content-MD5`, which costs as much time again as their signature.
@@ -39,6 +41,8 @@ final class S3Client: Sendable {
         var body: [UInt8] = []
         var room = 64 << 10
         var expected = S3Expectation.status
+        /// See `HttpRequest.isLengthy`.
+        var isLengthy: Bool = false
 
         /// The bytes that it is known to move.
         var byteCount: Int {
@@ -77,13 +81,14 @@ final class S3Client: Sendable {
         var attempts = Attempts()
         var corrections = 0
         while true {
+            let triedRegion: String = region
             let (outcome, reply) = try attemptUntilAnswered(request, &payload)
             var problem = ""
             var pause = Int64?.none
             switch outcome {
             case .done:
                 state.withLock { state in
-                    state.budget.earn()
+                    state.budget.earn(after: attempts)
                     state.traffic.count(request, reply)
                 }
                 return reply
@@ -91,6 +96,10 @@ final class S3Client: Sendable {
                 state.withLock { state in
                     state.traffic.count(request, reply)
                     if !error.isLoss { state.traffic.errors += 1 }
+                }
+                if request.key != nil || request.method != "HEAD", reply.isFromOtherRegion {
+                    try learnRegion()
+                    if region != triedRegion { continue }
                 }
                 throw error
             case .retry(let text, let seconds):
@@ -124,8 +133,23 @@ final class S3Client: Sendable {
         }
     }
 
+    /// Asks the bucket for its region, once.
+    ///
+    /// Amazon names the region even to those who may not ask, so a refusal is an answer too.
+    func learnRegion() throws(ObjectStoreError) {
+        guard !state.withLock({ $0.knowsRegion }) else { return }
+        do throws(ObjectStoreError) {
+            _ = try send(Request(method: "HEAD"))
+        } catch {
+            if case .unavailable = error { throw error }
+        }
+        state.withLock { $0.knowsRegion = true }
+    }
+
     /// Notes that a call to the token service has succeeded, whose retries come from the same budget.
-    func noteSuccess() { state.withLock { $0.budget.earn() } }
+    func noteSuccess(after attempts: Attempts) {
+        state.withLock { $0.budget.earn(after: attempts) }
+    }
 
     /// Notes that the server has listed keys out of order.
     func noteUnsortedList() { state.withLock { $0.traffic.hasUnsortedLists = true } }
@@ -209,6 +233,7 @@ final class S3Client: Sendable {
             url: "\(scheme)://\(host)\(path)\(query.isEmpty ? "" : "?\(query)")",
             headers: headers, body: request.body, room: request.room)
         signed.maxMilliseconds = limitMs
+        signed.isLengthy = request.isLengthy
         return try http.exchange(signed)
     }
 

@@ -64,20 +64,25 @@ enum S3Outcome: Equatable {
 
     /// Errors with a status of 4xx that are not the request's fault.
     private static let retriableCodes: Set = [
-        "RequestTimeout", "BadDigest", "XAmzContentSHA256Mismatch", "IncompleteBody",
-        "OperationAborted",
-        "SlowDown", "Throttling", "ThrottlingException", "RequestLimitExceeded", "TooManyRequests",
-        "KMS.ThrottlingException", "CrcMismatch",
+        "RequestTimeout", "RequestTimeoutException", "BadDigest", "XAmzContentSHA256Mismatch",
+        "IncompleteBody", "OperationAborted", "PriorRequestNotComplete", "CrcMismatch",
+        "SlowDown", "RequestLimitExceeded", "BandwidthLimitExceeded", "LimitExceededException",
     ]
 
     private static func mayPass(_ status: Int, _ code: String) -> Bool {
         status == 408 || status == 425 || status == 429 || (status >= 500 && status != 501)
-            || retriableCodes.contains(code)
+            || isRetriable(code)
+    }
+
+    /// Whether an error code of Amazon's services says that the same request may succeed later.
+    static func isRetriable(_ code: String) -> Bool {
+        retriableCodes.contains(code) || code.contains("Throttl")
+            || code.hasPrefix("TooManyRequests")
     }
 
     /// The region of the bucket, if the server refuses the request because of it.
     private static func region(in reply: HttpReply, _ error: XmlText) -> String? {
-        guard [301, 307, 400, 403].contains(reply.status) else { return nil }
+        guard [301, 302, 307, 400, 403].contains(reply.status) else { return nil }
         let region = reply.header("x-amz-bucket-region") ?? error["Region"] ?? ""
         let isPlain = region.utf8.allSatisfy {
             UInt8(ascii: "a")...UInt8(ascii: "z") ~= $0
@@ -102,5 +107,13 @@ enum S3Outcome: Equatable {
     private static func describe(_ status: Int, _ code: String, _ message: String?) -> String {
         let words = [code, message ?? ""].filter { !$0.isEmpty }.joined(separator: ": ")
         return "the server answers \(status)" + (words.isEmpty ? "" : " \(words)")
+    }
+}
+
+extension HttpReply {
+    /// Whether it says that the bucket is in another region, which it need not name.
+    var isFromOtherRegion: Bool {
+        [301, 302, 307].contains(status)
+            || XmlText(errorBody)["Code"] == "IllegalLocationConstraintException"
     }
 }

@@ -55,7 +55,8 @@ extension S3Store {
         guard keys.allSatisfy(ObjectKey.isValid), let md5 = client.md5(body) else { return false }
         let request = S3Client.Request(
             method: "POST", query: [(name: "delete", value: "")],
-            headers: [(name: "content-md5", value: Base64.text(md5))], body: body, room: 8 << 20)
+            headers: [(name: "content-md5", value: Base64.text(md5))], body: body, room: 8 << 20,
+            isLengthy: true)
         guard let reply = try? client.send(request) else { return false }
         let deleted = Set(XmlText(reply.body).elements("Deleted").map { $0["Key"] })
         return keys.allSatisfy { deleted.contains(client.bucket.prefix + $0) }

@@ -38,6 +38,6 @@ package struct ServiceSigner: Sendable {
             payload: HashFunction.sha256.hash(request.body).hexadecimal, at: .now())
     }
 
-    /// Has the next request ask for new keys, because the service has refused these.
-    package func forgetKeys() { credentials.forget() }
+    /// Has the next request ask for new keys, because the service may have refused these.
+    package func doubtKeys() { credentials.doubt() }
 }

@@ -24,6 +24,8 @@ typedef struct web_timeouts {
     long connect_ms;
     /// The request fails if hardly anything moves for so many seconds.
     long stall_seconds;
+    /// The request fails if not a single byte moves for so many seconds. Both limits are off at 0.
+    long silence_seconds;
     long total_ms;
 } web_timeouts;
 

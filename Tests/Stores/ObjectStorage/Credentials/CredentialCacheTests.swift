@@ -67,6 +67,30 @@ import Testing
         #expect(try cache.current(at: after(minutes: 57)).accessKey == "key4")
     }
 
+    @Test func `expired keys are used while their service is down, but not once it refuses`() throws
+    {
+        let next = Lock(answer("old", minutes: 60))
+        let server = try ScriptedServer { _ in next.withLock { $0 } }
+        let service = SecurityTokenService(
+            http: try HttpClient(), endpoint: try #require(ResourceAddress(server.url)),
+            region: "r", role: "arn:aws", session: "s")
+        let cache = CredentialCache(
+            .role(service, .given(Credentials(accessKey: "a", secretKey: "b"))))
+        #expect(try cache.current(at: start).accessKey == "old")
+        next.withLock { $0 = .error(503, "ServiceUnavailable") }
+        for minutes: Int64 in [600, 600, 601] {
+            #expect(try cache.current(at: after(minutes: minutes)).accessKey == "old")
+        }
+        #expect(server.requests.count == 3)
+        cache.doubt()
+        #expect(try cache.current(at: after(minutes: 601)).accessKey == "old")
+        #expect(server.requests.count == 4)
+        next.withLock { $0 = .error(403, "AccessDenied") }
+        for _ in 0..<2 {
+            #expect(throws: ObjectStoreError.self) { try cache.current(at: after(minutes: 602)) }
+        }
+    }
+
     @Test func `a profile takes a role with the keys of another`() throws {
         let server = try ScriptedServer { request in
             let isSigned = request.headers["authorization"]?.contains("Credential=base/") ?? false

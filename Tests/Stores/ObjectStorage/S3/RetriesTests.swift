@@ -24,8 +24,21 @@ import Testing
         var spent = 0
         while budget.spend() { spent += 1 }
         #expect(spent == 100)
-        for _ in 0..<5 { budget.earn() }
+        for _ in 0..<5 { budget.earn(after: Attempts()) }
         let spends = [budget.spend(), budget.spend()]
         #expect(spends == [true, false])
+    }
+
+    @Test func `the budget lasts as long as retries help`() {
+        var random = SystemRandomNumberGenerator()
+        var budget = RetryBudget()
+        var retried = Attempts()
+        _ = retried.pause(requested: nil, random: &random)
+        var count = 0
+        while count < 1000, budget.spend() {
+            budget.earn(after: retried)
+            count += 1
+        }
+        #expect(count == 1000)
     }
 }

@@ -79,6 +79,24 @@ import Testing
         #expect(Instant.now().milliseconds(since: begun) < 20_000)
     }
 
+    @Test func `the end of an upload is awaited while blanks arrive, and not in silence`() throws {
+        let ends = Lock(0)
+        let bucket = try ScriptedBucket { request, _ in
+            guard request.method == "POST", request.query("uploadId") != nil else { return .served }
+            var reply = ScriptedServer.Reply.text(200, "<R><ETag>1</ETag></R>")
+            ends.withLock { count in
+                count += 1
+                if count == 1 { reply.pause = 60_000 } else { reply.blanks = 8 }
+            }
+            return .refused(reply)
+        }
+        var timeouts = HttpTimeouts()
+        timeouts.stallSeconds = 1
+        try bucket.store(timeouts: timeouts)
+            .put("a", [UInt8](repeating: 1, count: MultipartUpload.minPartBytes + 1))
+        #expect(ends.withLock { $0 } == 2)
+    }
+
     @Test func `the region and the clock of the server are learned once`() throws {
         let ahead = Timestamp(rawValue: Timestamp.now().rawValue + 7_200_000)
         let bucket = try ScriptedBucket { request, _ in
