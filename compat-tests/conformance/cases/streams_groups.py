@@ -1,5 +1,6 @@
 """N-13: the members, tasks and offsets of streams groups (KIP-1071).
 
+The cases expect each assignment at once: Kafka 4.3 and later need group.streams.assignment.interval.ms=0.
 Some cases need RESTART, a group.streams.min.session.timeout.ms of at most 3000, or a group.streams.max.size of at most 10.
 """
 import time
