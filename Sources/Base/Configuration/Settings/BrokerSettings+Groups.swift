@@ -167,6 +167,15 @@ extension BrokerSettings {
             "group.streams.max.standby.replicas", .int, "2", in: .atLeast(0),
             "Maximum number of standby replicas that a streams group can set."),
         Setting(
+            "group.streams.assignors", .list, StreamsConfiguration.assignor, in: .nonEmptyList,
+            "No effect. Streams groups have one assignor, sticky."),
+        Setting(
+            "group.streams.rack.aware.assignment.tags", .list, "", in: .distinct,
+            "Client tags that members of streams groups should have. A member that lacks one is warned."),
+        Setting(
+            "group.streams.topology.description.plugin.class", .class, nil,
+            "No effect. Java class that stores the descriptions of topologies."),
+        Setting(
             "group.streams.initial.rebalance.delay.ms", .int, "3000", in: .atLeast(0),
             "Time in milliseconds that the first rebalance of a streams group waits for more members."
         ),

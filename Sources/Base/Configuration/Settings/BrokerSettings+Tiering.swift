@@ -84,6 +84,12 @@ extension BrokerSettings {
             "Size in bytes of a partition above which segments in the object store are deleted from the disk. -2 means log.retention.bytes."
         ),
         Setting(
+            "log.remote.copy.lag.ms", .long, "0", in: .atLeast(-1), update: .clusterWide,
+            "No effect. The broker copies a segment as soon as it is closed."),
+        Setting(
+            "log.remote.copy.lag.bytes", .long, "-1", in: .atLeast(-1), update: .clusterWide,
+            "No effect. The broker copies a segment as soon as it is closed."),
+        Setting(
             "remote.log.manager.copy.max.bytes.per.second", .long, "9223372036854775807",
             in: .atLeast(1), update: .clusterWide,
             "Maximum rate in bytes per second at which the broker copies segments to the object store."

@@ -1,6 +1,6 @@
 /// The settings of a broker: the one table of them.
 ///
-/// Names, types, defaults and ranges are Kafka 4.3's; what begins with `strom.` is only ours. The
+/// Names, types, defaults and ranges are Kafka 4.4's; what begins with `strom.` is only ours. The
 /// defaults of `log.dir` and `listeners` differ: data lies in `strom-data` under the directory in
 /// which the broker was started, and only this machine can connect. `transaction.two.phase.commit.enable`
 /// is true, because Flink's sink needs it. A range is narrower where Kafka takes

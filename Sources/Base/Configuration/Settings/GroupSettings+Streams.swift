@@ -19,5 +19,12 @@ extension GroupSettings {
             update: .clusterWide, synonyms: ["group.streams.initial.rebalance.delay.ms"],
             "Time in milliseconds that the first assignment of the streams group waits for more members."
         ),
+        Setting(
+            "streams.assignor.name", .string, nil, in: .oneOf([StreamsConfiguration.assignor]),
+            update: .clusterWide, "No effect. Streams groups have one assignor, sticky."),
+        Setting(
+            "streams.rack.aware.assignment.tags", .list, "", in: .distinct, update: .clusterWide,
+            synonyms: ["group.streams.rack.aware.assignment.tags"],
+            "Client tags that members of the streams group should have. A member that lacks one is warned."),
     ]
 }

@@ -1,6 +1,6 @@
 /// The settings that a topic may override: the one table of them.
 ///
-/// Names, types, defaults and ranges are Kafka 4.3's; what begins with `strom.` is only ours, and `confluent.` is Confluent's.
+/// Names, types, defaults and ranges are Kafka 4.4's; what begins with `strom.` is only ours, and `confluent.` is Confluent's.
 package enum TopicSettings {
     /// All rows, in Kafka's order.
     package static let all: [Setting] =
@@ -221,6 +221,14 @@ package enum TopicSettings {
         Setting(
             "remote.log.copy.disable", .boolean, "false", update: .clusterWide,
             "If true, the broker copies no more segments to the object store."),
+        Setting(
+            "remote.copy.lag.ms", .long, "0", in: .atLeast(-1), update: .clusterWide,
+            synonyms: ["log.remote.copy.lag.ms"],
+            "No effect. The broker copies a segment as soon as it is closed."),
+        Setting(
+            "remote.copy.lag.bytes", .long, "-1", in: .atLeast(-1), update: .clusterWide,
+            synonyms: ["log.remote.copy.lag.bytes"],
+            "No effect. The broker copies a segment as soon as it is closed."),
         Setting(
             "remote.log.delete.on.disable", .boolean, "false", update: .clusterWide,
             "If true, remote.storage.enable=false deletes the segments in the object store."

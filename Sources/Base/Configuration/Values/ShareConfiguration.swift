@@ -8,6 +8,7 @@ package struct ShareConfiguration: Sendable, Equatable {
     package var partitionMaxRecordLocks: Int
     package var maxShareSessions: Int
     package var deadLetterPrefix: String
+    package var createsDeadLetterTopics: Bool
     package var partitionCount: Int
     package var replicationFactor: Int
     package var minInsyncReplicas: Int
@@ -26,6 +27,7 @@ package struct ShareConfiguration: Sendable, Equatable {
         partitionMaxRecordLocks = values.number("group.share.partition.max.record.locks")
         maxShareSessions = values.number("group.share.max.share.sessions")
         deadLetterPrefix = values.text("errors.deadletterqueue.topic.name.prefix") ?? ""
+        createsDeadLetterTopics = values.flag("errors.deadletterqueue.auto.create.topics.enable")
         partitionCount = values.number("share.coordinator.state.topic.num.partitions")
         replicationFactor = values.number("share.coordinator.state.topic.replication.factor")
         minInsyncReplicas = values.number("share.coordinator.state.topic.min.isr")

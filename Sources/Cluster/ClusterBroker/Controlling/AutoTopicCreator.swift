@@ -120,7 +120,17 @@ extension BrokerCore {
         if let validationError = image.migrationError(about: "The schema registry") {
             return done(validationError)
         }
-        let topic = schemasTopic
+        create(schemasTopic, done)
+    }
+
+    /// Has the controller create a topic for dead letters, and calls `done` as ``createSchemasTopic(_:)`` does.
+    package func createDeadLetterTopic(_ name: String, _ done: @escaping @Sendable (String?) -> Void) {
+        var topic: NewTopic = NewTopic(name: name)
+        topic.configs = [("errors.deadletterqueue.group.enable", "true"), ("message.timestamp.type", "CreateTime")]
+        create(topic, done)
+    }
+
+    private func create(_ topic: NewTopic, _ done: @escaping @Sendable (String?) -> Void) {
         guard controller.isActive else {
             return member.ask(CreateTopicsRequest([topic]), of: quorum) { result in
                 guard let answer = (try? result.get())?.topics.first else {

@@ -6,6 +6,8 @@ package struct TokenRules: Equatable, Sendable {
     package var issuer: String?
     /// A token must be for one of them; empty for a token without an audience.
     package var audiences: [String] = []
+    /// Whether ``audiences`` is not checked.
+    package var allowsAnyAudience: Bool = false
     /// The claim with the name of the user.
     package var userClaim = "sub"
     /// The claim with the user's groups; nil if tokens put nobody into a group.
@@ -112,7 +114,7 @@ package struct TokenRules: Equatable, Sendable {
         let names = audience?.items?.map(\.string) ?? audience.map { [$0.string] } ?? []
         guard
             names.contains(where: { $0.map(audiences.contains) ?? false })
-                || audience == nil && audiences.isEmpty
+                || audience == nil && audiences.isEmpty || allowsAnyAudience
         else {
             throw TokenError("the token is for another audience: \(audience?.text ?? "none")")
         }

@@ -1,5 +1,6 @@
 import ClusterBroker
 import ClusterGroups
+import ClusterMetadata
 import ClusterReplication
 import ClusterShares
 import Configuration
@@ -88,6 +89,15 @@ final class DeadLetterWriter: Sendable {
             return done(.success(.max))
         }
         guard let commits = partition.broker?.commits else { return }
+        let shares: ShareConfiguration = broker.configuration.shares
+        // Kafka stores a name without the prefix too.
+        if shares.createsDeadLetterTopics, broker.image.topics[name] == nil, name.hasPrefix(shares.deadLetterPrefix) {
+            return broker.createDeadLetterTopic(name) { refusal in
+                // The next attempt finds the topic.
+                let reason: String = refusal.map { "it cannot be created (\($0))" } ?? "it is being created"
+                done(.failure(DeadLetterError(reason)))
+            }
+        }
         let topic = try DeadLetterTopic(name, for: key.partition, on: broker)
         // After INVALID_TIMESTAMP the letters are sent without timestamps, so that a wrong clock does not stop the
         // group.

@@ -54,8 +54,8 @@ import Testing
             .filter { !$0.summary.hasPrefix("No effect") }
             + ["authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found"]
             .compactMap(BrokerSettings.row)
-        // These two are read before the configuration, or allow what it would refuse.
-        let others = ["strom.sasl.jaas.file", "strom.sasl.plain.without.tls"]
+        // These are read before the configuration, or allow what it would refuse.
+        let others = ["strom.sasl.jaas.file", "strom.sasl.plain.without.tls", "sasl.oauthbearer.allow.unverified.issuer"]
         return rows.filter { !others.contains($0.name) }.map { row in
             let usual =
                 switch row.kind {
