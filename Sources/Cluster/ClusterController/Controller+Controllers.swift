@@ -1,4 +1,5 @@
 package import ClusterMetadata
+import Configuration
 import KafkaMessages
 package import Syscalls
 
@@ -12,4 +13,28 @@ extension Controller {
             draft.add(.registerController(RegisterControllerRecord(controller)))
         }
     }
+
+    /// Removes the registration of a controller; one that still runs registers again (KIP-1312).
+    package func unregister(controller id: Int32, now: Timestamp) throws(ClusterError) -> Decision<Void> {
+        let decision: Decision<ClusterError?> = try decide(now: now) { draft in
+            guard id != draft.configuration.nodeID else {
+                return .invalidRequest("Controller cannot unregister itself while it is active.")
+            }
+            guard draft.image.metadataVersion >= SupportedFeature.metadataVersionWithUnregistration
+            else { return .keepsControllers }
+            guard draft.image.controllers[id] != nil else { return .controllerNotRegistered(id) }
+            var record: UnregisterControllerRecord = UnregisterControllerRecord()
+            record.controllerId = id
+            draft.add(.unregisterController(record))
+            return nil
+        }
+        if let error = decision.value { throw error }
+        return Decision(value: (), offset: decision.offset)
+    }
+}
+
+extension ClusterError {
+    /// The cluster's level has no record that unregisters a controller.
+    package static let keepsControllers: ClusterError = .unsupported(
+        "The current MetadataVersion is too old to support controller unregistration.")
 }

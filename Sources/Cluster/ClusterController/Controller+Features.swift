@@ -120,6 +120,12 @@ extension Draft {
         {
             return "The lowest level above 0 is \(SupportedFeature.oldestClusterVersion)."
         }
+        if update.level > max(present, SupportedFeature.usualLevels[update.feature] ?? .max),
+            image.usesOwnRecords, image.clusterVersion < 5
+        {
+            return
+                "Version 0.5.0 can still join this cluster, and does not know that level. Run `strom cluster upgrade` first."
+        }
         guard update.level < present else {
             return update.level == present || direction == .upgrade
                 ? nil : "Can't downgrade to a newer version."

@@ -75,8 +75,7 @@ extension Registration {
     }
 
     private func validationError(aboutDirectoriesIn image: MetadataImage) -> ClusterError? {
-        let level = image.features[SupportedFeature.metadataVersion, default: 0]
-        guard level >= SupportedFeature.metadataVersionWithDirectories else { return nil }
+        guard image.metadataVersion >= SupportedFeature.metadataVersionWithDirectories else { return nil }
         guard !directories.isEmpty else {
             return .invalidRegistration("No directories specified in request")
         }

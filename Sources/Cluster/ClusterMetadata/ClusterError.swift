@@ -24,6 +24,7 @@ package enum ClusterError: Error, Equatable, Sendable {
     /// The sender is an earlier incarnation of the broker.
     case staleBrokerEpoch
     case brokerNotRegistered(Int32)
+    case controllerNotRegistered(Int32)
     /// Another incarnation of the broker still takes part.
     case duplicateBroker
     case invalidRegistration(String)
@@ -74,6 +75,7 @@ package enum ClusterError: Error, Equatable, Sendable {
         case .throttled: "The throttling quota has been exceeded."
         case .staleBrokerEpoch: "The broker has registered anew since."
         case .brokerNotRegistered(let id): "Broker id \(id) is not registered."
+        case .controllerNotRegistered(let id): "Controller ID \(id) is not currently registered."
         case .duplicateBroker:
             "Another broker is registered with that broker id. If the broker was recently restarted "
                 + "this should self-resolve once the heartbeat manager expires the broker's session."

@@ -14,6 +14,8 @@ package struct MetadataReplay {
     package var committed: (image: MetadataImage, next: Offset)
     private var all: (image: MetadataImage, next: Offset)
     private let knownEnd: Offset
+    /// What `kafka-storage format` has put into the snapshot at offset 0; it counts once a controller has appended it.
+    private var formatted: MetadataImage?
 
     /// Begins with the snapshot; `membership` holds as long as no record names voters.
     package init(_ files: MetadataFiles, _ membership: Membership, clusterID: String) {
@@ -21,17 +23,30 @@ package struct MetadataReplay {
         if let snapshot, snapshot.end == .zero {
             // The voters of `kafka-storage format`; the first leader writes them to the log (KIP-853).
             memberships = MembershipHistory(initial: snapshot.membership ?? membership)
+            formatted = snapshot.image
         } else {
             memberships = MembershipHistory(
                 initial: membership, entries: snapshot?.membershipEntries ?? [])
         }
-        all = (snapshot?.image ?? MetadataImage(clusterID: clusterID), snapshot?.end ?? .zero)
+        let image: MetadataImage? = snapshot?.end == .zero ? nil : snapshot?.image
+        all = (image ?? MetadataImage(clusterID: clusterID), snapshot?.end ?? .zero)
         committed = all
         knownEnd = files.log.highWatermark
     }
 
     /// Replays the log from the snapshot's end offset.
     package mutating func read(_ log: MetadataLog) throws(ClusterError) {
+        let before: MembershipHistory = memberships
+        try replay(log)
+        // Version 0.5.0 has worked with the formatted records without appending them.
+        guard let formatted, all.image.metadataVersion == 0, !all.image.brokers.isEmpty else { return }
+        memberships = before
+        all = (formatted, .zero)
+        committed = all
+        try replay(log)
+    }
+
+    private mutating func replay(_ log: MetadataLog) throws(ClusterError) {
         let start = all.next
         try check(log, start)
         var (image, next) = all

@@ -37,8 +37,8 @@ import Testing
         (FeatureUpdate("group.version", to: -1, .unsafeDowngrade), "cannot be less than 0."),
         (FeatureUpdate("group.version", to: 0, .upgrade), "either safe or unsafe downgrade."),
         (FeatureUpdate("group.version", to: 1, nil), "does not support the given upgrade type."),
-        (FeatureUpdate("metadata.version", to: 31, .upgrade), "only supports versions 7-30."),
-        (FeatureUpdate("metadata.version", to: 0, .safeDowngrade), "only supports versions 7-30."),
+        (FeatureUpdate("metadata.version", to: 34, .upgrade), "only supports versions 7-33."),
+        (FeatureUpdate("metadata.version", to: 0, .safeDowngrade), "only supports versions 7-33."),
         (FeatureUpdate("metadata.version", to: 28, .safeDowngrade), "might delete metadata"),
         (FeatureUpdate("metadata.version", to: 28, .unsafeDowngrade), "Unsafe metadata downgrade"),
         (FeatureUpdate("strom.cluster.version", to: 0, .safeDowngrade), "could not read"),
@@ -134,6 +134,18 @@ import Testing
         _ = try controller.updateFeatures(
             [FeatureUpdate("strom.migration", to: 0, .safeDowngrade)], now: Timestamp(rawValue: 0))
         #expect(controller.latestImage.clusterVersion == highest)
+    }
+
+    @Test(arguments: [FeatureUpdate("metadata.version", to: 31, .upgrade), FeatureUpdate("share.version", to: 2, .upgrade)])
+    func `a level of Kafka 4,4 waits until version 0,5,0 cannot come back`(update: FeatureUpdate) throws {
+        let world = try MemberWorld()
+        func refusal() throws -> String? {
+            try world.controller.updateFeatures([update], now: world.now).value[0]?.message
+        }
+        try world.setLevel(4)
+        #expect(try refusal()?.contains("Version 0.5.0 can still join") == true)
+        try world.setLevel(5)
+        #expect(try refusal() == nil)
     }
 
     @Test(arguments: [1, 2, 3] as [Int16])

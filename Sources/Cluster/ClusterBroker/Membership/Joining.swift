@@ -121,8 +121,7 @@ package struct Joining {
 
     private mutating func joinMigration() throws(ClusterError) {
         try core.image.refuseUnknownLevels()
-        let level = core.image.features[SupportedFeature.metadataVersion, default: 0]
-        guard level >= SupportedFeature.metadataVersionWithDirectories else {
+        guard core.image.metadataVersion >= SupportedFeature.metadataVersionWithDirectories else {
             throw .unsupported("A cluster of Apache Kafka needs metadata.version 3.7-IV2 or later")
         }
         let succeedsKafka = KafkaSuccession(of: core.nodeID, in: core.image) != nil

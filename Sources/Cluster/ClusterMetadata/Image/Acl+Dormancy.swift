@@ -17,10 +17,18 @@ extension Acl {
     /// Whether older brokers match no client with it.
     package var canBeDormant: Bool { needsNetworks || namesGroup }
 
-    /// The ACL as a cluster has it whose brokers all enforce ACLs of its kind, or not.
-    package func inCluster(enforcingIt: Bool) -> Acl {
+    /// Whether it is for a network, and Apache Kafka enforces it at this level (KIP-1276).
+    func isNetworkOfKafka(at metadataVersion: Int16) -> Bool {
+        metadataVersion >= SupportedFeature.metadataVersionWithNetworks && host.contains("/")
+            && !namesGroup
+    }
+
+    /// The ACL as a cluster with these levels has it: dormant if some of its brokers may ignore it.
+    package func inCluster(at clusterVersion: Int16, metadataVersion: Int16) -> Acl {
         var acl: Acl = self
-        if !enforcingIt { acl.isDormant = canBeDormant }
+        if clusterVersion == 0, !isNetworkOfKafka(at: metadataVersion) {
+            acl.isDormant = canBeDormant
+        }
         return acl
     }
 
@@ -85,5 +93,5 @@ extension Acl {
 
 extension SupportedFeature {
     /// The level of ``metadataVersion`` from which Apache Kafka enforces ACLs for networks: 4.4-IV1.
-    package static let metadataVersionWithNetworks: Int16 = 32
+    fileprivate static let metadataVersionWithNetworks: Int16 = 32
 }

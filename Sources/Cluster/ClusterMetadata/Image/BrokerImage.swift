@@ -107,11 +107,11 @@ package struct SupportedFeature: Sendable, Hashable {
     package static let metadataVersionWithDirectories: Int16 = 17
     /// From this level on data directories can be cordoned (4.3-IV0).
     package static let metadataVersionWithCordons: Int16 = 30
-    /// The highest level of ``metadataVersion`` that this build knows: that of Kafka 4.3.
-    package static let newestMetadataVersion: Int16 = 30
+    /// From this level on controllers can be unregistered (4.4-IV2).
+    package static let metadataVersionWithUnregistration: Int16 = 33
     /// Which protocols groups may speak: 1 has KIP-848.
     package static let groupVersion = "group.version"
-    /// Level 1 has share groups (KIP-932).
+    /// Level 1 has share groups (KIP-932); at 2 Kafka writes dead letters, as Strom does at 1 (KIP-1191).
     package static let shareVersion = "share.version"
     /// Level 1 has streams groups (KIP-1071).
     package static let streamsVersion = "streams.version"
@@ -156,11 +156,11 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// What this build can do, as ApiVersions tells it.
     package static let ofThisBuild = [
-        SupportedFeature(name: metadataVersion, versions: 7...newestMetadataVersion),
+        SupportedFeature(name: metadataVersion, versions: 7...33),
         SupportedFeature(name: groupVersion, versions: 0...1),
         SupportedFeature(name: transactionVersion, versions: 0...2),
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
-        SupportedFeature(name: shareVersion, versions: 0...1),
+        SupportedFeature(name: shareVersion, versions: 0...2),
         SupportedFeature(name: streamsVersion, versions: 0...1),
         SupportedFeature(name: lakeVersion, versions: 0...2),
         SupportedFeature(name: tierVersion, versions: 0...newestTierVersion),
@@ -181,10 +181,19 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// The feature levels that a new cluster finalizes, as does a single broker that starts on an older directory.
     package static let finalizedAtBirth: [(name: String, level: Int16)] = [
-        (metadataVersion, newestMetadataVersion), (groupVersion, 1), (transactionVersion, 2),
+        (metadataVersion, usualMetadataVersion), (groupVersion, 1), (transactionVersion, 2),
         (eligibleLeaders, 1),
-        (shareVersion, 1), (streamsVersion, 1), (clusterVersion, newestClusterVersion),
+        (shareVersion, usualShareVersion), (streamsVersion, 1), (clusterVersion, newestClusterVersion),
     ]
+
+    /// The levels above which a cluster goes only on request: those of Kafka 4.3, and the highest of version 0.5.0.
+    ///
+    /// Kafbat UI takes a `metadata.version` that it does not know for a very old one, and then overwrites the settings of topics.
+    package static let usualLevels: [String: Int16] = [
+        metadataVersion: usualMetadataVersion, shareVersion: usualShareVersion,
+    ]
+    private static let usualMetadataVersion: Int16 = 30
+    private static let usualShareVersion: Int16 = 1
 }
 
 extension [SupportedFeature] {

@@ -29,8 +29,7 @@ extension MetadataImage {
 
     /// Whether `metadata.version` lets data directories be cordoned.
     package var allowsCordons: Bool {
-        features[SupportedFeature.metadataVersion, default: 0]
-            >= SupportedFeature.metadataVersionWithCordons
+        metadataVersion >= SupportedFeature.metadataVersionWithCordons
     }
 
     /// What the settings of a broker cordon, whether or not ``allowsCordons`` holds.

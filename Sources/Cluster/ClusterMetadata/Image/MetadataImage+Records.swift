@@ -151,12 +151,13 @@ extension AccessControlEntryRecord {
         operation = acl.operation.rawValue
         permissionType = acl.permission.rawValue
         isAwake = acl.permission == .allow && acl.canBeDormant && !acl.isDormant
+        isDormant = acl.permission == .allow && acl.isDormant && acl.isNetworkOfKafka(at: .max)
     }
 }
 
 extension Acl {
-    /// Reads a record; nil where it holds a number that this build does not know.
-    init?(_ record: AccessControlEntryRecord) {
+    /// Reads a record that was stored at that level; nil where it holds a number that this build does not know.
+    init?(_ record: AccessControlEntryRecord, at metadataVersion: Int16) {
         guard let type = ResourceType(rawValue: record.resourceType),
             let kind = ResourcePattern.Kind(rawValue: record.patternType),
             let operation = AclOperation(rawValue: record.operation),
@@ -165,7 +166,8 @@ extension Acl {
         self.init(
             ResourcePattern(type, record.resourceName, kind), principal: record.principal,
             host: record.host, operation, permission)
-        isDormant = permission == .allow && canBeDormant && !record.isAwake
+        let isAwake: Bool = record.isAwake || isNetworkOfKafka(at: metadataVersion) && !record.isDormant
+        isDormant = permission == .allow && canBeDormant && !isAwake
     }
 }
 

@@ -206,7 +206,7 @@ extension MetadataImage {
     }
 
     private mutating func add(_ record: AccessControlEntryRecord) {
-        let acl = Acl(record)
+        let acl = Acl(record, at: metadataVersion)
         acls.set(record.id, to: acl)
         kept[.accessControlEntry(record.id)] = acl == nil ? .accessControlEntry(record) : nil
     }

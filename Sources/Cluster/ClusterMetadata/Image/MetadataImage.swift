@@ -64,6 +64,9 @@ package struct MetadataImage: Sendable {
         brokers.values.filter { !$0.isFenced }.sorted { $0.id < $1.id }
     }
 
+    /// The finalized level of ``SupportedFeature/metadataVersion``.
+    package var metadataVersion: Int16 { features[SupportedFeature.metadataVersion, default: 0] }
+
     /// The finalized level of ``SupportedFeature/clusterVersion``.
     package var clusterVersion: Int16 { features[SupportedFeature.clusterVersion, default: 0] }
 

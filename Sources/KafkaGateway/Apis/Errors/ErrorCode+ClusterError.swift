@@ -20,6 +20,7 @@ extension ClusterError {
         case .throttled: .throttlingQuotaExceeded
         case .staleBrokerEpoch: .staleBrokerEpoch
         case .brokerNotRegistered: .brokerIdNotRegistered
+        case .controllerNotRegistered: .controllerIdNotRegistered
         case .duplicateBroker: .duplicateBrokerRegistration
         case .invalidRegistration: .invalidRegistration
         case .electionNotNeeded: .electionNotNeeded

@@ -12,8 +12,10 @@ struct ClusterUpgrade: ParsableCommand {
         abstract: "Raise the levels of the cluster's features, so that clients can use them.",
         discussion: """
             Run it when all brokers run the new version. Without options it raises each
-            feature to the highest level that the brokers support. All levels are
-            changed, or none. A single broker raises new features when it starts,
+            feature to the level of a new cluster. The levels of Kafka 4.4 need
+            --release-version 4.4. All levels are changed, or none.
+
+            A single broker raises new features when it starts,
             unless strom.feature.upgrade.enable is false. strom.cluster.version
             cannot be lowered again, and older versions of Strom cannot join a cluster
             with its new level.
@@ -47,10 +49,10 @@ struct ClusterUpgrade: ParsableCommand {
         guard options.feature.isEmpty else {
             return FeatureStep.steps(to: options.feature, from: features)
         }
-        let highest = features.filter(\.followsUpgrades).map {
-            FeatureLevel(name: $0.name, level: $0.highest)
+        let usual: [FeatureLevel] = features.compactMap { feature in
+            feature.upgrade.map { FeatureLevel(name: feature.name, level: $0) }
         }
-        let wanted = options.releaseVersion == nil ? highest : options.levels(among: features)
+        let wanted = options.releaseVersion == nil ? usual : options.levels(among: features)
         return FeatureStep.steps(to: wanted, from: features).filter { $0.to > $0.from }
     }
 }

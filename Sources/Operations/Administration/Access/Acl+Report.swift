@@ -77,13 +77,10 @@ extension KafkaClient {
     package func markingDormant(_ acls: [Acl]) throws(ClientError) -> [Acl] {
         guard acls.contains(where: \.canBeDormant) else { return acls }
         let features: [ClusterFeature] = try features()
-        let enforcesAll: Bool =
-            features.level(of: SupportedFeature.clusterVersion) > 0
-        let isKafkaWithNetworks: Bool =
-            features.level(of: SupportedFeature.metadataVersion)
-            >= SupportedFeature.metadataVersionWithNetworks
         return acls.map {
-            $0.inCluster(enforcingIt: enforcesAll || isKafkaWithNetworks && !$0.namesGroup)
+            $0.inCluster(
+                at: features.level(of: SupportedFeature.clusterVersion),
+                metadataVersion: features.level(of: SupportedFeature.metadataVersion))
         }
     }
 }

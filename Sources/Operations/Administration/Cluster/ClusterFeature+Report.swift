@@ -3,12 +3,15 @@ package import Encoding
 package import KafkaClient
 
 extension ClusterFeature {
-    /// Whether `strom cluster upgrade` raises this feature when no feature is named.
+    /// The level to which `strom cluster upgrade` raises this feature when no feature is named; nil if it stays.
     ///
     /// `kraft.version` is excluded: it says how the voters are configured, not which version the nodes run.
-    package var followsUpgrades: Bool {
-        name != Self.kraftVersion
-            && (!SupportedFeature.finalizedByFirstUse.contains(name) || finalized > 0)
+    package var upgrade: Int16? {
+        guard name != Self.kraftVersion,
+            !SupportedFeature.finalizedByFirstUse.contains(name) || finalized > 0
+        else { return nil }
+        let level: Int16 = min(highest, SupportedFeature.usualLevels[name] ?? .max)
+        return level > finalized ? level : nil
     }
 
     /// As commands and the HTTP API show it.

@@ -122,7 +122,6 @@ package struct ClusterInspector {
             $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
         }
         overview.isMigrating = features.showOpenMigration
-        overview.upgradableFeatures = features.filter(\.followsUpgrades)
-            .filter { $0.finalized < $0.highest }.map(\.name)
+        overview.upgradableFeatures = features.filter { $0.upgrade != nil }.map(\.name)
     }
 }

@@ -82,6 +82,26 @@ import Testing
         }
     }
 
+    @Test func `Kafka's ALLOW for a network grants if it is stored at level 32, also after a snapshot`() {
+        var image = MetadataImage(clusterID: "c")
+        func store(_ principal: String, _ host: String) {
+            let acl = Acl(ResourcePattern(.topic, "t"), principal: principal, host: host, .read)
+            var record = AccessControlEntryRecord(acl, id: Uuid(high: 1, low: UInt64(image.acls.sorted.count)))
+            record.isAwake = false
+            image.apply(.accessControlEntry(record))
+        }
+        image.apply(.featureLevel(FeatureLevelRecord(name: "metadata.version", level: 31)))
+        store("User:early", "10.0.0.0/8")
+        image.apply(.featureLevel(FeatureLevelRecord(name: "metadata.version", level: 32)))
+        store("User:late", "10.0.0.0/8")
+        store("Group:late", "10.0.0.0/8")
+        store("User:late", "fe80::1")
+        var copy = MetadataImage(clusterID: "c")
+        image.forEachRecord { copy.apply($0) }
+        #expect(image.acls.sorted.map(\.1.isDormant) == [true, false, true, true])
+        #expect(copy.acls.sorted.map(\.1.isDormant) == [true, false, true, true])
+    }
+
     @Test func `an ACL for a group applies to its members, unless it is dormant`() {
         let topic = ResourcePattern(.topic, "t")
         var allow = Acl(topic, principal: "Group:staff", .read)
@@ -94,7 +114,7 @@ import Testing
         #expect(ruling("a", "other", "staff") == .allowed)
         #expect(ruling("staff") == .denied)
         #expect(ruling("a", "staff", "guests") == .denied)
-        allow = allow.inCluster(enforcingIt: false)
+        allow = allow.inCluster(at: 0, metadataVersion: 30)
         #expect(ruling("a", "staff") == .denied)
     }
 

@@ -28,6 +28,20 @@ struct ClusterUpgradeTests {
             ])
     }
 
+    @Test func `the levels of Kafka 4,4 are raised only on request`() throws {
+        let features = [
+            ClusterFeature(name: "metadata.version", highest: 33, finalized: 29),
+            ClusterFeature(name: "share.version", highest: 2, finalized: 0),
+        ]
+        func goals(_ arguments: String...) throws -> [Int16] {
+            let command = try Root.parsed(["cluster", "upgrade"] + arguments) as? ClusterUpgrade
+            return ClusterUpgrade.steps(try #require(command).levels, from: features).map(\.to)
+        }
+        #expect(try goals() == [30, 1])
+        #expect(try goals("--release-version", "4.3") == [30, 1])
+        #expect(try goals("--release-version", "4.4") == [33, 2])
+    }
+
     @Test func `the level of tiered storage is raised once it is in use`() throws {
         let command = try Root.parsed(["cluster", "upgrade"]) as? ClusterUpgrade
         let tier = ClusterFeature(name: "strom.tier.version", highest: 2, finalized: 1)
