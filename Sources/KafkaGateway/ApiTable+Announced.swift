@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterPeers
 import KafkaMessages
 import KafkaProtocol
@@ -16,6 +17,11 @@ extension ApiTable {
         case peers
     }
 
+    /// The highest versions that version 0.5.0 answers, where this one has more.
+    private static let highestAtLevel4: [ApiKey: Int16] = [
+        .txnOffsetCommit: 5, .deleteGroups: 2, .streamsGroupHeartbeat: 0, .streamsGroupDescribe: 0,
+    ]
+
     /// Returns the APIs that are advertised to a connection; Strom's own are advertised only to its nodes and commands.
     ///
     /// Clients begin to push metrics when those APIs are advertised, so they are hidden unless there is a collector.
@@ -26,6 +32,9 @@ extension ApiTable {
         let isStrom = connection.isFromStrom
         let hidden: [ApiKey] =
             loop.hasCollector ? [] : [.getTelemetrySubscriptions, .pushTelemetry]
+        // A relay passes requests on to a broker that may run version 0.5.0.
+        let limits: [ApiKey: Int16] =
+            connection.line != nil && loop.image.clusterVersion < 5 ? Self.highestAtLevel4 : [:]
         return rows.filter {
             $0.isAnnounced(to: audience) && (isStrom || !$0.key.isOwn) && !hidden.contains($0.key)
         }.map {
@@ -33,7 +42,7 @@ extension ApiTable {
             var entry = ApiVersionsResponse.ApiKeys()
             entry.apiKey = row.key.rawValue
             entry.minVersion = row.announced.lowerBound
-            entry.maxVersion = row.announced.upperBound
+            entry.maxVersion = limits[row.key] ?? row.announced.upperBound
             return entry
         }
     }

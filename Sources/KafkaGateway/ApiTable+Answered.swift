@@ -112,6 +112,8 @@ extension ApiTable {
         Row(DescribeShareGroupOffsets.self, needs: [.describe(.group), .describe(.topic)]),
         Row(AlterShareGroupOffsets.self, needs: [.read(.group), .read(.topic)]),
         Row(DeleteShareGroupOffsets.self, needs: [.delete(.group), .read(.topic)]),
+        Row(StreamsGroupTopologyDescriptionUpdate.self, needs: [.read(.group)]),
+        Row(UnregisterController.self, needs: [.alter(.cluster)]),
         Row(LocateNodes.self, needs: [.clusterAction]),
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
         Row(DescribeDiagnostics.self, needs: [.describeConfigs(.cluster)]),
@@ -139,7 +141,7 @@ extension ApiTable {
         """
         # Protocol
 
-        The broker supports these APIs, in the versions of Kafka 4.3; ApiVersions has those of 4.4. As in Kafka, a request for any
+        The broker supports these APIs, in the versions of Kafka 4.4. As in Kafka, a request for any
         other API or version ends the connection. [Kafka's semantics](../internals/kafka-semantics.md) describes
         what the APIs do, and `Sources/Protocol/KafkaMessages/Schema` their fields. This page is generated from
         `Sources/KafkaGateway/ApiTable+Answered.swift` (`make docs`).

@@ -60,7 +60,8 @@ private let maxNamed = 10 * Draft.recordLimit
 extension Draft {
     fileprivate mutating func create(_ acl: Acl) throws(ClusterError) {
         try acl.check()
-        let acl: Acl = acl.inCluster(at: image.clusterVersion, metadataVersion: image.metadataVersion)
+        let acl: Acl = acl.inCluster(
+            at: image.clusterVersion, metadataVersion: image.metadataVersion)
         let known: (id: Uuid, acl: Acl)? = image.acls.matching(AclFilter(acl)).first
         guard known == nil || known?.acl.isDormant == true && !acl.isDormant else { return }
         guard room > 0 else {

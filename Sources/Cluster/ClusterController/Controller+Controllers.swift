@@ -15,7 +15,9 @@ extension Controller {
     }
 
     /// Removes the registration of a controller; one that still runs registers again (KIP-1312).
-    package func unregister(controller id: Int32, now: Timestamp) throws(ClusterError) -> Decision<Void> {
+    package func unregister(controller id: Int32, now: Timestamp) throws(ClusterError) -> Decision<
+        Void
+    > {
         let decision: Decision<ClusterError?> = try decide(now: now) { draft in
             guard id != draft.configuration.nodeID else {
                 return .invalidRequest("Controller cannot unregister itself while it is active.")

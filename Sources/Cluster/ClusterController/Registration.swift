@@ -75,7 +75,9 @@ extension Registration {
     }
 
     private func validationError(aboutDirectoriesIn image: MetadataImage) -> ClusterError? {
-        guard image.metadataVersion >= SupportedFeature.metadataVersionWithDirectories else { return nil }
+        guard image.metadataVersion >= SupportedFeature.metadataVersionWithDirectories else {
+            return nil
+        }
         guard !directories.isEmpty else {
             return .invalidRegistration("No directories specified in request")
         }

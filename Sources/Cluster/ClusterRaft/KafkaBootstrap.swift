@@ -16,7 +16,9 @@ package enum KafkaBootstrap {
         return found.isEmpty ? try records(in: "bootstrap.checkpoint", on: disk) : found
     }
 
-    private static func records(in fileName: String, on disk: any Disk) throws(ClusterError) -> [MetadataRecord] {
+    private static func records(in fileName: String, on disk: any Disk) throws(ClusterError)
+        -> [MetadataRecord]
+    {
         var records: [MetadataRecord] = []
         do {
             guard let bytes = try CheckpointFile.read(fileName, on: disk) else { return [] }

@@ -39,7 +39,9 @@ package struct MetadataReplay {
         let before: MembershipHistory = memberships
         try replay(log)
         // Version 0.5.0 has worked with the formatted records without appending them.
-        guard let formatted, all.image.metadataVersion == 0, !all.image.brokers.isEmpty else { return }
+        guard let formatted, all.image.metadataVersion == 0, !all.image.brokers.isEmpty else {
+            return
+        }
         memberships = before
         all = (formatted, .zero)
         committed = all

@@ -70,6 +70,7 @@ extension ListConfigResources: ClusterApi {}
 extension ListPartitionReassignments: ClusterApi {}
 extension RemoveRaftVoter: ClusterApi {}
 extension UnregisterBroker: ClusterApi {}
+extension UnregisterController: ClusterApi {}
 extension LocateNodes: ClusterApi {}
 extension UpdateFeatures: ClusterApi {}
 extension UpdateRaftVoter: ClusterApi {}
@@ -107,6 +108,7 @@ extension ListPartitionReassignmentsResponse: CodedResponse {}
 extension RemoveRaftVoterResponse: CodedResponse {}
 extension ReportLoadResponse: CodedResponse {}
 extension UnregisterBrokerResponse: CodedResponse {}
+extension UnregisterControllerResponse: CodedResponse {}
 extension LocateNodesResponse: CodedResponse {}
 extension UpdateFeaturesResponse: CodedResponse {}
 extension UpdateRaftVoterResponse: CodedResponse {}

@@ -37,10 +37,15 @@ extension TxnOffsetCommit {
             access.refusal(.transactionalID, request.transactionalId)
             ?? access.refusal(.group, request.groupId)
         return access.sort(&request.topics, into: \.topics) { topic in
-            ofAll ?? access.refusal(.topic, topic.name)
+            if let ofAll { return ofAll }
+            guard access.version >= 6 else { return access.refusal(.topic, topic.name) }
+            return access.loop.image.topics[topic.topicId].flatMap {
+                access.refusal(.topic, $0.name)
+            }
         } answer: { topic, code in
             var answer = TxnOffsetCommitResponse.Topics()
             answer.name = topic.name
+            answer.topicId = topic.topicId
             answer.partitions = topic.partitions.map { partition in
                 var entry = TxnOffsetCommitResponse.Topics.Partitions()
                 entry.partitionIndex = partition.partitionIndex

@@ -5,6 +5,7 @@ import KafkaProtocol
 import Security
 
 extension StreamsGroupHeartbeatResponse: CodedResponse {}
+extension StreamsGroupTopologyDescriptionUpdateResponse: CodedResponse {}
 
 extension StreamsGroupHeartbeat {
     /// A topology may name only topics that the member may describe.
@@ -16,6 +17,14 @@ extension StreamsGroupHeartbeat {
             for name in part.topicNames where code == nil { code = access.refusal(.topic, name) }
         }
         return Refusal(code)
+    }
+}
+
+extension StreamsGroupTopologyDescriptionUpdate {
+    package static func authorize(
+        _ request: inout StreamsGroupTopologyDescriptionUpdateRequest, _ access: Access
+    ) -> Refusal<StreamsGroupTopologyDescriptionUpdateResponse>? {
+        Refusal(access.refusal(.group, request.groupId))
     }
 }
 

@@ -53,7 +53,9 @@ final class AclWatch: Sendable {
 
     private static func alerts(in image: MetadataImage) -> [NodeAlert] {
         let acls: [Acl] = image.acls.matching(AclFilter())
-            .map { $0.acl.inCluster(at: image.clusterVersion, metadataVersion: image.metadataVersion) }
+            .map {
+                $0.acl.inCluster(at: image.clusterVersion, metadataVersion: image.metadataVersion)
+            }
             .map { $0.knowingInputs { image.mergedTable(of: $0) != nil } }
             .filter { $0.warning != nil }.inOrder
             .sorted { $0.deniesTooLittle && !$1.deniesTooLittle }

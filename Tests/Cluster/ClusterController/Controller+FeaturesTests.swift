@@ -136,8 +136,13 @@ import Testing
         #expect(controller.latestImage.clusterVersion == highest)
     }
 
-    @Test(arguments: [FeatureUpdate("metadata.version", to: 31, .upgrade), FeatureUpdate("share.version", to: 2, .upgrade)])
-    func `a level of Kafka 4,4 waits until version 0,5,0 cannot come back`(update: FeatureUpdate) throws {
+    @Test(arguments: [
+        FeatureUpdate("metadata.version", to: 31, .upgrade),
+        FeatureUpdate("share.version", to: 2, .upgrade),
+    ])
+    func `a level of Kafka 4,4 waits until version 0,5,0 cannot come back`(update: FeatureUpdate)
+        throws
+    {
         let world = try MemberWorld()
         func refusal() throws -> String? {
             try world.controller.updateFeatures([update], now: world.now).value[0]?.message

@@ -123,6 +123,7 @@ extension AccessSample {
         },
         AccessSample(FindCoordinator.self) { $0.coordinatorKeys = ["g"] },
         AccessSample(StreamsGroupHeartbeat.self) { $0.join() },
+        AccessSample(StreamsGroupTopologyDescriptionUpdate.self) { $0.groupId = "g" },
         AccessSample(StreamsGroupDescribe.self) { $0.groupIds = ["g"] },
         AccessSample(OffsetCommit.self, version: 9) { request in
             request.groupId = "g"
@@ -174,7 +175,7 @@ extension AccessSample {
             request.transactionalId = "x"
             request.groupId = "g"
         },
-        AccessSample(TxnOffsetCommit.self) { request in
+        AccessSample(TxnOffsetCommit.self, version: 5) { request in
             request.transactionalId = "x"
             request.groupId = "g"
             var topic = TxnOffsetCommitRequest.Topics()
@@ -241,6 +242,7 @@ extension AccessSample {
         AccessSample(UpdateFeatures.self), AccessSample(Envelope.self),
         AccessSample(FetchSnapshot.self), AccessSample(BrokerRegistration.self),
         AccessSample(BrokerHeartbeat.self), AccessSample(UnregisterBroker.self),
+        AccessSample(UnregisterController.self),
         AccessSample(AllocateProducerIds.self), AccessSample(AssignReplicasToDirs.self),
         AccessSample(ControllerRegistration.self),
         AccessSample(ListConfigResources.self), AccessSample(AddRaftVoter.self),

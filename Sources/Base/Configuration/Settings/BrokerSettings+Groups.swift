@@ -171,7 +171,8 @@ extension BrokerSettings {
             "No effect. Streams groups have one assignor, sticky."),
         Setting(
             "group.streams.rack.aware.assignment.tags", .list, "", in: .distinct,
-            "Client tags that members of streams groups should have. A member that lacks one is warned."),
+            "Client tags that members of streams groups should have. A member that lacks one is warned."
+        ),
         Setting(
             "group.streams.topology.description.plugin.class", .class, nil,
             "No effect. Java class that stores the descriptions of topologies."),

@@ -286,10 +286,12 @@ extension BrokerSettings {
             "Issuer of valid tokens."),
         Setting(
             "sasl.oauthbearer.allow.unverified.audience", .boolean, "false",
-            "If true, and no audience is expected, a token may have any audience. Tokens for other services are then valid."),
+            "If true, and no audience is expected, a token may have any audience. Tokens for other services are then valid."
+        ),
         Setting(
             "sasl.oauthbearer.allow.unverified.issuer", .boolean, "false",
-            "If true, and no issuer is expected, a token may have any issuer that uses the same keys."),
+            "If true, and no issuer is expected, a token may have any issuer that uses the same keys."
+        ),
         Setting(
             "delegation.token.secret.key", .password, nil,
             "Secret that signs delegation tokens. All brokers need the same one."),

@@ -44,7 +44,8 @@ extension BrokerSettings {
             "Prefix that the dead-letter topic of a share group must have. Empty allows any name."),
         Setting(
             "errors.deadletterqueue.auto.create.topics.enable", .boolean, "false",
-            "If true, the broker creates a missing dead-letter topic when it has the first record for it."),
+            "If true, the broker creates a missing dead-letter topic when it has the first record for it."
+        ),
         Setting(
             "group.share.persister.class.name", .string,
             "org.apache.kafka.server.share.persister.DefaultStatePersister",

@@ -25,6 +25,7 @@ extension GroupSettings {
         Setting(
             "streams.rack.aware.assignment.tags", .list, "", in: .distinct, update: .clusterWide,
             synonyms: ["group.streams.rack.aware.assignment.tags"],
-            "Client tags that members of the streams group should have. A member that lacks one is warned."),
+            "Client tags that members of the streams group should have. A member that lacks one is warned."
+        ),
     ]
 }

@@ -25,7 +25,9 @@ package struct StreamsConfiguration: Sendable, Equatable {
     /// What holds for a group that has these ``GroupSettings``.
     package func overridden(by own: [String: String]) -> StreamsConfiguration {
         var result = self
-        if let tags = own["streams.rack.aware.assignment.tags"] { result.rackTags = listItems(tags) }
+        if let tags = own["streams.rack.aware.assignment.tags"] {
+            result.rackTags = listItems(tags)
+        }
         for (name, text) in own {
             guard let value = Int64(text) else { continue }
             switch name {

@@ -124,9 +124,14 @@ extension BrokerCore {
     }
 
     /// Has the controller create a topic for dead letters, and calls `done` as ``createSchemasTopic(_:)`` does.
-    package func createDeadLetterTopic(_ name: String, _ done: @escaping @Sendable (String?) -> Void) {
+    package func createDeadLetterTopic(
+        _ name: String, _ done: @escaping @Sendable (String?) -> Void
+    ) {
         var topic: NewTopic = NewTopic(name: name)
-        topic.configs = [("errors.deadletterqueue.group.enable", "true"), ("message.timestamp.type", "CreateTime")]
+        topic.configs = [
+            ("errors.deadletterqueue.group.enable", "true"),
+            ("message.timestamp.type", "CreateTime"),
+        ]
         create(topic, done)
     }
 

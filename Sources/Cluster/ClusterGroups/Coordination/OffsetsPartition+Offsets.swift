@@ -11,8 +11,8 @@ package struct CommitRequest: Sendable {
     package var instanceID: String?
     /// The generation, or the member epoch of KIP-848; -1 for a client that is not a group member.
     package var generation: Int32 = -1
-    /// The version of OffsetCommit: below 9 it knows nothing of KIP-848.
-    package var version: Int16 = 9
+    /// Whether the request's version has the errors of KIP-848: OffsetCommit from 9 on, and TxnOffsetCommit from 6 on.
+    package var knowsMemberEpochs: Bool = true
     package var offsets: [(partition: TopicPartition, committed: CommittedOffset)] = []
     /// The rescalings of those of its topics that have had one.
     package var scalings: [String: TopicScaling] = [:]
@@ -155,8 +155,7 @@ extension OffsetsPartition.State {
     ) throws(GroupError) {
         guard groups.contains(groupID) else {
             guard request.generation < 0 else {
-                let isTold = request.version >= 9 && !isTransactional
-                throw isTold ? .groupNotFound : .illegalGeneration
+                throw request.knowsMemberEpochs ? .groupNotFound : .illegalGeneration
             }
             groups[groupID] = .classic(ClassicGroup(id: groupID, settings: settings.classic))
             return
@@ -203,8 +202,10 @@ extension ConsumerGroup {
         // A transaction need not name a member.
         if isTransactional, request.namesNobody { return }
         guard let member = member(request.memberID) else { throw .unknownMember }
-        let hasGenerations: Bool = member.classic != nil || isTransactional
-        guard hasGenerations || request.version >= 9 else { throw .unsupportedVersion }
+        guard member.classic != nil || isTransactional || request.knowsMemberEpochs else {
+            throw .unsupportedVersion
+        }
+        let hasGenerations: Bool = member.classic != nil || !request.knowsMemberEpochs
         guard request.generation != member.epoch else { return }
         let stale: GroupError = hasGenerations ? .illegalGeneration : .staleMemberEpoch
         guard request.generation < member.epoch else { throw stale }

@@ -11,7 +11,10 @@ extension StreamsGroup {
         response.memberId = heartbeat.request.memberId
         response.memberEpoch = member.progress.epoch
         response.heartbeatIntervalMs = Int32(clamping: heartbeat.settings.heartbeatIntervalMs)
-        response.status = statuses(of: member)
+        // Kafka's defaults. The assignor does not use the offsets that members report at this interval.
+        response.taskOffsetIntervalMs = 60_000
+        response.acceptableRecoveryLag = 10_000
+        response.status = statuses(of: member, heartbeat.settings)
         // A member that runs other tasks may have lost an answer. Kafka does not repeat it.
         let assigned = member.progress.assigned
         let differs = heartbeat.owned.map { $0.count(in: assigned) < max($0.count, assigned.count) }
@@ -27,7 +30,9 @@ extension StreamsGroup {
         return StreamsHeartbeat.Answer(response: response, missingTopics: plan?.missing ?? [])
     }
 
-    private func statuses(of member: StreamsMember) -> [StreamsStatus] {
+    private func statuses(of member: StreamsMember, _ settings: StreamsConfiguration)
+        -> [StreamsStatus]
+    {
         var all: [StreamsStatus] = []
         if let topology, member.profile.topologyEpoch < topology.epoch {
             let detail =
@@ -45,6 +50,15 @@ extension StreamsGroup {
                 "Streams group member \(shutdownRequester) encountered a fatal error "
                 + "and requested a shutdown for the entire application."
             all.append(StreamsStatus(.shutdownApplication, detail))
+        }
+        let missing: [String] = settings.rackTags.filter { tag in
+            !member.profile.clientTags.contains { $0.key == tag }
+        }
+        if !missing.isEmpty {
+            let detail: String =
+                "Missing required client tags for rack-aware standby assignment: [\(missing.joined(separator: ", "))]. "
+                + "Configure them via 'client.tag.<tagKey>' in your Streams config."
+            all.append(StreamsStatus(.missingClientTags, detail))
         }
         return all
     }
@@ -93,6 +107,7 @@ extension StreamsGroup {
         entry.groupState = stateName
         entry.groupEpoch = epoch
         entry.assignmentEpoch = assignmentEpoch
+        entry.assignorName = StreamsConfiguration.assignor
         entry.topology = topology.map(describe)
         entry.members = sortedMembers.map { id, member in
             let profile = member.profile
@@ -101,6 +116,7 @@ extension StreamsGroup {
             row.memberEpoch = member.progress.epoch
             row.clientId = profile.clientId
             row.clientHost = profile.clientHost
+            row.instanceId = profile.instanceId
             row.rackId = profile.rackId
             row.processId = profile.processId
             row.userEndpoint = profile.userEndpoint

@@ -14,12 +14,17 @@ extension StreamsGroup {
         let settings = heartbeat.settings
         let memberID = request.memberId
         let isNewGroup = epoch == 0
+        try admitInstance(request)
         let isNewMember: Bool = members[memberID] == nil
         let oldBasis = basis
         var member = try admit(heartbeat)
         if request.shutdownApplication { shutdownRequester = shutdownRequester ?? memberID }
         guard request.memberEpoch >= 0 else {
-            remove(memberID, because: .left, wallTime)
+            if request.memberEpoch == Self.awayEpoch {
+                keepPlace(of: memberID, now)
+            } else {
+                remove(memberID, because: .left, wallTime)
+            }
             var farewell = StreamsHeartbeat.Answer()
             farewell.response.memberId = memberID
             farewell.response.memberEpoch = request.memberEpoch
@@ -29,6 +34,7 @@ extension StreamsGroup {
         if members.isEmpty, delayEnd == nil, settings.initialRebalanceDelayMs > 0 {
             delayEnd = now.advanced(byMilliseconds: settings.initialRebalanceDelayMs)
         }
+        let oldProfile: StreamsGroupMemberMetadataValue = member.profile
         let hasNews = member.update(from: heartbeat)
         if hasNews { records.append(StreamsGroupRecord(.member, of: memberID, member.profile)) }
         member.deadline = now.advanced(byMilliseconds: settings.sessionTimeoutMs)
@@ -37,7 +43,7 @@ extension StreamsGroup {
         let plan = try renewPlan(of: adopt(request.topology), topics)
         try plan.check((request.activeTasks ?? []) + (request.standbyTasks ?? []))
         basis.standbyReplicas = settings.standbyReplicas
-        if hasNews {
+        if request.instanceId == nil ? hasNews : member.needsAssignment(since: oldProfile) {
             let kind: RebalanceCause.Kind = isNewMember ? .joined : .metadataChanged
             moveEpoch(because: RebalanceCause(kind, by: names(of: memberID)))
         } else if basis != oldBasis {
@@ -49,7 +55,9 @@ extension StreamsGroup {
         let before = member.progress.assigned
         member = reconcile(memberID, owned: heartbeat.owned, now)
         let isChanged = request.memberEpoch == 0 || member.progress.assigned != before
-        if isChanged, member.profile.userEndpoint != nil { endpointEpoch &+= 1 }
+        if isChanged, (member.profile.userEndpoint ?? oldProfile.userEndpoint) != nil {
+            endpointEpoch &+= 1
+        }
         var answer = answer(heartbeat, member, isChanged: isChanged)
         // Kafka begins to count with the second heartbeat.
         if isNewGroup {

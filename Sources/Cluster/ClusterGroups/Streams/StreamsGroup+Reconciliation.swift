@@ -21,16 +21,20 @@ extension StreamsGroup {
             tasks: tasks, stateful: stateful, standbys: basis.standbyReplicas)
         for ((id, member), target) in zip(all, assignor.targets) where member.target != target {
             members[id]?.target = target
-            var value = StreamsGroupTargetAssignmentMemberValue()
-            value.activeTasks = target.ids(standby: false)
-            value.standbyTasks = target.ids(standby: true)
-            records.append(StreamsGroupRecord(.target, of: id, value))
+            record(target: target, of: id)
         }
         countTasks()
         assignmentEpoch = epoch
         var value = StreamsGroupTargetAssignmentMetadataValue()
         value.assignmentEpoch = epoch
         records.append(StreamsGroupRecord(.assignmentEpoch, value))
+    }
+
+    mutating func record(target: StreamsTasks, of id: String) {
+        var value: StreamsGroupTargetAssignmentMemberValue = .init()
+        value.activeTasks = target.ids(standby: false)
+        value.standbyTasks = target.ids(standby: true)
+        records.append(StreamsGroupRecord(.target, of: id, value))
     }
 
     var sortedMembers: [(key: String, value: StreamsMember)] { members.sorted { $0.key < $1.key } }
@@ -45,7 +49,7 @@ extension StreamsGroup {
         let target = member.target ?? [:]
         let goal = max(assignmentEpoch, 1)
         guard !member.isReconciled(to: goal), !runs(any: old.revoked) else { return member }
-        var next = StreamsMember.Progress(epoch: goal, previousEpoch: old.epoch)
+        var next = StreamsMember.Progress(epoch: goal, previousEpoch: max(old.epoch, 0))
         next.assigned = old.assigned.filter { target[$0.key] != nil }
         let revoked = old.assigned.filter { target[$0.key] == nil }
         if runs(any: revoked) {

@@ -151,9 +151,9 @@ package struct StreamsGroup: Sendable {
         if request.generation < 0, members.isEmpty { return }
         if isTransactional, request.namesNobody { return }
         guard let member = members[request.memberID]?.progress else { throw .unknownMember }
-        guard isTransactional || request.version >= 9 else { throw .unsupportedVersion }
+        guard isTransactional || request.knowsMemberEpochs else { throw .unsupportedVersion }
         guard request.generation != member.epoch else { return }
-        let stale: GroupError = isTransactional ? .illegalGeneration : .staleMemberEpoch
+        let stale: GroupError = request.knowsMemberEpochs ? .staleMemberEpoch : .illegalGeneration
         guard request.generation < member.epoch, let topology else { throw stale }
         for (place, _) in request.offsets {
             guard let reader = topology.readers[place.topic] else { throw stale }

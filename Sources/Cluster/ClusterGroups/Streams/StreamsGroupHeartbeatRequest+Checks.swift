@@ -3,7 +3,7 @@ package import KafkaMessages
 import KafkaProtocol
 
 extension StreamsGroupHeartbeatRequest {
-    /// Refuses a request that is wrong in itself, or asks for what Kafka 4.2 does not offer (N-13).
+    /// Refuses a request that is wrong in itself, or asks for what Kafka 4.4 does not offer (N-13).
     package func check() throws(GroupError) {
         if let problem = topology?.problemWithNames { throw .invalidTopology(problem) }
         if let problem = unsupportedPart ?? problem { throw .explained(.invalidRequest, problem) }
@@ -11,10 +11,6 @@ extension StreamsGroupHeartbeatRequest {
     }
 
     private var unsupportedPart: String? {
-        if instanceId != nil { return "Static membership is not yet supported." }
-        if taskOffsets != nil { return "TaskOffsets are not supported yet." }
-        if taskEndOffsets != nil { return "TaskEndOffsets are not supported yet." }
-        if warmupTasks?.isEmpty == false { return "WarmupTasks are not supported yet." }
         if topology?.subtopologies.contains(where: { !$0.sourceTopicRegex.isEmpty }) == true {
             return "Regular expressions for source topics are not supported yet."
         }
@@ -25,8 +21,9 @@ extension StreamsGroupHeartbeatRequest {
         func isBlank(_ text: String?) -> Bool { text?.utf8.allSatisfy { $0 <= 32 } == true }
         if isBlank(memberId) { return "MemberId can't be empty." }
         if isBlank(groupId) { return "GroupId can't be empty." }
+        if isBlank(instanceId) { return "InstanceId can't be empty." }
         if isBlank(rackId) { return "RackId can't be empty." }
-        if memberEpoch == -2 { return "InstanceId can't be null." }
+        if memberEpoch == -2, instanceId == nil { return "InstanceId can't be null." }
         if memberEpoch < -2 {
             return "MemberEpoch is \(memberEpoch), but must be greater than or equal to -2."
         }
@@ -38,7 +35,7 @@ extension StreamsGroupHeartbeatRequest {
         }
         if topology != nil { return "Topology can only be provided when (re-)joining." }
         var count = 0
-        for ids in (activeTasks ?? []) + (standbyTasks ?? []) {
+        for ids in (activeTasks ?? []) + (standbyTasks ?? []) + (warmupTasks ?? []) {
             count += ids.partitions.count
             if count > TopologyLimit.tasks || ids.subtopologyId.utf8.count > TopologyLimit.idLength
             {
@@ -54,7 +51,7 @@ extension StreamsGroupHeartbeatRequest {
         }
         if activeTasks?.isEmpty != true { return "ActiveTasks must be empty when (re-)joining." }
         if standbyTasks?.isEmpty != true { return "StandbyTasks must be empty when (re-)joining." }
-        if warmupTasks == nil { return "WarmupTasks must be empty when (re-)joining." }
+        if warmupTasks?.isEmpty != true { return "WarmupTasks must be empty when (re-)joining." }
         return topology == nil ? "Topology must be non-null when (re-)joining." : nil
     }
 }

@@ -9,6 +9,8 @@ package struct StreamsHeartbeat: Sendable {
     /// Those of the group.
     let settings: StreamsConfiguration
     /// The tasks that the member runs; nil if it does not say.
+    ///
+    /// Only Kafka assigns warm-up tasks. They count as standbys, so the member is told to give them up.
     let owned: StreamsTasks?
 
     package init(
@@ -20,7 +22,8 @@ package struct StreamsHeartbeat: Sendable {
         self.clientID = clientID
         self.clientHost = clientHost
         owned = request.activeTasks.map {
-            StreamsTasks(active: $0, standby: request.standbyTasks ?? [])
+            StreamsTasks(
+                active: $0, standby: (request.standbyTasks ?? []) + (request.warmupTasks ?? []))
         }
     }
 
@@ -47,7 +50,7 @@ typealias StreamsStatus = StreamsGroupHeartbeatResponse.Status
 extension StreamsStatus {
     enum Code: Int8 {
         case staleTopology, missingSourceTopics, incorrectlyPartitionedTopics
-        case missingInternalTopics, shutdownApplication, assignmentDelayed
+        case missingInternalTopics, shutdownApplication, assignmentDelayed, missingClientTags
     }
 
     init(_ code: Code, _ detail: String) {

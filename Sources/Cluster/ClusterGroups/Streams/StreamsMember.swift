@@ -51,9 +51,12 @@ struct StreamsMember: Sendable {
         let old = profile
         profile.clientId = heartbeat.clientID
         profile.clientHost = heartbeat.clientHost
+        profile.instanceId = request.instanceId ?? old.instanceId
         profile.rackId = request.rackId ?? old.rackId
         profile.processId = request.processId ?? old.processId
-        profile.userEndpoint = request.userEndpoint ?? old.userEndpoint
+        profile.userEndpoint =
+            request.memberEpoch == 0
+            ? request.userEndpoint : request.userEndpoint ?? old.userEndpoint
         profile.topologyEpoch = request.topology?.epoch ?? old.topologyEpoch
         if request.rebalanceTimeoutMs != -1 {
             profile.rebalanceTimeoutMs = request.rebalanceTimeoutMs
@@ -64,11 +67,16 @@ struct StreamsMember: Sendable {
             profile.clientTags = tags.filter { keys.insert($0.key).inserted }
                 .sorted { $0.key < $1.key }
         }
-        return profile.clientId != old.clientId || profile.clientHost != old.clientHost
-            || profile.rackId != old.rackId || profile.processId != old.processId
-            || profile.userEndpoint != old.userEndpoint || profile.clientTags != old.clientTags
-            || profile.topologyEpoch != old.topologyEpoch
+        return needsAssignment(since: old) || profile.instanceId != old.instanceId
+            || profile.clientId != old.clientId || profile.clientHost != old.clientHost
+            || profile.userEndpoint != old.userEndpoint
             || profile.rebalanceTimeoutMs != old.rebalanceTimeoutMs
+    }
+
+    /// Whether its profile has changed in what an assignment may rest on.
+    func needsAssignment(since old: StreamsGroupMemberMetadataValue) -> Bool {
+        profile.rackId != old.rackId || profile.processId != old.processId
+            || profile.clientTags != old.clientTags || profile.topologyEpoch != old.topologyEpoch
     }
 
     /// Starts the time for giving up tasks, or ends it.
@@ -83,7 +91,7 @@ struct StreamsMember: Sendable {
     var byteCount: Int {
         let texts: [String?] = [
             profile.rackId, profile.clientId, profile.clientHost, profile.processId,
-            profile.userEndpoint?.host,
+            profile.userEndpoint?.host, profile.instanceId,
         ]
         let fixed = 768 + profile.clientTags.byteCount
         return texts.reduce(fixed) { $0 + ($1?.keptByteCount ?? 0) }

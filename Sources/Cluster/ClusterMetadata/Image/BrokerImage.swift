@@ -183,7 +183,8 @@ package struct SupportedFeature: Sendable, Hashable {
     package static let finalizedAtBirth: [(name: String, level: Int16)] = [
         (metadataVersion, usualMetadataVersion), (groupVersion, 1), (transactionVersion, 2),
         (eligibleLeaders, 1),
-        (shareVersion, usualShareVersion), (streamsVersion, 1), (clusterVersion, newestClusterVersion),
+        (shareVersion, usualShareVersion), (streamsVersion, 1),
+        (clusterVersion, newestClusterVersion),
     ]
 
     /// The levels above which a cluster goes only on request: those of Kafka 4.3, and the highest of version 0.5.0.

@@ -24,7 +24,8 @@ extension MetadataImage {
     package func migrationRefusal(of name: String, _ value: String?) -> ClusterError? {
         guard let value,
             ["strom.", "confluent."].contains(where: { name.hasPrefix($0) })
-                || name.hasPrefix("errors.deadletterqueue.") && features[SupportedFeature.shareVersion, default: 0] < 2
+                || name.hasPrefix("errors.deadletterqueue.")
+                    && features[SupportedFeature.shareVersion, default: 0] < 2
                 || name == "remote.storage.enable" && value.lowercased() != "false"
         else { return nil }
         return migrationError(about: name).map { .invalidConfig($0) }

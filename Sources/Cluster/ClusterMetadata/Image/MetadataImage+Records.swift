@@ -166,7 +166,8 @@ extension Acl {
         self.init(
             ResourcePattern(type, record.resourceName, kind), principal: record.principal,
             host: record.host, operation, permission)
-        let isAwake: Bool = record.isAwake || isNetworkOfKafka(at: metadataVersion) && !record.isDormant
+        let isAwake: Bool =
+            record.isAwake || isNetworkOfKafka(at: metadataVersion) && !record.isDormant
         isDormant = permission == .allow && canBeDormant && !isAwake
     }
 }

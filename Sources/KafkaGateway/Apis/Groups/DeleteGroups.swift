@@ -8,9 +8,11 @@ import Syscalls
 /// DeleteGroups (key 42): removes empty groups with their offsets (KIP-229).
 ///
 /// The state of share groups is deleted first; a group that keeps some of it stays, and its client tries again.
+///
+/// - v3: a message for each group, which only the errors of Kafka's plug-ins need (KIP-1331)
 package enum DeleteGroups: Api {
     package static let key = ApiKey.deleteGroups
-    package static let versions: ClosedRange<Int16> = 0...2
+    package static let versions: ClosedRange<Int16> = 0...3
 
     package static func begin(
         _ request: DeleteGroupsRequest, frame: inout MutableRawSpan, in context: RequestContext

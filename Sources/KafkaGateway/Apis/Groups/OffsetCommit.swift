@@ -91,7 +91,7 @@ package enum OffsetCommit: Api {
         committing.memberID = request.memberId
         committing.instanceID = request.groupInstanceId
         committing.generation = request.generationIdOrMemberEpoch
-        committing.version = context.version
+        committing.knowsMemberEpochs = context.version >= 9
         committing.scalings = context.scalings(of: rows.lazy.map(\.place.topic))
         let now = context.loop.wallTime
         committing.offsets = rows.map { row in

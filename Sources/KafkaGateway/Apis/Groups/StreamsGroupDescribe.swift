@@ -4,9 +4,13 @@ package import KafkaProtocol
 import Security
 
 /// StreamsGroupDescribe (key 89): streams groups with their topologies, members and tasks (KIP-1071).
+///
+/// - v1: the assignor (KIP-1357), and a description of the topology, which Strom does not store (KIP-1331)
 package enum StreamsGroupDescribe: Api {
     package static let key: ApiKey = .streamsGroupDescribe
-    package static let versions: ClosedRange<Int16> = 0...0
+    package static let versions: ClosedRange<Int16> = 0...1
+    /// The status of a description that was asked for.
+    private static let notStored: Int8 = 1
 
     package static func begin(
         _ request: StreamsGroupDescribeRequest, frame: inout MutableRawSpan,
@@ -22,6 +26,9 @@ package enum StreamsGroupDescribe: Api {
                 var entry = group.described
                 if request.includeAuthorizedOperations {
                     entry.authorizedOperations = context.authorizedOperations(on: .group, id)
+                }
+                if request.includeTopologyDescription {
+                    entry.topologyDescriptionStatus = notStored
                 }
                 response.groups.append(entry)
             } catch {

@@ -8,9 +8,11 @@ package import KafkaMessages
 package import KafkaProtocol
 
 /// StreamsGroupHeartbeat (key 88): a stream thread joins, stays in or leaves a streams group (KIP-1071).
+///
+/// - v1: members report the offsets of their tasks, and hear of client tags that they lack
 package enum StreamsGroupHeartbeat: Api {
     package static let key: ApiKey = .streamsGroupHeartbeat
-    package static let versions: ClosedRange<Int16> = 0...0
+    package static let versions: ClosedRange<Int16> = 0...1
 
     package static func begin(
         _ request: StreamsGroupHeartbeatRequest, frame: inout MutableRawSpan,
@@ -23,9 +25,13 @@ package enum StreamsGroupHeartbeat: Api {
             let partition = try context.groups(of: request.groupId)
             let own = context.image.overrides(
                 ofGroup: request.groupId, within: context.loop.configuration)
+            var settings: StreamsConfiguration = context.loop.configuration.groups.streams
+                .overridden(by: own)
+            // An older client fails at a status that it does not know.
+            if context.version == 0 { settings.rackTags = [] }
             let heartbeat = StreamsHeartbeat(
                 request, clientID: context.header.clientID ?? "", clientHost: context.clientHost,
-                settings: context.loop.configuration.groups.streams.overridden(by: own))
+                settings: settings)
             let outcome = try partition.heartbeat(
                 heartbeat, topics: context.broker.groupDriver.topicDirectory(of: context.image),
                 now: context.loop.now, wallTime: context.loop.wallTime)

@@ -13,18 +13,24 @@ import LogEngine
 /// - v3: the member for which it is done (KIP-447)
 /// - v4: a transaction that aborting would help (KIP-890)
 /// - v5: the group is added to the transaction by it (KIP-890)
+/// - v6: topics by id, and the errors of KIP-848 (KIP-1319)
 package enum TxnOffsetCommit: Api {
     package static let key = ApiKey.txnOffsetCommit
-    package static let versions: ClosedRange<Int16> = 0...5
+    package static let versions: ClosedRange<Int16> = 0...6
 
     package static func begin(
         _ request: TxnOffsetCommitRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         let byteCount: Int = frame.byteCount
+        var request: TxnOffsetCommitRequest = request
+        for index in request.topics.indices where context.version >= 6 {
+            request.topics[index].name =
+                context.image.topics[request.topics[index].topicId]?.name ?? ""
+        }
         guard context.isRescaling(request.topics.lazy.map(\.name)) else {
             return begin(request, byteCount: byteCount, isCurrent: true, context)
         }
-        return context.withLatestMetadata(keptByteCount: byteCount) { isCurrent in
+        return context.withLatestMetadata(keptByteCount: byteCount) { [request] isCurrent in
             begin(request, byteCount: byteCount, isCurrent: isCurrent, context)
         }
     }
@@ -113,7 +119,11 @@ extension TxnOffsetCommit {
                 client: TransactionProtocol(txnOffsetCommitVersion: context.version))
             let now = context.loop.wallTime
             rows = request.topics.enumerated().flatMap { topicIndex, topic -> [Row] in
-                guard let known = context.image.topics[topic.name] else { return [] }
+                let known: TopicImage? =
+                    context.version >= 6
+                    ? context.image.topics[topic.topicId] : context.image.topics[topic.name]
+                // An id that was unknown at first has not been authorized.
+                guard let known, known.name == topic.name else { return [] }
                 return topic.partitions.enumerated().compactMap { index, asked in
                     guard known.partition(asked.partitionIndex) != nil else { return nil }
                     var committed = CommittedOffset(
@@ -168,6 +178,7 @@ extension TxnOffsetCommit {
             committing.memberID = request.memberId
             committing.instanceID = request.groupInstanceId
             committing.generation = request.generationId
+            committing.knowsMemberEpochs = context.version >= 6
             committing.scalings = context.scalings(of: request.topics.lazy.map(\.name))
             committing.offsets = rows.map { ($0.place, $0.committed) }
             return committing
@@ -194,10 +205,13 @@ extension TxnOffsetCommit {
             response.topics = request.topics.map { asked in
                 var topic = TxnOffsetCommitResponse.Topics()
                 topic.name = asked.name
+                topic.topicId = asked.topicId
+                let isKnown: Bool = context.version < 6 || !asked.name.isEmpty
+                let unknown: ErrorCode = isKnown ? .unknownTopicOrPartition : .unknownTopicId
                 topic.partitions = asked.partitions.map { partition in
                     var answer = TxnOffsetCommitResponse.Topics.Partitions()
                     answer.partitionIndex = partition.partitionIndex
-                    answer.errorCode = ErrorCode.unknownTopicOrPartition.rawValue
+                    answer.errorCode = unknown.rawValue
                     return answer
                 }
                 return topic

@@ -91,10 +91,13 @@ final class DeadLetterWriter: Sendable {
         guard let commits = partition.broker?.commits else { return }
         let shares: ShareConfiguration = broker.configuration.shares
         // Kafka stores a name without the prefix too.
-        if shares.createsDeadLetterTopics, broker.image.topics[name] == nil, name.hasPrefix(shares.deadLetterPrefix) {
+        if shares.createsDeadLetterTopics, broker.image.topics[name] == nil,
+            name.hasPrefix(shares.deadLetterPrefix)
+        {
             return broker.createDeadLetterTopic(name) { refusal in
                 // The next attempt finds the topic.
-                let reason: String = refusal.map { "it cannot be created (\($0))" } ?? "it is being created"
+                let reason: String =
+                    refusal.map { "it cannot be created (\($0))" } ?? "it is being created"
                 done(.failure(DeadLetterError(reason)))
             }
         }

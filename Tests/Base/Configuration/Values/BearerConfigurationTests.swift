@@ -39,14 +39,20 @@ struct BearerConfigurationTests {
         #expect(keys.access.tls.trusted.map(\.content) == [.file("/ca")])
     }
 
-    @Test func `an issuer or an audience goes unverified only on request, and only if none is expected`() throws {
+    @Test
+    func `an issuer or an audience goes unverified only on request, and only if none is expected`()
+        throws
+    {
         var given: [String: String?] = [
-            "sasl.oauthbearer.allow.unverified.issuer": "true", "sasl.oauthbearer.allow.unverified.audience": "true",
+            "sasl.oauthbearer.allow.unverified.issuer": "true",
+            "sasl.oauthbearer.allow.unverified.audience": "true",
             "sasl.oauthbearer.expected.audience": "a",
         ]
         func takesStranger() throws -> Bool {
             let rules = try #require(try login(given)?.bearer?.rules)
-            let claims = JSON.object([("iss", "other"), ("aud", "b"), ("sub", "ann"), ("iat", .int(0)), ("exp", .int(60))])
+            let claims = JSON.object([
+                ("iss", "other"), ("aud", "b"), ("sub", "ann"), ("iat", .int(0)), ("exp", .int(60)),
+            ])
             return (try? rules.check(claims, at: 0)) != nil
         }
         given["sasl.oauthbearer.expected.issuer"] = .some(nil)

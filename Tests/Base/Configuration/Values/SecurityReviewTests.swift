@@ -55,7 +55,10 @@ import Testing
             + ["authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found"]
             .compactMap(BrokerSettings.row)
         // These are read before the configuration, or allow what it would refuse.
-        let others = ["strom.sasl.jaas.file", "strom.sasl.plain.without.tls", "sasl.oauthbearer.allow.unverified.issuer"]
+        let others = [
+            "strom.sasl.jaas.file", "strom.sasl.plain.without.tls",
+            "sasl.oauthbearer.allow.unverified.issuer",
+        ]
         return rows.filter { !others.contains($0.name) }.map { row in
             let usual =
                 switch row.kind {

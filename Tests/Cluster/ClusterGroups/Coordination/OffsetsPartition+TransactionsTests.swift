@@ -175,8 +175,14 @@ import Testing
 
     @Test func `a group that is not there is of no generation`() throws {
         let world = try CoordinatedWorld(initialDelayMs: -1)
-        #expect(throws: GroupError.illegalGeneration) {
+        #expect(throws: GroupError.groupNotFound) {
             try world.commit(1, by: 7) { $0.generation = 0 }
+        }
+        #expect(throws: GroupError.illegalGeneration) {
+            try world.commit(1, by: 7) {
+                $0.generation = 0
+                $0.knowsMemberEpochs = false
+            }
         }
         #expect(try world.partition.list().isEmpty)
     }

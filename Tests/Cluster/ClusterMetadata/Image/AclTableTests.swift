@@ -82,11 +82,13 @@ import Testing
         }
     }
 
-    @Test func `Kafka's ALLOW for a network grants if it is stored at level 32, also after a snapshot`() {
+    @Test
+    func `Kafka's ALLOW for a network grants if it is stored at level 32, also after a snapshot`() {
         var image = MetadataImage(clusterID: "c")
         func store(_ principal: String, _ host: String) {
             let acl = Acl(ResourcePattern(.topic, "t"), principal: principal, host: host, .read)
-            var record = AccessControlEntryRecord(acl, id: Uuid(high: 1, low: UInt64(image.acls.sorted.count)))
+            var record = AccessControlEntryRecord(
+                acl, id: Uuid(high: 1, low: UInt64(image.acls.sorted.count)))
             record.isAwake = false
             image.apply(.accessControlEntry(record))
         }
