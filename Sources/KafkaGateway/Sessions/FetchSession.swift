@@ -183,17 +183,16 @@ extension FetchSession.State {
 
     /// Records a partition's outcome, and returns whether the response must include it.
     ///
-    /// After an error, and after a diverging epoch, the next response includes the partition again.
+    /// After an outcome that needs the client's action, the next response includes the partition again.
     @discardableResult
     mutating func tell(_ outcome: FetchOutcome, at target: FetchTarget) -> Bool {
         guard let place = place(of: target) else { return true }
-        let hasFailed = outcome.error != .none || outcome.isDiverging
         let isNews =
-            hasFailed || outcome.byteCount > 0
+            outcome.needsAction || outcome.byteCount > 0
             || outcome.highWatermark != entries[place].highWatermark
             || outcome.logStartOffset != entries[place].logStartOffset
         entries[place].highWatermark =
-            hasFailed ? Offset(rawValue: -1) : outcome.highWatermark
+            outcome.needsAction ? Offset(rawValue: -1) : outcome.highWatermark
         entries[place].logStartOffset = outcome.logStartOffset
         return isNews
     }

@@ -18,11 +18,11 @@ package struct FetchTarget: Sendable, Equatable {
 
 /// The part of a partition's response that a session remembers, so that it can send only changes.
 package struct FetchOutcome: Sendable, Equatable {
-    package var error = ErrorCode.none
     package var highWatermark = Offset(rawValue: -1)
     package var logStartOffset = Offset(rawValue: -1)
     package var byteCount = 0
-    package var isDiverging = false
+    /// Whether the client must act on it, so that every response has it.
+    package var needsAction: Bool = false
 
     package init() {}
 }

@@ -44,7 +44,7 @@ import Testing
     @Test func `an error is told until it is over, and the partition once more then`() throws {
         let id = try open([target(0)])
         for epoch in Int32(1)...2 {
-            let (answer, _) = try fetch(id, epoch, []) { $0[0].error = .offsetOutOfRange }
+            let (answer, _) = try fetch(id, epoch, []) { $0[0].needsAction = true }
             #expect(answer.told == [0])
         }
         #expect(try fetch(id, 3, []).0.told == [0])

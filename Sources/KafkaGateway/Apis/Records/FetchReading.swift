@@ -21,8 +21,7 @@ struct FetchReading {
     private(set) var byteCount = 0
     /// Whether the response must be sent without waiting for more records.
     ///
-    /// That is the case after an error, a diverging epoch (F-4) or a redirect to another replica, and if a partition
-    /// has more records than fit.
+    /// That is the case if a partition needs the client's action, or has more records than fit.
     private(set) var isUrgent = false
     /// Whether a partition has acknowledged records that consumers see once they are on the disk.
     private(set) var awaitsSync = false
@@ -49,14 +48,21 @@ struct FetchReading {
 
         var byteCount: Int { result.slice?.count ?? 0 }
 
+        /// Whether it has an error, a diverging epoch (F-4) or a redirect to another replica.
+        ///
+        /// Such a part ends the wait, and is in the response even if nothing has changed. With only the first of these, the
+        /// client would fetch again at once, for ever.
+        var needsAction: Bool {
+            error != .none || result.divergingEpoch != nil || preferredReplica != nil
+        }
+
         /// What the session must know of it.
         var outcome: FetchOutcome {
             var outcome: FetchOutcome = FetchOutcome()
-            outcome.error = error
             outcome.highWatermark = result.highWatermark
             outcome.logStartOffset = result.logStartOffset
             outcome.byteCount = byteCount
-            outcome.isDiverging = result.divergingEpoch != nil
+            outcome.needsAction = needsAction
             return outcome
         }
     }
@@ -112,9 +118,7 @@ struct FetchReading {
                 filesLeft -= 1
                 hasMovedKeys = hasMovedKeys || part.result.keyFilter != nil
             }
-            isUrgent =
-                isUrgent || part.error != .none || part.result.divergingEpoch != nil
-                || part.result.hasMore || part.preferredReplica != nil
+            isUrgent = isUrgent || part.needsAction || part.result.hasMore
             awaitsSync = awaitsSync || part.result.awaitsSync
             awaitsTier = awaitsTier || part.result.awaitsTier
             parts.append(part)
