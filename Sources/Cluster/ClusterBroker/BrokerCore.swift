@@ -29,7 +29,7 @@ package final class BrokerCore: Sendable {
     let publisher: MetadataPublisher
     package let replicas: Replicas
     package let memory: MemoryLedger
-    /// Removes the moved keys of rescalings from the batches that consumers fetch.
+    /// Rewrites the batches that consumers fetch, if they have moved keys or end without a record.
     package let siftingQueue: WorkQueue
     let storage: NodeStorage
     package let services: [any Service]

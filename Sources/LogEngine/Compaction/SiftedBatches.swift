@@ -3,20 +3,21 @@ package import KafkaProtocol
 import Syscalls
 package import Telemetry
 
-/// The first batches of a parent's slice, as a consumer gets them: without the moved keys of a rescaling.
+/// The first batches of a slice, as a consumer gets them: without the moved keys of a rescaling, and with a ``GapBatch``.
 ///
 /// Every batch stays, if need be without records. So offsets, transactions and their markers are as in the log.
 package struct SiftedBatches: Sendable {
     /// The batches in the log that it stands for.
     package let source: FileSlice
-    /// Nil if they have no moved key.
+    /// Nil if the consumer gets them as they are.
     package let bytes: [UInt8]?
 
     /// Reads at least one batch, and otherwise no more than `maxBytes`; it may wait for the disk and for memory.
     ///
     /// It ends before a damaged batch, which must not get a new checksum, and throws if that is the first.
     package init(
-        _ slice: FileSlice, keeping keyFilter: PartitionKeyFilter, maxBytes: Int,
+        _ slice: FileSlice, keeping keyFilter: PartitionKeyFilter?, gap: GapBatch? = nil,
+        maxBytes: Int,
         ledger: MemoryLedger? = nil
     ) throws(LogError) {
         let stored: [UInt8] = try Self.front(of: slice, maxBytes: maxBytes)
@@ -25,18 +26,24 @@ package struct SiftedBatches: Sendable {
         var output: ByteBuffer = ByteBuffer()
         var position: Int = 0
         var hasChanged: Bool = false
+        var last: RecordBatchHeader?
+        var recordsEnd: Offset = .zero
         while position < all.byteCount {
             defer { memory.endBatch() }
             do throws(RecordBatchError) {
                 let batch = try RecordBatch(atFrontOf: all.extracting(droppingFirst: position))
                 let header: RecordBatchHeader = batch.header
                 try batch.validate()
-                let sifted: FilteredBatch =
-                    header.isControl || header.recordCount == 0
-                    ? .whole
-                    : try batch.sift(horizon: nil, taking: memory.expand, into: &output) {
-                        keyFilter.has($0)
+                var end: Offset = header.recordCount == 0 ? recordsEnd : header.nextOffset
+                var sifted: FilteredBatch = .whole
+                if !header.isControl, header.recordCount > 0, keyFilter != nil || header.hasGaps {
+                    end = recordsEnd
+                    sifted = try batch.sift(horizon: nil, taking: memory.expand, into: &output) {
+                        guard keyFilter?.has($0) != false else { return false }
+                        end = header.baseOffset.advanced(by: $0.offsetDelta).advanced(by: 1)
+                        return true
                     }
+                }
                 switch sifted {
                 case .whole: output.append(batch.bytes)
                 case .empty: _ = header.writeEmpty(into: &output)
@@ -44,12 +51,17 @@ package struct SiftedBatches: Sendable {
                 }
                 hasChanged = hasChanged || sifted != .whole
                 position += header.byteCount
+                last = header
+                recordsEnd = end
             } catch {
                 break
             }
         }
-        guard position > 0 else {
+        guard let last else {
             throw .corruptBatch(at: RecordBatchHeader(all)?.baseOffset ?? .none)
+        }
+        if gap?.write(behind: last, recordsEnd: recordsEnd, into: &output) == true {
+            hasChanged = true
         }
         source = slice.part(at: slice.offset..<slice.offset + position)
         let written: RawSpan = output.bytes

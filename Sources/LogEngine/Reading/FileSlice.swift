@@ -8,6 +8,8 @@ package struct FileSlice: Sendable {
     package let file: any DiskFile
     package let offset: Int
     package let count: Int
+    /// Whether the first batch may have no record from the offset on for which it was found.
+    package var mayBeginWithGap: Bool = false
     /// Tells the log that there is a reader, so that it does not cut this file.
     private let lease: ReaderLease?
 

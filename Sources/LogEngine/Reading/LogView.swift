@@ -89,9 +89,11 @@ package struct LogView: Sendable {
             ? try segment.boundary(from: first, by: limit, before: end)
             : (position: first, offset: header.nextOffset)
         do throws(Errno) {
-            let batches = FileSlice(
+            var batches = FileSlice(
                 file: try segment.file(), offset: position, count: stop.position - position,
                 lease: lease)
+            batches.mayBeginWithGap =
+                header.recordCount == 0 || header.baseOffset < offset && header.hasGaps
             return (batches, stop.offset)
         } catch {
             throw .disk(error)

@@ -21,11 +21,11 @@ import Testing
         return unsafe all.withUnsafeBytes { unsafe Array($0) }
     }
 
-    private func sift(_ bytes: [UInt8], maxBytes: Int = .max) throws -> SiftedBatches {
+    private func sift(_ bytes: [UInt8], gap: GapBatch? = nil, maxBytes: Int = .max) throws -> SiftedBatches {
         let file = try SimulatedDisk(seed: 1).open("log", .create)
         try file.write(unsafe bytes.span.bytes, at: 0)
         return try SiftedBatches(
-            FileSlice(file: file, offset: 0, count: bytes.count), keeping: keyFilter,
+            FileSlice(file: file, offset: 0, count: bytes.count), keeping: keyFilter, gap: gap,
             maxBytes: maxBytes)
     }
 
@@ -49,6 +49,34 @@ import Testing
             #expect(sifted.bytes == nil)
             #expect(sifted.source.count == first)
         }
+    }
+
+    /// The offsets of the control batch that ends the response, and the number of its records.
+    private func gap(_ batches: [[String]], from offset: Int64, for consumer: GapBatch.Consumer)
+        throws -> String?
+    {
+        let gap = GapBatch(from: Offset(rawValue: offset), for: consumer)
+        var rest = try sift(bytes(batches), gap: gap).bytes ?? []
+        while let header = RecordBatchHeader(unsafe rest.span.bytes) {
+            if header.isControl {
+                return "\(header.recordCount) in \(header.baseOffset)...\(header.lastOffset)"
+            }
+            rest.removeFirst(header.byteCount)
+        }
+        return nil
+    }
+
+    @Test func `a response without a record for its consumer ends with a control batch`() throws {
+        #expect(try gap([["d"], ["d", "d"]], from: 0, for: .committed) == "1 in 0...11")
+        #expect(try gap([["d"], ["d", "d"]], from: 0, for: .uncommitted) == "0 in 0...11")
+        #expect(try gap([["a", "d", "d"]], from: 1, for: .old) == "1 in 1...2")
+    }
+
+    @Test func `behind its last record, only a reader of committed records gets one`() throws {
+        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .committed) == "1 in 1...10")
+        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .uncommitted) == nil)
+        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .old) == nil)
+        #expect(try gap([["d"], ["d", "a"]], from: 0, for: .committed) == nil)
     }
 
     @Test func `a damaged batch gets no new checksum`() throws {

@@ -55,6 +55,11 @@ package struct TopicImage: Sendable, Equatable {
         Offset(rawValue: scaling?.origin(of: partition)?.copiedEnd ?? 0)
     }
 
+    /// Whether the brokers have derived a partition's batch from another log, by merging or for a rescaling.
+    package func isDerived(_ partition: Int32, at offset: Offset) -> Bool {
+        parsed?.definition.isMerged == true || offset < copiedEnd(of: partition)
+    }
+
     /// Whether it holds state of the broker's own; clients do not write to it (M-13).
     package var isInternal: Bool { TopicName.isInternal(name) }
 

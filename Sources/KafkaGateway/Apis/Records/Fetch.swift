@@ -5,6 +5,7 @@ import Configuration
 import EventLoop
 package import KafkaMessages
 package import KafkaProtocol
+import LogEngine
 import Syscalls
 import Telemetry
 
@@ -162,7 +163,8 @@ extension Fetch {
                 replicaID: replicaID, allowsFollower: replicaID == -1 && context.version >= 11,
                 rack: request.rackId, access: replicaID < 0 ? Access(context) : nil,
                 placedAmong: replicaID < 0 ? placedAmong : 1,
-                passesOpenTransactions: request.passesOpenTransactions)
+                passesOpenTransactions: request.passesOpenTransactions,
+                consumer: Self.consumer(sending: request, in: context))
             self.context = context
             self.context.forgetClient()
             self.step = step
@@ -174,6 +176,19 @@ extension Fetch {
         static let maxBytes = 1 << 30
         /// A disk that takes longer for a sync is not waited for.
         private static let maxSyncWaitMs: Int64 = 1000
+
+        private static func consumer(sending request: FetchRequest, in context: RequestContext)
+            -> GapBatch.Consumer?
+        {
+            guard Fetch.replicaID(request, version: context.version) < 0,
+                !context.connection.isFromStrom
+            else { return nil }
+            if request.isolationLevel == ReadRequest.Isolation.readCommitted.rawValue {
+                return .committed
+            }
+            // kafka-python up to 2.0.2 knows no later version.
+            return context.version == 4 ? .old : .uncommitted
+        }
 
         /// How long the fetch of another broker may wait.
         ///
@@ -261,9 +276,9 @@ extension Fetch {
             return false
         }
 
-        /// Answers with what was read, unless that must lose its moved keys first.
+        /// Answers with what was read, unless that must be sifted first.
         private mutating func conclude(_ reading: FetchReading, in loop: LoopContext) -> Reply? {
-            guard reading.hasMovedKeys else { return answer(reading, in: loop) }
+            guard reading.needsSifting else { return answer(reading, in: loop) }
             sifting = FetchSifting(reading, in: loop)
             return answerSifted(in: loop)
         }

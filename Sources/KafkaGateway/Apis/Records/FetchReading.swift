@@ -28,7 +28,7 @@ struct FetchReading {
     /// Whether records of a partition are being loaded from the object store.
     private(set) var awaitsTier = false
     /// Whether a partition has batches that a ``FetchSifting`` must go through.
-    private(set) var hasMovedKeys: Bool = false
+    private(set) var needsSifting: Bool = false
     /// The bytes of partitions with which the follower is not in sync.
     private(set) var catchUpCount = 0
     /// How many more partitions may give records; each keeps a file open until the reply is sent.
@@ -45,6 +45,10 @@ struct FetchReading {
         var isPostponed = false
         /// Whether ``Limits/catchUpBytes`` applies to it.
         var isCatchingUp = false
+        /// Nil unless its batches may need one.
+        var gap: GapBatch?
+
+        var needsSifting: Bool { byteCount > 0 && (gap != nil || result.keyFilter != nil) }
 
         var byteCount: Int { result.slice?.count ?? 0 }
 
@@ -87,6 +91,8 @@ struct FetchReading {
         var placedAmong: Int32 = 1
         /// See ``ClusterReplication/ReadRequest/passesOpenTransactions``.
         var passesOpenTransactions: Bool = false
+        /// Nil for brokers and Strom's own readers, which need no ``GapBatch``.
+        var consumer: GapBatch.Consumer?
 
         /// Whether the fetch comes from a read_committed consumer.
         var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
@@ -116,7 +122,7 @@ struct FetchReading {
             byteCount += part.byteCount
             if part.byteCount > 0 {
                 filesLeft -= 1
-                hasMovedKeys = hasMovedKeys || part.result.keyFilter != nil
+                needsSifting = needsSifting || part.needsSifting
             }
             isUrgent = isUrgent || part.needsAction || part.result.hasMore
             awaitsSync = awaitsSync || part.result.awaitsSync
@@ -143,7 +149,23 @@ struct FetchReading {
                 of: topic, target.partition, in: limits.rack)
             read(replica, at: target.offset, request, limits, into: &part, in: loop)
             if part.isCatchingUp { catchUpCount += part.byteCount }
+            if let consumer = limits.consumer,
+                Self.mayNeedGap(part.result, for: consumer, at: target, of: topic)
+            {
+                part.gap = GapBatch(from: target.offset, for: consumer)
+            }
         }
+    }
+
+    /// Only a derived log can end with offsets that have no record, so the headers of other logs are not read for that.
+    private static func mayNeedGap(
+        _ result: borrowing ReadResult, for consumer: GapBatch.Consumer, at target: FetchTarget,
+        of topic: TopicImage
+    ) -> Bool {
+        guard let slice = result.slice else { return false }
+        if slice.mayBeginWithGap || result.keyFilter != nil { return true }
+        return consumer == .committed && !result.hasMore
+            && topic.isDerived(target.partition, at: target.offset) && slice.mayEndWithGap
     }
 
     private func request(for target: FetchTarget, _ limits: Limits) -> ReadRequest {
@@ -203,7 +225,7 @@ extension FetchReading {
         return zip(targets, parts).compactMap { target, part in
             var request: ReadRequest = request(for: target, limits)
             (request.maxBytes, request.wholeFirstBatch) = (min(room, 1 << 20), false)
-            guard part.result.hasMore, part.result.keyFilter == nil, let slice = part.result.slice,
+            guard part.result.hasMore, !part.needsSifting, let slice = part.result.slice,
                 1...max(request.maxBytes / 2, 1) ~= slice.count,
                 let replica = part.replica, loop.image.topics[replica.topicID]?.isRelayable == true,
                 places?.find(slice, at: loop.now) == nil

@@ -6,7 +6,7 @@ import Scheduling
 import Syscalls
 import Telemetry
 
-/// Removes the moved keys of a rescaling from what a consumer's fetch has read.
+/// Removes the moved keys of a rescaling from what a consumer's fetch has read, and adds a ``GapBatch`` where one is needed.
 ///
 /// That decompresses and rewrites batches, so it runs beside the event loop. The result is in memory, so one response has
 /// only ``maxBytes`` of such batches, and the consumer fetches the rest next.
@@ -43,7 +43,7 @@ final class FetchSifting {
             if retry == nil { begin(on: loop.broker.core) }
         }
         guard let results = answer.current ?? (loop.isDue(end) ? [:] : nil) else { return false }
-        for (place, _, _) in slices {
+        for (place, _, _, _) in slices {
             switch results[place] {
             case .success(let sifted):
                 reading.shorten(place, to: sifted.source)
@@ -56,12 +56,10 @@ final class FetchSifting {
         return true
     }
 
-    private var slices: [(place: Int, slice: FileSlice, keyFilter: PartitionKeyFilter)] {
+    private var slices: [(place: Int, slice: FileSlice, PartitionKeyFilter?, GapBatch?)] {
         reading.parts.enumerated().compactMap { place, part in
-            guard let slice = part.result.slice, slice.count > 0,
-                let keyFilter = part.result.keyFilter
-            else { return nil }
-            return (place, slice, keyFilter)
+            guard part.needsSifting, let slice = part.result.slice else { return nil }
+            return (place, slice, part.result.keyFilter, part.gap)
         }
     }
 
@@ -71,9 +69,9 @@ final class FetchSifting {
         broker.siftingQueue.add { [weak answer, slices, ledger = broker.memory] in
             var results: Results = [:]
             var room: Int = Self.maxBytes
-            for (place, slice, keyFilter) in slices where room > 0 && answer != nil {
+            for (place, slice, keyFilter, gap) in slices where room > 0 && answer != nil {
                 let result = Result { [room] () throws(LogError) in
-                    try SiftedBatches(slice, keeping: keyFilter, maxBytes: room, ledger: ledger)
+                    try SiftedBatches(slice, keeping: keyFilter, gap: gap, maxBytes: room, ledger: ledger)
                 }
                 room -= min(slice.count, room)
                 results[place] = result
