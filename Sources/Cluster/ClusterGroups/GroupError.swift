@@ -13,6 +13,8 @@ package enum GroupError: Error, Equatable {
     case fencedInstance
     /// The request is of another generation than the group.
     case illegalGeneration
+    /// A transaction's offsets may be of records that a rescaling has moved since they were fetched.
+    case rescaled
     /// The group rebalances; the member must join again.
     case rebalanceInProgress
     /// No protocol that all support, another protocol type, or none named.

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaProtocol
 import LogEngine
+import Syscalls
 
 /// Where a group begins in the children of a rescaling: at its offset in the parent, or where the copies end.
 ///
@@ -16,7 +17,7 @@ extension GroupOffsets {
         guard let (index, copiedEnd) = scaling.origin(of: child.partition.rawValue) else {
             return nil
         }
-        let parent = TopicPartition(topic: child.topic, partition: PartitionIndex(rawValue: index))
+        let parent: TopicPartition = child.sibling(index)
         guard var found = self[group, parent] ?? inherited(by: parent, in: group, scaling) else {
             return nil
         }
@@ -24,6 +25,40 @@ extension GroupOffsets {
         // The child has leader epochs of its own.
         found.leaderEpoch = -1
         return found
+    }
+
+    /// Whether an open transaction may change what a child inherits.
+    func isInheritancePending(of child: TopicPartition, in group: String, _ scaling: TopicScaling)
+        -> Bool
+    {
+        guard self[group, child] == nil,
+            let (index, _) = scaling.origin(of: child.partition.rawValue)
+        else { return false }
+        let parent: TopicPartition = child.sibling(index)
+        return isPending(group, parent) || isInheritancePending(of: parent, in: group, scaling)
+    }
+
+    /// Returns the time of a parent's last switch, if a commit may be for moved records that were fetched before it.
+    func timeOfSwitch(
+        crossedBy commit: Commit, of group: String, _ scaling: TopicScaling, now: Timestamp
+    ) -> Int64? {
+        let parent: TopicPartition = commit.partition
+        let index: Int32 = parent.partition.rawValue
+        guard let step = scaling.steps.last(where: \.hidesMovedKeys),
+            index < step.children.lowerBound
+        else { return nil }
+        guard let old = self[group, parent] ?? inherited(by: parent, in: group, scaling),
+            old.isOf(topic: commit.committed.topicID), old.offset >= 0
+        else {
+            // A consumer that was reading at the switch polls again within five minutes by default.
+            return step.ends[Int(index)] > 0 && now.rawValue < step.timeMs + 300_000
+                ? step.timeMs : nil
+        }
+        guard old.offset < min(commit.committed.offset, step.ends[Int(index)]) else { return nil }
+        let isFirst: Bool =
+            old.commitTimestamp.rawValue < step.timeMs
+            || scaling.children(of: index).contains { self[group, parent.sibling($0)] == nil }
+        return isFirst ? step.timeMs : nil
     }
 
     /// Returns the partitions in which a group has a stored or an inherited offset, in order.
@@ -52,8 +87,7 @@ extension GroupOffsets {
         for (parent, new) in commits {
             guard let scaling = scalings[parent.topic] else { continue }
             for index in scaling.children(of: parent.partition.rawValue) {
-                let child = TopicPartition(
-                    topic: parent.topic, partition: PartitionIndex(rawValue: index))
+                let child: TopicPartition = parent.sibling(index)
                 guard self[group, child] == nil, !named.contains(child), !isPending(group, child)
                 else { continue }
                 let old: CommittedOffset? = inherited(by: child, in: group, scaling)
@@ -65,5 +99,12 @@ extension GroupOffsets {
             }
         }
         return bequests
+    }
+}
+
+extension TopicPartition {
+    /// Another partition of the same topic.
+    fileprivate func sibling(_ index: Int32) -> TopicPartition {
+        TopicPartition(topic: topic, partition: PartitionIndex(rawValue: index))
     }
 }

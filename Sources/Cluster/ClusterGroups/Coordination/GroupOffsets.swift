@@ -7,9 +7,10 @@ import LogEngine
 struct GroupOffsets: Sendable {
     private var committed = CommittedOffsets()
     private var pending = PendingOffsets()
+    var refusals: SwitchRefusals = SwitchRefusals()
 
     /// About what all of them take, in bytes.
-    var byteCount: Int { committed.byteCount + pending.byteCount }
+    var byteCount: Int { committed.byteCount + pending.byteCount + refusals.byteCount }
 
     /// The groups of which there is an offset, be it only a pending one.
     var groups: Set<String> { Set(committed.groups).union(pending.groups) }

@@ -51,6 +51,13 @@ extension OffsetsPartition {
             refuse(&refusals, of: request, to: groupID, by: transaction?.producer.id, state)
             try state.admit(
                 request, to: groupID, isTransactional: transaction != nil, settings, now)
+            if let producer = transaction?.producer.id, !request.scalings.isEmpty,
+                !state.admitsAfterSwitch(request, to: groupID, by: producer, now: wallTime)
+            {
+                if !isKnown { state.groups[groupID] = nil }
+                updateLedger(&state)
+                throw .rescaled
+            }
             var taken = zip(request.offsets, refusals).filter { $0.1 == nil }.map(\.0)
             if !request.scalings.isEmpty {
                 taken += state.offsets.bequests(of: taken, by: groupID, request.scalings)
@@ -100,7 +107,12 @@ extension OffsetsPartition {
             let asked = partitions ?? state.offsets.partitionsWithOffsets(of: groupID, scaling)
             let found = asked.map {
                 partition -> (partition: TopicPartition, offset: FetchedOffset) in
-                if requiresStable, state.offsets.isPending(groupID, partition) {
+                if requiresStable,
+                    state.offsets.isPending(groupID, partition)
+                        || scaling(partition.topic).map({
+                            state.offsets.isInheritancePending(of: partition, in: groupID, $0)
+                        }) == true
+                {
                     return (partition, .unstable)
                 }
                 let committed: CommittedOffset? =

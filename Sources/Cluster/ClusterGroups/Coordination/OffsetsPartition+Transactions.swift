@@ -59,6 +59,7 @@ extension OffsetsPartition {
                 marker, producerID: producerID, producerEpoch: epoch,
                 transactionVersion: transactionVersion, now: now)
             if appended.baseOffset < appended.end {
+                state.offsets.refusals.end(producerID, commits: marker.isCommit, now: now)
                 state.offsets.end(producerID, commits: marker.isCommit)
                 updateLedger(&state)
             }

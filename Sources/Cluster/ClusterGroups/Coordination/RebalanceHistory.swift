@@ -18,6 +18,14 @@ package struct RebalanceHistory: Sendable {
         latest = [(time, cause)] + latest.prefix(Self.maxKept - 1)
     }
 
+    /// Whether a member is known to have joined, or to have been restarted, after a time.
+    func hasJoined(_ memberID: String, sinceMs: Int64) -> Bool {
+        latest.contains { time, cause in
+            time.rawValue > sinceMs && cause.member?.id == memberID
+                && (cause.kind == .joined || cause.kind == .restarted)
+        }
+    }
+
     /// Its estimated size in memory, in bytes.
     var byteCount: Int { latest.reduce(128 + 16 * counts.count) { $0 + $1.cause.byteCount } }
 

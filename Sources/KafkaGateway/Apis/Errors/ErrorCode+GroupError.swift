@@ -9,7 +9,7 @@ extension GroupError {
         case .groupNotFound: .groupIdNotFound
         case .unknownMember: .unknownMemberId
         case .fencedInstance: .fencedInstanceId
-        case .illegalGeneration: .illegalGeneration
+        case .illegalGeneration, .rescaled: .illegalGeneration
         case .rebalanceInProgress: .rebalanceInProgress
         case .inconsistentProtocol: .inconsistentGroupProtocol
         case .invalidSessionTimeout: .invalidSessionTimeout
