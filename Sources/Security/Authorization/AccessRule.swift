@@ -1,4 +1,4 @@
-import ClusterMetadata
+package import ClusterMetadata
 package import Security
 
 /// What the ACLs of one image let a client do.
@@ -7,7 +7,7 @@ package import Security
 /// decisions of the ``Authorizer``.
 package struct AccessRule: Sendable {
     let acls: AclTable
-    let subject: AclSubject
+    package let subject: AclSubject
     /// Whether the client may use a resource to which no ACL applies.
     let isOpenWithoutAcl: Bool
 

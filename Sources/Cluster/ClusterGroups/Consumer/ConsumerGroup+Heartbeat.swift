@@ -54,9 +54,9 @@ package enum ConsumerGroupError: Error, Equatable {
 extension ConsumerGroup {
     /// Keeps a member alive, takes in what it wants, and moves it towards its target.
     ///
-    /// `found` has the pattern of the request, if there is one, and the ``outdatedPatterns(_:)``.
+    /// `found` is for the pattern of the request, or else for the one that the member has.
     package mutating func heartbeat(
-        _ request: ConsumerHeartbeat, topics: TopicDirectory, found: PatternMatches, now: Instant
+        _ request: ConsumerHeartbeat, topics: TopicDirectory, found: PatternMatches?, now: Instant
     ) throws(ConsumerGroupError) -> ConsumerHeartbeatAnswer {
         try check(request, found)
         let count: Int = members.count
@@ -64,8 +64,8 @@ extension ConsumerGroup {
         let before = members[place]
         let hasNewSubscription = takeIn(request, at: place)
         touch(place, now)
-        renewMatches(found)
-        let hasChanged = refreshSubscriptions(topics)
+        let hidesOthers: Bool = renewMatches(found, at: place, topics)
+        let hasChanged: Bool = refreshSubscriptions(topics) || hidesOthers
         if hasNewSubscription || hasChanged || epoch == 0 {
             let change: RebalanceCause.Kind =
                 hasNewSubscription ? .subscriptionChanged : .topicsChanged
@@ -74,7 +74,7 @@ extension ConsumerGroup {
         computeTargets(topics)
         reconcile(place, owned: request.owned, now)
         let answer = answer(to: request, place, before)
-        if takeNewMatches(found, topics) {
+        if takeNewMatches(found, at: place, topics) {
             rebalance(because: members.count > count ? .joined : .subscriptionChanged, at: place)
         }
         return answer
@@ -90,8 +90,8 @@ extension ConsumerGroup {
     ) -> ConsumerHeartbeatAnswer? {
         guard request.isBrief, request.epoch == epoch, epoch == assignmentEpoch, epoch > 0,
             topics.isKnown(by: topicsVersion),
-            subscriptions.patterns.isEmpty || topics.isKnown(by: matchesVersion),
-            let place = index(of: request.memberID), isSteady(place, request)
+            let place = index(of: request.memberID), isSteady(place, request),
+            hasCurrentMatches(place, topics)
         else { return nil }
         touch(place, now)
         return ConsumerHeartbeatAnswer(
@@ -116,14 +116,14 @@ extension ConsumerGroup {
     }
 
     private func check(
-        _ request: ConsumerHeartbeat, _ found: PatternMatches
+        _ request: ConsumerHeartbeat, _ found: PatternMatches?
     ) throws(ConsumerGroupError) {
         if let assignor = request.assignor {
             guard settings.assignors.contains(where: { $0.rawValue == assignor }) else {
                 throw .unsupportedAssignor
             }
         }
-        if let pattern = request.topicRegex, !pattern.isEmpty, found[pattern] == nil {
+        if let found, found.topics == nil {
             throw .invalidRegularExpression
         }
     }
@@ -159,6 +159,7 @@ extension ConsumerGroup {
             records.append(.target(old.id, nil))
             records.append(.member(old.id, nil))
             targets[memberID] = targets.removeValue(forKey: old.id)
+            visibilities[memberID] = visibilities.removeValue(forKey: old.id)
             records.append(.target(memberID, targets[memberID] ?? PartitionSet()))
         }
         disown(old)

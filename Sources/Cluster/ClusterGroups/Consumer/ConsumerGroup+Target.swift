@@ -81,7 +81,8 @@ extension ConsumerGroup {
         return members.map { member in
             let topics: Set<Uuid>
             if let last, last.member.pattern == member.pattern,
-                last.member.topicNames == member.topicNames
+                last.member.topicNames == member.topicNames,
+                visibilities[last.member.id]?.hidden == visibilities[member.id]?.hidden
             {
                 topics = last.topics
             } else {

@@ -31,7 +31,9 @@ package struct ConsumerGroup: Sendable {
     var subscriptionHash: UInt64 = 0
     /// The topics that each pattern in use matches; a new one is not in it yet.
     package internal(set) var matches: [String: Set<String>] = [:]
-    /// The version of the topics against which the patterns were matched.
+    /// By the ids of the members that have a pattern.
+    var visibilities: [String: Visibility] = [:]
+    /// The latest version of the topics against which a pattern was matched.
     var matchesVersion: Int64?
     /// Who has a partition, or has yet to let go of it.
     var owners: [Uuid: [Int32: String]] = [:]
@@ -196,6 +198,7 @@ extension ConsumerGroup {
     }
 
     mutating func unsubscribe(_ member: Member) {
+        visibilities[member.id] = nil
         if subscriptions.remove(member) { topicsVersion = nil }
     }
 
@@ -211,7 +214,8 @@ extension ConsumerGroup {
     /// All topics that a member wants, by name.
     package func subscribedTopics(of member: Member) -> Set<String> {
         guard let pattern = member.pattern else { return member.topicNames }
-        return member.topicNames.union(matches[pattern] ?? [])
+        let hidden: Set<String> = visibilities[member.id]?.hidden ?? []
+        return member.topicNames.union((matches[pattern] ?? []).subtracting(hidden))
     }
 
     /// All topics that somebody wants, by name.
@@ -237,35 +241,5 @@ package enum ConsumerGroupRecord: Sendable, Equatable {
             true
         default: false
         }
-    }
-}
-
-/// What a group must know of the topics that there are.
-package struct TopicDirectory: Sendable {
-    /// Grows when a topic is created, deleted or given partitions; nil where that is not known.
-    package let version: Int64?
-    /// The id and the number of partitions of a topic.
-    package let topic: @Sendable (_ name: String) -> (id: Uuid, partitionCount: Int32)?
-    /// The name of the topic with this id.
-    package let name: @Sendable (_ id: Uuid) -> String?
-    /// The topics whose whole name a regular expression matches; nil if it is none.
-    package let matching: @Sendable (_ regex: String) -> Set<String>?
-
-    package init(
-        version: Int64? = nil,
-        topic: @escaping @Sendable (String) -> (id: Uuid, partitionCount: Int32)?,
-        name: @escaping @Sendable (Uuid) -> String?,
-        matching: @escaping @Sendable (String) -> Set<String>?
-    ) {
-        self.version = version
-        self.topic = topic
-        self.name = name
-        self.matching = matching
-    }
-
-    /// Whether version `seen` of the topics is at least as new as this one; event loops get new images at different times.
-    func isKnown(by seen: Int64?) -> Bool {
-        guard let version, let seen else { return false }
-        return version <= seen
     }
 }

@@ -8,13 +8,12 @@ extension OffsetsPartition {
         _ request: ConsumerHeartbeat, of groupID: String, settings own: ConsumerGroup.Settings,
         topics: TopicDirectory, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> Recorded<ConsumerHeartbeatAnswer> {
-        let outdated: [String]
+        let known: String?
         switch try steadyHeartbeat(request, of: groupID, own, topics, now) {
         case .answered(let answer): return Recorded(value: answer, goal: .zero)
-        case .hasChanges(let patterns): outdated = patterns
+        case .hasChanges(let pattern): known = pattern
         }
-        let pattern = request.topicRegex.flatMap { $0.isEmpty ? nil : $0 }
-        let found = PatternMatches(of: outdated + [pattern].compactMap(\.self), in: topics)
+        let found: PatternMatches? = PatternMatches(of: request.topicRegex ?? known, in: topics)
         let reply: GroupReply<ConsumerHeartbeatAnswer> = try change(groupID, wallTime) {
             _, draft throws(GroupError) in
             if request.epoch == 0 {
@@ -45,8 +44,8 @@ extension OffsetsPartition {
 
     private enum SteadyHeartbeatResult {
         case answered(ConsumerHeartbeatAnswer)
-        /// These patterns must be matched again first.
-        case hasChanges(patterns: [String])
+        /// The member's pattern must be matched again first.
+        case hasChanges(pattern: String?)
     }
 
     /// Answers the heartbeat of a member for which nothing changes.
@@ -65,14 +64,14 @@ extension OffsetsPartition {
                     {
                         return .answered(answer)
                     }
-                    return .hasChanges(patterns: group.outdatedPatterns(topics))
+                    return .hasChanges(pattern: group.member(request.memberID)?.pattern)
                 // A case for all other kinds would keep the value alive, and each heartbeat would copy the members.
                 case .classic(let group): known = .classic(group)
                 case .share(let group): known = .share(group)
                 case .streams(let group): known = .streams(group)
                 case nil: break
                 }
-                return .hasChanges(patterns: [])
+                return .hasChanges(pattern: nil)
             }
         }
     }

@@ -124,6 +124,7 @@ extension ConsumerGroup {
         for (regex, topics) in matches {
             sum += 128 + regex.keptByteCount + topics.keptByteCount
         }
+        for each in visibilities.values { sum += 160 + each.hidden.keptByteCount }
         for partitions in owners.values { sum += 128 + 48 * partitions.count }
         return sum + 64 * (subscriptions.topicNames.count + subscriptions.patterns.count)
     }

@@ -43,10 +43,49 @@ import Testing
         try world.beat("b")
         #expect(world.steadyCount == before + 2)
         #expect(world.takeLooks() == (0, 0))
+        let epoch = world.group.epoch
         world.setTopic("t3", 1)
         try world.settle("a", "b")
         #expect(world.clients.values.reduce(0) { $0 + $1.owned.count } == 9)
-        #expect(world.takeLooks().patterns == 1, "once for each version of the topics")
+        #expect(world.group.epoch == epoch + 1, "one rebalance for all members")
+    }
+
+    @Test func `a member with fewer permissions neither gets nor takes away a topic`() throws {
+        var world = ConsumerGroupWorld(topics: ["t": 2, "t2": 2])
+        world.hide(["t2"], from: "b")
+        try world.join("a", [], pattern: "t")
+        try world.settle("a")
+        try world.join("b", [], pattern: "t")
+        for _ in 0..<2 {
+            try world.settle("a", "b")
+            #expect(world.clients["a"]?.owned == world.partitions(["t2": [0, 1]]))
+            #expect(world.clients["b"]?.owned == world.partitions(["t": [0, 1]]))
+            world.restart()
+        }
+    }
+
+    @Test func `a member with more permissions shows the others no topic`() throws {
+        var world = ConsumerGroupWorld(topics: ["t": 2])
+        world.hide(["t"], from: "b")
+        try world.join("b", [], pattern: "t")
+        try world.join("a", [], pattern: "t")
+        for id in ["b", "a", "b", "a", "b"] {
+            try world.beat(id)
+            #expect(world.clients["b"]?.given.isEmpty == true)
+        }
+        #expect(world.clients["a"]?.given == world.partitions(["t": [0, 1]]))
+    }
+
+    @Test func `a pattern follows the permissions in both directions`() throws {
+        var world = ConsumerGroupWorld(topics: ["t": 2])
+        for id in ["a", "b"] { try world.join(id, [], pattern: "t") }
+        try world.settle("a", "b")
+        for hidden: Set<String> in [["t"], []] {
+            for id in ["a", "b"] { world.hide(hidden, from: id) }
+            try world.settle("a", "b")
+            #expect(world.clients.values.map(\.owned.count) == (hidden.isEmpty ? [1, 1] : [0, 0]))
+            #expect(world.group.subscribedTopics == Set(["t"]).subtracting(hidden))
+        }
     }
 
     @Test func `a member that changes its pattern lets go of what the old one matched`() throws {

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import Syscalls
 import Testing
 
@@ -19,6 +20,8 @@ struct ConsumerGroupWorld {
     private var topics: [String: Int32]
     private var milliseconds: Int64 = 0
     private var version: Int64 = 0
+    private var hidden: [String: Set<String>] = [:]
+    private var permissions: TopicDirectory.Permissions?
     /// Heartbeats for which there was nothing to do.
     private(set) var steadyCount = 0
     /// How often the group looked up a topic, and had a pattern matched.
@@ -38,11 +41,20 @@ struct ConsumerGroupWorld {
 
     var now: Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
 
-    private var directory: TopicDirectory {
+    /// Changes the ACLs, so that a member may describe all topics but these.
+    mutating func hide(_ topics: Set<String>, from member: String) {
+        hidden[member] = topics
+        permissions = TopicDirectory.Permissions(of: nil, by: AclTable())
+    }
+
+    private var directory: TopicDirectory { directory(for: "") }
+
+    private func directory(for member: String) -> TopicDirectory {
+        let hidden = hidden[member] ?? []
         let topics = topics
         let looks = looks
         return TopicDirectory(
-            version: version,
+            version: version, permissions: permissions,
             topic: { name in
                 looks.withLock { $0.topics += 1 }
                 return topics[name].map { (Self.id(of: name), $0) }
@@ -50,7 +62,7 @@ struct ConsumerGroupWorld {
             name: { id in topics.keys.first { Self.id(of: $0) == id } },
             matching: { regex in
                 looks.withLock { $0.patterns += 1 }
-                return regex == "(" ? nil : Set(topics.keys.filter { $0.hasPrefix(regex) })
+                return regex == "(" ? nil : Set(topics.keys.filter { $0.hasPrefix(regex) }).subtracting(hidden)
             })
     }
 
@@ -166,11 +178,14 @@ struct ConsumerGroupWorld {
     private mutating func send(
         _ request: ConsumerHeartbeat, _ client: Client
     ) throws -> ConsumerHeartbeatAnswer {
+        let directory = directory(for: request.memberID)
         var shortcut = group
         let steady = shortcut.steadyHeartbeat(request, topics: directory, now: now)
-        let pattern = request.topicRegex.flatMap { $0.isEmpty ? nil : $0 }
-        let found = PatternMatches(
-            of: group.outdatedPatterns(directory) + [pattern].compactMap(\.self), in: directory)
+        let found =
+            steady != nil
+            ? nil
+            : PatternMatches(
+                of: request.topicRegex ?? group.member(request.memberID)?.pattern, in: directory)
         let answer = try group.heartbeat(request, topics: directory, found: found, now: now)
         let records = group.takeRecords()
         if let steady {
