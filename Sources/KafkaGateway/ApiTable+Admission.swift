@@ -31,16 +31,13 @@ extension LoopContext {
         connection.isForControllers || broker.configuration.servesQuorum(on: connection.listener)
     }
 
-    /// Whether the client has logged in as far as a request requires; a client that has not begun to log in is logged.
-    func isLoggedIn(_ connection: ConnectionInfo, for api: ApiKey) -> Bool {
-        guard let login = connection.login else { return true }
+    /// Why a connection must end, if its client has not logged in as far as a request requires.
+    func loginProblem(of connection: ConnectionInfo, for api: ApiKey) -> ConnectionEnd? {
+        guard let login = connection.login else { return nil }
         guard login.allows(api, now: now) else {
-            if !login.hasSession {
-                warn(of: connection, "a client sent a request without authentication", "\(api)")
-            }
-            return false
+            return login.hasSession ? .sessionExpired : .unauthenticated
         }
-        return login.isConfirmed(on: connection, in: self)
+        return login.isConfirmed(on: connection, in: self) ? nil : .login
     }
 
     /// Whether a request can be authorized even though the node may not have read the current ACLs yet.
@@ -54,20 +51,14 @@ extension LoopContext {
                 hasOldMetadata: !image.features.isEmpty)
         else { return true }
         if isOfQuorum, connection.isForControllers || connection.isFromPeer {
-            warn(
-                of: connection, "until this node has read the ACLs, it answers only super.users",
-                "\(api) of \(connection.principal)")
+            warnings.warn(
+                about: "early request from \(connection.peerAddress.ip)", now: now,
+                "until this node has read the ACLs, it answers only super.users",
+                [
+                    "peer": "\(connection.peerAddress)", "listener": connection.listener,
+                    "request": "\(api) of \(connection.principal)",
+                ])
         }
         return false
-    }
-
-    /// Warns the operator, once a minute for each address.
-    private func warn(of connection: ConnectionInfo, _ message: String, _ request: String) {
-        warnings.warn(
-            about: "\(message) from \(connection.peerAddress.ip)", now: now, message,
-            [
-                "peer": "\(connection.peerAddress)", "listener": connection.listener,
-                "request": request,
-            ])
     }
 }

@@ -84,11 +84,13 @@ package struct ApiTable: Sendable {
                 guard
                     let (request, parts) = decode(
                         Served.Request.self, frame.bytes, position, context.version,
-                        context.loop.memory),
+                        context.loop.memory)
+                else { return .close(.malformed) }
+                guard
                     context.loop.memory.take(
                         forWork: parts.multipliedReportingOverflow(by: ApiTable.partByteCount)
                             .partialValue)
-                else { return .close }
+                else { return .close(.responseSize) }
                 if Served.isForController(request), !context.broker.controller.isActive,
                     !Served.isRefusedByBroker(request, in: context)
                 {
@@ -122,7 +124,7 @@ extension ApiTable {
                 bare: frame.bytes,
                 in: RequestContext(loop: loop, header: .bare, connection: connection))
         }
-        guard let (header, position) = header(of: frame.bytes) else { return .close }
+        guard let (header, position) = header(of: frame.bytes) else { return .close(.malformed) }
         let context = RequestContext(loop: loop, header: header, connection: connection)
         if connection.route == nil {
             connection.route = loop.image.route(of: header.clientID ?? "")
@@ -135,18 +137,18 @@ extension ApiTable {
         if !loop.samples.isEmpty {
             for sample in loop.samples { sample.countRequest(of: connection) }
         }
-        guard let row = row(header.apiKey), loop.isLoggedIn(connection, for: header.apiKey) else {
-            return .close
-        }
+        guard let row = row(header.apiKey) else { return .close(.unsupportedRequest) }
+        if let end = loop.loginProblem(of: connection, for: header.apiKey) { return .close(end) }
         guard row.versions.contains(header.apiVersion) else {
             guard header.apiKey != .apiVersions else { return .reply(refusal(in: context)) }
             connection.facts.unsupported = (header.apiKey, header.apiVersion)
-            return .close
+            return .close(.unsupportedVersion)
         }
-        guard loop.isServing || row.isForNodes, row.isServed(on: connection, in: loop),
+        guard row.isServed(on: connection, in: loop) else { return .close(.unsupportedRequest) }
+        guard loop.isServing || row.isForNodes,
             loop.hasMetadata || row.permissions.isEmpty
                 || loop.canAuthorizeEarly(connection, for: row.key)
-        else { return .close }
+        else { return .close(.notServing) }
         // A relayed frame counts against its client's quotas, and not against those of the relay.
         let outcome =
             loop.image.quotas.isEmpty || row.key == .relay

@@ -238,6 +238,8 @@ extension MetricsPage {
         }
         begin(Metrics.connectionsOpened)
         sample(value: Int64(report.connectionsOpened))
+        begin(Metrics.connectionsClosed)
+        for (reason, count) in report.connectionsClosed { sample(reason, value: Int64(count)) }
     }
 
     /// Errors and pauses.

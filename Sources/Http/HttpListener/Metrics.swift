@@ -47,6 +47,9 @@ package enum Metrics {
         help: "Open connections, by the client's name and version of its library.")
     static let connectionsOpened = Metric(
         "strom_connections_opened_total", .counter, help: "Connections accepted.")
+    static let connectionsClosed: Metric = Metric(
+        "strom_connections_closed_total", .counter, by: "reason",
+        help: "Connections that the broker has closed or refused. Its log names the clients.")
     static let memory = Metric(
         "strom_memory_bytes", .gauge, by: "account",
         help: "Memory that the broker uses for its clients, by purpose.")
@@ -237,7 +240,7 @@ package enum Metrics {
             throttleSeconds,
             clientRequests, clientRequestBytes, clientReplyBytes, clientSeconds,
             clientThrottleSeconds,
-            connections, connectionsOpened,
+            connections, connectionsOpened, connectionsClosed,
             memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
             processorSeconds, startTime, openFiles, maxOpenFiles, syncSeconds, journalSyncs,
             journalBytes, diskFault, diskCordoned, diskTotal,

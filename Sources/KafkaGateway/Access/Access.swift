@@ -149,6 +149,6 @@ func beginAuthorized<Served: Api>(
     }
     let outcome = beginAllowed(Served.self, request, &frame, context)
     // A producer with acks=0 gets no response, so closing the connection is the only way to report the error.
-    if case .silence = outcome { return .close }
+    if case .silence = outcome { return .close(.refusedRecords) }
     return outcome
 }

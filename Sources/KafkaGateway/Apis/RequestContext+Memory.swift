@@ -6,7 +6,7 @@ extension RequestContext {
     /// than were requested, calls this before it has any effect. `bytes` is the size of the largest element while the
     /// response is built. `unsent` is its size once encoded, if that is much less.
     ///
-    /// If there is no room, the API returns ``Outcome/close``. That ends the connection if the response would exceed
+    /// If there is no room, the API returns ``Outcome/close(_:)``. That ends the connection if the response would exceed
     /// half of `strom.memory.bytes`. If memory is only short at the moment, it is turned into ``Outcome/later``.
     func hasRoom(for count: Int, each bytes: Int, unsent: Int? = nil) -> Bool {
         loop.memory.take(

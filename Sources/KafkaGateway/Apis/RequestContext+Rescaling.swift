@@ -42,7 +42,7 @@ extension RequestContext {
             response.errorCode = ErrorCode.rebalanceInProgress.rawValue
         }
         let last: Reply = reply(response)
-        last.isLast = true
+        last.end = .rescaling
         return last
     }
 
@@ -58,7 +58,7 @@ extension RequestContext {
             timeOfSwitch(missedBy: Array(partitions)) != nil
         else { return abort() }
         let outcome: Outcome = abort()
-        return open() == nil ? .close : outcome
+        return open() == nil ? .close(.rescaling) : outcome
     }
 
     /// The time of a recent switch of a topic, if there are partitions of that topic and none of its children.

@@ -9,6 +9,7 @@ struct ClientFacts {
     private var first: (time: Instant, clientID: String)?
     private var produceVersion: Int16 = -1
     private var fetchVersion: Int16 = -1
+    private var last: (key: ApiKey, version: Int16)?
     /// The request whose version this broker does not answer.
     var unsupported: (key: ApiKey, version: Int16)?
     /// The group whose member has last joined or sent a heartbeat here.
@@ -25,12 +26,16 @@ struct ClientFacts {
 
     mutating func note(_ header: RequestHeader, now: Instant) {
         if first == nil { first = (now, Self.cut(header.clientID ?? "")) }
+        last = (header.apiKey, header.apiVersion)
         switch header.apiKey {
         case .produce: produceVersion = header.apiVersion
         case .fetch: fetchVersion = header.apiVersion
         default: break
         }
     }
+
+    /// The name and the version of the latest request.
+    var lastRequest: String? { last.map { "\($0.key) \($0.version)" } }
 
     mutating func note(group: String) { self.group = Self.cut(group) }
 

@@ -11,10 +11,11 @@ package final class ClientWarnings: Sendable {
 
     private static let muteMs: Int64 = 60_000
     /// Clients choose subjects, such as names of topics, so subjects beyond this number in a minute are not logged.
-    private static let maxSubjects = 1000
+    private let maxSubjects: Int
 
     /// Writes to this log.
-    package init(_ log: Log = Logs.silent) {
+    package init(_ log: Log = Logs.silent, maxSubjects: Int = 1000) {
+        self.maxSubjects = maxSubjects
         self.log = log
     }
 
@@ -26,16 +27,21 @@ package final class ClientWarnings: Sendable {
         about subject: String, now: Instant, _ message: @autoclosure () -> String,
         _ fields: @autoclosure () -> KeyValuePairs<String, String> = [:]
     ) -> Bool {
-        let isDue = mutedUntil.withLock { mutedUntil in
+        guard isDue(about: subject, now: now) else { return false }
+        log.warning(message(), fields())
+        return true
+    }
+
+    /// Whether a line about the subject may be written now; if so, the subject is muted.
+    func isDue(about subject: String, now: Instant) -> Bool {
+        mutedUntil.withLock { mutedUntil in
             if let end = mutedUntil[subject], now < end { return false }
-            if mutedUntil.count >= Self.maxSubjects {
+            if mutedUntil.count >= maxSubjects {
                 mutedUntil = mutedUntil.filter { now < $0.value }
             }
-            guard mutedUntil.count < Self.maxSubjects else { return false }
+            guard mutedUntil.count < maxSubjects else { return false }
             mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
             return true
         }
-        if isDue { log.warning(message(), fields()) }
-        return isDue
     }
 }

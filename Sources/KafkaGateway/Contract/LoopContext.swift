@@ -29,6 +29,8 @@ package final class LoopContext {
     package let levels: LogLevels
     /// Where an operator is warned of what clients run into.
     package let warnings: ClientWarnings
+    /// The gateway replaces it with the one of all its loops.
+    package var closed: ClosedConnections = ClosedConnections()
     /// Where other threads report that an object which this loop watches has advanced.
     package let mailbox: Mailbox<LoopEvent>
     /// The latest image that was posted to this loop.

@@ -9,7 +9,7 @@ package enum Outcome {
     /// As ``silence``, and the connection is not read for so long (KIP-219).
     case silenceAndPause(milliseconds: Int32)
     /// The connection ends without an answer.
-    case close
+    case close(ConnectionEnd)
     /// It has not begun: another broker's controller answers it.
     case forward
     /// It has not begun: there is no memory for it now. It is begun again when there is.

@@ -22,16 +22,16 @@ package final class Reply {
     /// The error codes in it, and how often each.
     package let errors: [(code: Int16, count: Int)]
 
-    /// Whether the connection ends when the reply is sent.
-    package internal(set) var isLast = false
+    /// Why the connection ends when the reply is sent; nil if it goes on.
+    package internal(set) var end: ConnectionEnd?
 
     /// A reply without a byte, for a connection that only ends.
     static var nothing: Reply { Reply(ByteWriter(capacity: 0), slices: [], throttleMs: 0) }
 
     /// Ends the connection without a byte.
-    static var hangUp: Reply {
+    static func hangUp(_ reason: ConnectionEnd) -> Reply {
         let reply: Reply = .nothing
-        reply.isLast = true
+        reply.end = reason
         return reply
     }
 
@@ -39,7 +39,9 @@ package final class Reply {
     static var endOfConnection: Reply {
         var writer = ByteWriter(capacity: 4)
         writer.write(-1 as Int32)
-        return Reply(writer, slices: [], throttleMs: 0)
+        let reply: Reply = Reply(writer, slices: [], throttleMs: 0)
+        reply.end = .noAnswer
+        return reply
     }
 
     /// Adds a length prefix to encoded bytes, such as a response from another node or a bare SASL token.

@@ -53,7 +53,7 @@ final class RelayLine {
     func begin(_ frame: RawSpan, bodyAt position: Int, in context: RequestContext) -> Outcome? {
         let api: ApiKey = context.header.apiKey
         guard ![.apiVersions, .saslHandshake, .saslAuthenticate].contains(api) else { return nil }
-        guard context.loop.isLoggedIn(context.connection, for: api) else { return .close }
+        if let end = context.loop.loginProblem(of: context.connection, for: api) { return .close(end) }
         let hasRecords: Bool = api == .produce && context.mayWrite(frame, bodyAt: position)
         return pass(frame, hasRecords: hasRecords, in: context)
     }
@@ -67,7 +67,7 @@ final class RelayLine {
             let parts = service.parts(on: loop.broker.core)
         else {
             brokenAt = min(brokenAt, nextSequence)
-            return .reply(.hangUp)
+            return .reply(.hangUp(.relay))
         }
         if link == nil {
             let (number, epoch) = service.links.openLine(to: target, over: parts.peers)

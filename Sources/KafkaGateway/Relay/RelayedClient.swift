@@ -124,3 +124,12 @@ extension Reply {
         return found + bytes.array(in: pass(position..<bytes.count))
     }
 }
+
+extension RelayedClient {
+    /// Whether a reply ends the client's connection; the reason is logged here, because the relay does not learn it.
+    func isEnded(by reply: Reply, in loop: LoopContext) -> Bool {
+        guard let reason = reply.end else { return false }
+        loop.closed.note(info, because: reason, now: loop.now)
+        return true
+    }
+}

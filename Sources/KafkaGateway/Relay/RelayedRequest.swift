@@ -163,7 +163,7 @@ final class RelayedRequest: Waiting {
     var allowsPipelining: Bool { line.hasRoom }
 
     func finish(in loop: LoopContext) -> Reply? {
-        guard number < line.brokenAt else { return .hangUp }
+        guard number < line.brokenAt else { return .hangUp(.relay) }
         if let reply = proceed(in: loop) { return reply }
         return loop.endsWaits ? fail(in: loop) : nil
     }
@@ -270,7 +270,7 @@ final class RelayedRequest: Waiting {
             response.isLast ? 1...count ~= replies.count : replies.count == count
         else { return fail(in: loop) }
         if response.isLast { line.breakOff(at: number + Int64(replies.count), in: loop) }
-        var own: Reply = .hangUp
+        var own: Reply = .hangUp(.relay)
         for (request, bytes) in zip(line.takeAnswered(replies.count, in: loop), replies) {
             // The pause and the errors are those of the whole bundle.
             var part: RelayResponse = request === self ? response : RelayResponse()
@@ -301,14 +301,14 @@ final class RelayedRequest: Waiting {
             ByteWriter(into: exchange(&taken, with: ByteBuffer())), slices: [],
             throttleMs: response.throttleTimeMs,
             errors: response.errors.map { ($0.code, Int($0.count)) })
-        reply.isLast = response.isLast
+        reply.end = response.isLast ? .relay : nil
         return reply
     }
 
     /// Ends the client's connection, as the crash of a leader would; the client then sends again.
     private func fail(in loop: LoopContext) -> Reply {
         line.breakOff(at: number, in: loop)
-        return .hangUp
+        return .hangUp(.relay)
     }
 
     private func fail(because reason: String, in loop: LoopContext) -> Reply {

@@ -67,7 +67,7 @@ final class ServedBundle: Waiting {
             case nil where !loop.endsWaits:
                 reading = read
                 return nil
-            case nil: endConnection()
+            case nil: endConnection(.relay)
             case .success(let frames): unbegun = frames[...]
             case .failure(let error):
                 return context.reply(toRelay: client.response(to: error, of: read, store, in: loop))
@@ -78,7 +78,7 @@ final class ServedBundle: Waiting {
             guard case .waiting(var waiting) = begun[index] else { continue }
             begun[index] = waiting.finish(in: loop).map(Served.answered) ?? .waiting(waiting)
         }
-        if loop.endsWaits, !unbegun.isEmpty { endConnection() }
+        if loop.endsWaits, !unbegun.isEmpty { endConnection(.relay) }
         beginFrames(in: loop)
         return unbegun.isEmpty && waits.isEmpty ? reply() : nil
     }
@@ -87,7 +87,7 @@ final class ServedBundle: Waiting {
         retry = .distantFuture
         while mayBeginNext, var frame = unbegun.first.map(Array.init) {
             guard client.refusal(ofFrame: sequence + Int64(begun.count), in: loop) == nil else {
-                return endConnection()
+                return endConnection(.relay)
             }
             guard !loop.mustWriteAppends else { return retry = loop.now }
             switch client.begin(&frame, by: .store, behind: begun.count, in: context) {
@@ -98,17 +98,18 @@ final class ServedBundle: Waiting {
                 context.throttle(milliseconds)
                 begun.append(.answered(.nothing))
             case .later: return retry = loop.nextRetry
-            case .close, .forward: return endConnection()
+            case .close(let reason): return endConnection(reason)
+            case .forward: return endConnection(.relay)
             }
             unbegun.removeFirst()
         }
     }
 
     /// Begins no later frame, because the client must learn that this one has failed.
-    private func endConnection() {
+    private func endConnection(_ reason: ConnectionEnd) {
         client.nextSequence = nil
         unbegun = []
-        begun.append(.answered(.hangUp))
+        begun.append(.answered(.hangUp(reason)))
     }
 
     private func reply() -> Reply {
@@ -117,7 +118,7 @@ final class ServedBundle: Waiting {
         for case .answered(let reply) in begun where !response.isLast {
             replies.append(reply)
             response.count(errorsOf: reply)
-            response.isLast = reply.isLast
+            response.isLast = client.isEnded(by: reply, in: context.loop)
             context.throttle(reply.throttleMs)
         }
         if response.isLast { client.nextSequence = nil }

@@ -152,7 +152,10 @@ final class ServedFrame: Waiting {
         case .later:
             stage = .postponed(bytes, until: loop.nextRetry)
             return nil
-        case .close, .forward: return end(with: .hangUp)
+        case .close(let reason):
+            context.loop.closed.note(client.info, because: reason, now: context.loop.now)
+            return end(with: .hangUp)
+        case .forward: return end(with: .hangUp)
         }
     }
 
@@ -211,8 +214,8 @@ final class ServedFrame: Waiting {
             ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: relayObject)
         client.held = isHeld ? reply : nil
         response.count(errorsOf: reply)
-        response.isLast = reply.isLast
-        if reply.isLast { client.nextSequence = nil }
+        response.isLast = client.isEnded(by: reply, in: context.loop)
+        if response.isLast { client.nextSequence = nil }
         context.throttle(reply.throttleMs)
         return context.reply(
             toRelay: response, slices: isPlain && !isHeld ? references.missing : [])

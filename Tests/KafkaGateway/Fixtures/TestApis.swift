@@ -127,7 +127,7 @@ enum TestApis {
             _ request: HeartbeatRequest, frame: inout MutableRawSpan, in context: RequestContext
         ) -> Outcome {
             guard context.loop.memory.take(forAnswer: Int(request.generationId)) else {
-                return .close
+                return .close(.responseSize)
             }
             var response = HeartbeatResponse()
             response.errorCode = 1

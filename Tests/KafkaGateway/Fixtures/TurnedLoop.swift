@@ -40,7 +40,7 @@ final class TurnedLoop {
         let shared = GatewayShared(
             table: TestApis.table, limits: limits,
             connections: ConnectionLedger(limits, loops: 1), inboxes: [inbox], published: nil,
-            isMetered: false, log: Logs.silent)
+            isMetered: false, log: Logs.silent, closed: ClosedConnections())
         loop = try GatewayLoop(
             LoopPlan(index: 0, shared: shared, mailbox: inbox.events, listeners: [listener]) {
                 LoopContext(

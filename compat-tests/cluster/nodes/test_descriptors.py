@@ -72,7 +72,7 @@ def test_few_descriptors(request) -> None:
             assert connection.call("Heartbeat", 0, {"GroupId": "", "MemberId": ""})
         assert write_all(client, name, 1200) == {0}
         read_all(client, name, 1200)
-        assert "refused" not in log(node)
+        assert "refused" not in log(node) and "reason=limit" not in log(node)
 
         for _ in range(100):
             stack.enter_context(connect(to=node.bootstrap))

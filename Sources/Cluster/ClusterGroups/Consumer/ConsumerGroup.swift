@@ -1,4 +1,4 @@
-package import Bytes
+import Bytes
 package import Syscalls
 
 /// A consumer group of KIP-848: its members send heartbeats, and the broker assigns.

@@ -25,7 +25,7 @@ package enum DescribeConfigs: Api {
         }
         let described = min(resources.count, context.maxParts(each: resourceByteCount))
         guard context.hasRoom(for: described, each: resourceByteCount, unsent: 4096) else {
-            return .close
+            return .close(.responseSize)
         }
         var response = DescribeConfigsResponse()
         response.results = resources.enumerated().map { position, resource in

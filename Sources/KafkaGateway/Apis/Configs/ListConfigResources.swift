@@ -26,7 +26,7 @@ package enum ListConfigResources: Api {
             (kind: kind, names: names(of: kind, in: context.image))
         }
         guard context.hasRoom(for: resources.reduce(0) { $0 + $1.names.count }, each: 64) else {
-            return .close
+            return .close(.responseSize)
         }
         response.configResources = resources.flatMap { kind, names in
             names.map { name in

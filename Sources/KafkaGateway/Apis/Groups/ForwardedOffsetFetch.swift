@@ -93,7 +93,7 @@ struct ForwardedOffsetFetch: Waiting {
         if let reply = proceed(in: loop) { return reply }
         guard loop.isDue(time.upperBound) else { return nil }
         // Not `Reply.endOfConnection`: a consumer takes that for a lasting error, and does not ask again.
-        return .hangUp
+        return .hangUp(.noAnswer)
     }
 
     private mutating func proceed(in loop: LoopContext) -> Reply? {

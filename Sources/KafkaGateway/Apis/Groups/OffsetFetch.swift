@@ -45,7 +45,7 @@ package enum OffsetFetch: Api {
         var goals: [AwaitedRecords<OffsetFetchResponse>.Goal] = []
         let told = asked.map { answer(to: $0, request.requireStable, &goals, context) }
         guard context.hasRoom(for: told.reduce(0) { $0 + $1.byteCount }, each: 2) else {
-            return .close
+            return .close(.responseSize)
         }
         let late = asked.map { asked in
             var late = GroupResponse()

@@ -35,7 +35,7 @@ package enum StreamsGroupDescribe: Api {
                 response.groups.append(refusal(id, error.code, error.sentence))
             }
         }
-        guard context.hasRoom(for: 1, each: byteCount) else { return .close }
+        guard context.hasRoom(for: 1, each: byteCount) else { return .close(.responseSize) }
         return .reply(context.reply(response))
     }
 

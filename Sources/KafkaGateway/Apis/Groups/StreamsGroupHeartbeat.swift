@@ -37,7 +37,7 @@ package enum StreamsGroupHeartbeat: Api {
                 now: context.loop.now, wallTime: context.loop.wallTime)
             var answer = outcome.value
             // The heartbeat is applied already. If it is postponed here, the group sees a retry after a lost response.
-            guard hasRoom(for: answer.response, context) else { return .close }
+            guard hasRoom(for: answer.response, context) else { return .close(.responseSize) }
             if let failure = create(answer.missingTopics, of: request.groupId, &context) {
                 answer.explainMissingTopics(failure)
             }

@@ -17,7 +17,7 @@ package enum ShareAcknowledge: Api {
         guard
             context.hasRoom(
                 for: partitions.reduce(0) { $0 + $1.acknowledgementBatches.weight }, each: 800)
-        else { return .close }
+        else { return .close(.responseSize) }
         do throws(ShareFailure) {
             let call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
             guard request.shareSessionEpoch != 0 else {

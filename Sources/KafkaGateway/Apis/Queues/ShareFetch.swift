@@ -24,7 +24,7 @@ package enum ShareFetch: Api {
             context.hasRoom(
                 for: partitions.reduce(forgotten) { $0 + $1.acknowledgementBatches.weight },
                 each: 800)
-        else { return .close }
+        else { return .close(.responseSize) }
         do throws(ShareFailure) {
             var call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
             try check(request)

@@ -39,7 +39,7 @@ package enum Fetch: Api {
                 : FollowerFetch.begin(request, by: follower, in: context)
         }
         let count = request.topics.reduce(0) { $0 + $1.partitions.count }
-        guard context.hasRoom(for: count, each: 800) else { return .close }
+        guard context.hasRoom(for: count, each: 800) else { return .close(.responseSize) }
         let listed: [FetchTarget] = listedTargets(request, version: context.version)
         let last: FetchedPartitions? = context.connection.fetched.take()
         let isIncremental: Bool = request.sessionEpoch > 0

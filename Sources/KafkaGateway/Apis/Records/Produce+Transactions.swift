@@ -67,7 +67,7 @@ extension Produce {
             return append(request, on: .each(admission.terms), frame: &frame, in: context)
         }
         // A producer with acks=0 does not learn that the transaction could not take the records.
-        guard request.acks != 0 else { return .close }
+        guard request.acks != 0 else { return .close(.refusedRecords) }
         return .wait(
             DelayedWrite(after: verification, keeping: frame.bytes) { answer, bytes in
                 admission.take(answer)

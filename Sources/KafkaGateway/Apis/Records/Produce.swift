@@ -33,7 +33,7 @@ package enum Produce: Api {
     ) -> Outcome {
         let count = request.topicData.reduce(0) { $0 + $1.partitionData.count }
         // 800 bytes is an estimate of the memory for one partition while the request is served.
-        guard context.hasRoom(for: count, each: 800) else { return .close }
+        guard context.hasRoom(for: count, each: 800) else { return .close(.responseSize) }
         guard context.loop.broker.hasWaitingLogs, request.acks != 0,
             let logs = UnopenedLogs(of: request, in: context)
         else { return write(request, frame: &frame, in: context) }
@@ -84,7 +84,7 @@ package enum Produce: Api {
             // With acks=0 there is no response, so closing the connection is the only way to report an error (as in Kafka).
             let silence = Reply(
                 ByteWriter(capacity: 0), slices: [], throttleMs: pending.context.throttleMs)
-            silence.isLast = pending.hasRefused || pending.context.amendment != nil
+            if pending.hasRefused || pending.context.amendment != nil { silence.end = .refusedRecords }
             return .reply(silence)
         }
         return .wait(write)
@@ -196,7 +196,7 @@ extension Produce {
         /// Answers, or waits for the disks, when all is appended.
         fileprivate mutating func conclude() -> Outcome {
             context.forgetClient()
-            guard acks != 0 else { return hasRefused ? .close : .silence }
+            guard acks != 0 else { return hasRefused ? .close(.refusedRecords) : .silence }
             guard !goals.isEmpty else { return .reply(reply()) }
             return finish(in: context.loop).map(Outcome.reply) ?? .wait(self)
         }

@@ -28,7 +28,7 @@ package enum DescribeAcls: Api {
         let found = Dictionary(
             grouping: context.image.acls.matching(filter).map(\.acl), by: \.pattern)
         guard context.hasRoom(for: found.values.reduce(0) { $0 + $1.count }, each: 600) else {
-            return .close
+            return .close(.responseSize)
         }
         response.resources = found.map { .init($0.key, $0.value, for: request) }
             .sorted { $0.sortKey < $1.sortKey }

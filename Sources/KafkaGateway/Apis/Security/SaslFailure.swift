@@ -12,7 +12,7 @@ struct SaslFailure: Waiting {
     /// Answers with the reply and ends the connection; without one, only ends it.
     static func outcome(_ reply: Reply?, in context: RequestContext) -> Outcome {
         let reply = reply ?? .nothing
-        reply.isLast = true
+        reply.end = .login
         let delay = context.loop.configuration.connections.failedLoginDelayMs
         return .wait(
             SaslFailure(

@@ -22,7 +22,7 @@ package enum SaslHandshake: Api {
         }
         if !context.loop.hasMetadata {
             // Clients do not retry an authentication error, but they do reconnect after a disconnection.
-            guard let early = EarlyLogin(in: context) else { return .close }
+            guard let early = EarlyLogin(in: context) else { return .close(.notServing) }
             login.early = early
         }
         let settings = context.loop.configuration.logins[context.connection.listener]

@@ -34,7 +34,7 @@ package enum DescribeShareGroupOffsets: Api {
                 }
             }
         }
-        guard context.hasRoom(for: keys.count, each: 1024, unsent: 32) else { return .close }
+        guard context.hasRoom(for: keys.count, each: 1024, unsent: 32) else { return .close(.responseSize) }
         let header = context.replyHeader
         return AwaitedAnswer<[SharePosition]>.outcome(
             in: context, within: context.broker.shareGroups.timeoutMs

@@ -11,7 +11,7 @@ package enum GetTelemetrySubscriptions: OpenApi {
         _ request: GetTelemetrySubscriptionsRequest, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
-        guard context.loop.hasCollector else { return .close }
+        guard context.loop.hasCollector else { return .close(.unsupportedRequest) }
         var response = GetTelemetrySubscriptionsResponse()
         let id =
             request.clientInstanceId.isZero

@@ -19,7 +19,7 @@ extension RequestContext {
     package func admitPush(
         _ request: PushTelemetryRequest, forward: (_ prefixes: [String]) -> ErrorCode
     ) -> Outcome {
-        guard loop.hasCollector else { return .close }
+        guard loop.hasCollector else { return .close(.unsupportedRequest) }
         var response = PushTelemetryResponse()
         let id = request.clientInstanceId
         guard id.high != 0 || id.low > 1 else {
@@ -27,7 +27,7 @@ extension RequestContext {
             return .reply(reply(response))
         }
         // This comes before any change, because a request that gets no memory is begun again later.
-        guard loop.memory.take(forWork: Self.pushCopies * maxPushBytes) else { return .close }
+        guard loop.memory.take(forWork: Self.pushCopies * maxPushBytes) else { return .close(.responseSize) }
         let (instance, demand) = clientInstance(id)
         instance.lastError = refusal(of: request, by: instance, demand) ?? forward(demand.metrics)
         instance.isTerminating = request.terminating

@@ -37,7 +37,7 @@ package enum CreateTopics: Api {
         guard
             !returnsConfigs
                 || context.hasRoom(for: request.topics.count, each: configsByteCount, unsent: 4096)
-        else { return .close }
+        else { return .close(.responseSize) }
         var context = context
         do throws(ClusterError) {
             let decision = try context.broker.controller.createTopics(

@@ -107,11 +107,13 @@ extension ClientConnection {
             session?.end()
             client.socket.shutdownWriting()
         }
-        close(because: isReadToEnd ? .client : end ?? .client)
+        close(because: end)
     }
 
     /// Ends the connection: waiting requests are dropped without a response.
-    func close(because reason: ConnectionEnd) {
+    ///
+    /// The reason is nil if the client has ended it.
+    func close(because reason: ConnectionEnd?, detail: String? = nil) {
         guard let token else { return }
         self.token = nil
         if !isCutOff { session?.end() }
@@ -131,25 +133,6 @@ extension ClientConnection {
         outgoingCharged = 0
         if let buffer = input.take() { loop.pool.give(buffer) }
         loop.events.remove(token, descriptor: client.socket.descriptor.rawValue)
-        loop.closed(self, token: token, because: reason)
+        loop.closed(self, token: token, because: reason, detail: detail)
     }
-}
-
-/// Why a connection ended, as the log says it.
-enum ConnectionEnd: String {
-    case client = "the client closed it"
-    case handshake = "the TLS handshake failed"
-    case settings = "the settings of TLS have changed"
-    case request = "a request cannot be answered"
-    case size = "a request is too large"
-    case file = "a log segment was shorter than expected"
-    case disk = "records could not be written to the disk"
-    case cutOff = "this node cannot follow the cluster's metadata"
-    case idle = "it was idle for too long"
-    case memory = "other connections needed its memory"
-    case deletedFiles = "its unread replies keep deleted files on the disk"
-    case descriptors = "its unread replies keep files open, and descriptors are short"
-    case place = "a connection from another address replaced it"
-    case login = "the client could not log in"
-    case stop = "the broker is stopping"
 }

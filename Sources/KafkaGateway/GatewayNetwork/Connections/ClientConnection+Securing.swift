@@ -85,23 +85,12 @@ extension ClientConnection {
         let end = loop.events.now.advanced(byMilliseconds: longest)
         loginTimer = loop.events.schedule(at: end) { [weak self] in
             self?.loginTimer = nil
-            if !login.hasSession { self?.failLogin(afterMs: longest) }
+            guard !login.hasSession else { return }
+            self?.close(because: .login, detail: "the client did not log in within \(longest) ms")
         }
     }
 
-    private func failLogin(afterMs longest: Int64) {
-        loop.context.warnings.warn(
-            about: "late login from \(info.peerAddress.ip)", now: loop.events.now,
-            "a client did not log in within \(longest) ms",
-            ["peer": "\(info.peerAddress)", "listener": info.listener])
-        close(because: .login)
-    }
-
-    private func failHandshake(_ reason: String) {
-        guard !isClosed else { return }
-        loop.logFailedHandshake(reason, from: info)
-        close(because: .handshake)
-    }
+    private func failHandshake(_ reason: String) { close(because: .handshake, detail: reason) }
 
     /// Reads on in the next turn if the session holds bytes: epoll does not report them.
     func readSoon(_ session: TLSSession) {
@@ -125,7 +114,7 @@ extension GatewayLoop {
         for listener in old.listeners + old.controllerListeners
         where (try? old.tls(of: listener)) != (try? context.configuration.tls(of: listener)) {
             for connection in connections.values where connection.client.listener == listener.name {
-                connection.close(because: .settings)
+                connection.close(because: .tlsSettings)
             }
         }
     }

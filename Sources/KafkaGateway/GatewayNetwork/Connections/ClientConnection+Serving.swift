@@ -30,9 +30,8 @@ extension ClientConnection {
                 self.missing = missing
                 return
             case .refused(let size):
-                loop.logTooLarge(size, largest: frames.maxFrameBytes, from: info)
                 flush()
-                close(because: .size)
+                close(because: .requestSize, detail: "\(size) bytes, and the limit is \(frames.maxFrameBytes)")
             case .frame(let range):
                 missing = 0
                 endLargeFrame()
@@ -105,9 +104,9 @@ extension ClientConnection {
         case .silenceAndPause(let milliseconds):
             loop.meter.throttled(api, milliseconds: milliseconds, on: metered)
             mute(milliseconds: Int64(milliseconds))
-        case .close:
+        case .close(let reason):
             flush()
-            close(because: .request)
+            close(because: reason)
         case .later, .forward: break
         }
         return true
@@ -184,9 +183,7 @@ extension ClientConnection {
             loop.meter.answered(wait.api, reply, on: metered)
             lastActive = loop.events.now
             if reply.throttleMs > 0 { mute(milliseconds: Int64(reply.throttleMs)) }
-            if reply.isLast, ![.saslHandshake, .saslAuthenticate].contains(wait.api) {
-                end = end ?? .request
-            }
+            if reply.end != .login { end = end ?? reply.end }
             replies.fill(ticket, with: reply)
         } else {
             waitOn(index, token: token, isTimeUp: isTimeUp)

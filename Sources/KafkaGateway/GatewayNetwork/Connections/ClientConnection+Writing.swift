@@ -28,7 +28,7 @@ extension ClientConnection {
 
     /// Queues a reply behind those before it.
     func send(_ reply: Reply) {
-        if reply.isLast { end = end ?? (info.isLoggedIn ? .request : .login) }
+        end = end ?? reply.end
         if !isCutOff, reply.byteCount > 0 { outgoing.append(reply) }
     }
 

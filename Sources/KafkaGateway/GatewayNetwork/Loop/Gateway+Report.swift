@@ -10,6 +10,8 @@ package struct GatewayReport: Sendable {
     package fileprivate(set) var connections: [ClientKind: Int] = [:]
     /// How many there ever were.
     package fileprivate(set) var connectionsOpened = 0
+    /// How many the broker has closed, by the reason.
+    package fileprivate(set) var connectionsClosed: [(reason: String, count: Int)] = []
     fileprivate var clients: [Client: ClientFigures] = [:]
 
     /// The clients that have kept the loops busiest lately, the busiest first.
@@ -40,7 +42,10 @@ extension Gateway {
     package func report() -> GatewayReport? {
         let inbox = ReportInbox()
         for loop in inboxes { loop.arrivals.post(.report(inbox)) }
-        return inbox.wait(for: inboxes.count, milliseconds: 1000)
+        var report: GatewayReport? = inbox.wait(for: inboxes.count, milliseconds: 1000)
+        let counts: [ConnectionEnd: Int] = closed.counts
+        report?.connectionsClosed = ConnectionEnd.allCases.map { ($0.rawValue, counts[$0] ?? 0) }
+        return report
     }
 }
 

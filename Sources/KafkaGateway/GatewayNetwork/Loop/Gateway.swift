@@ -13,6 +13,7 @@ package import Telemetry
 /// The first loop accepts connections, and hands each to the loop that has the fewest. A connection stays on its loop,
 /// so its state needs no lock. Other threads reach a loop only through its mailboxes.
 package final class Gateway: Sendable {
+    let closed: ClosedConnections
     /// The connections of all loops.
     package let connections: ConnectionLedger
     private let loops: [LoopPlan]
@@ -64,10 +65,11 @@ package final class Gateway: Sendable {
             inboxes.append(try LoopMailboxes())
         }
         connections = ConnectionLedger(limits, loops: count, log: log)
+        closed = ClosedConnections(log)
         let shared = GatewayShared(
             table: table, limits: limits,
             connections: connections, inboxes: inboxes,
-            published: published, isMetered: isMetered, log: log)
+            published: published, isMetered: isMetered, log: log, closed: closed)
         self.inboxes = inboxes
         loops = inboxes.indices.map { index in
             LoopPlan(
@@ -129,6 +131,7 @@ package final class Gateway: Sendable {
                     socket.refuseCallers(atMost: Self.maxRefusedCallers)
                 }
                 guard count > 0 else { continue }
+                closed.count(count, because: .disk)
                 plan.shared.log.warning(
                     "a disk blocks an event loop; its connections are closed",
                     ["loop": "\(plan.index)", "connections": "\(count)"])
@@ -188,6 +191,7 @@ struct GatewayShared: Sendable {
     /// Whether loops count the requests that they serve.
     let isMetered: Bool
     let log: Log
+    let closed: ClosedConnections
 
     /// Finds the requests in what clients send; the largest is what settings and memory allow.
     func frames(within memory: MemoryLedger) -> FrameDecoder {

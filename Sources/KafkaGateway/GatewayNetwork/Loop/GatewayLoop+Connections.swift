@@ -45,7 +45,7 @@ extension GatewayLoop {
             if refusal.isShut, client.isLocal, let loop = shared.connections.admitLocal(peer.ip) {
                 return hand(client, to: loop)
             }
-            logRefused(peer, because: "\(refusal.limit) is reached")
+            shared.closed.noteRefused(peer, detail: "\(refusal.limit) is reached", now: events.now)
             guard let quota, !context.descriptors.isTight else { return }
             held.hold(client, milliseconds: quota.delay, on: events)
         }
@@ -77,7 +77,7 @@ extension GatewayLoop {
             connections[try connection.open()] = connection
         } catch {
             // The kernel has no memory for one more; the client sees its connection closed.
-            logRefused(client.peer, because: "\(error)")
+            shared.closed.noteRefused(client.peer, detail: "\(error)", now: events.now)
             return forget(client)
         }
         opened += 1
@@ -91,16 +91,17 @@ extension GatewayLoop {
         shared.connections.leave(client.peer.ip, loop: index)
     }
 
-    /// Forgets a connection that has ended.
-    func closed(_ connection: ClientConnection, token: ChannelToken, because reason: ConnectionEnd)
-    {
+    /// Forgets a connection that has ended; the reason is nil if its client has closed it.
+    func closed(_ connection: ClientConnection, token: ChannelToken, because reason: ConnectionEnd?, detail: String?) {
         connections[token] = nil
         hasReceived = true
-        let peer = connection.info.peerAddress
         forget(connection.client)
         if !isStopping { context.noteEnd(of: connection.info) }
-        shared.log.debug(
-            "a connection was closed", ["peer": "\(peer)", "reason": reason.rawValue])
+        if let reason {
+            shared.closed.note(connection.info, because: reason, detail: detail, now: events.now)
+        } else {
+            shared.log.debug("a client disconnected", ["peer": "\(connection.info.peerAddress)"])
+        }
         if isStopping, connections.isEmpty { events.stop() }
     }
 
@@ -118,8 +119,7 @@ extension GatewayLoop {
                 < ($1.endedAt ?? .distantFuture, $1.lastActive)
         }
         if let first {
-            logRefused(first.info.peerAddress, because: ConnectionEnd.place.rawValue)
-            first.close(because: .place)
+            first.close(because: .replaced)
         } else if hops > 0 {
             let next = (index + 1) % shared.inboxes.count
             shared.inboxes[next].arrivals.post(.shed(network, hops: hops - 1))

@@ -27,25 +27,13 @@ extension GatewayLoop {
         let graceMs: Int64 = isFull ? 0 : min(delayMs, Self.maxDeletedMs)
         for connection in senders {
             if connection.keepsDeletedFiles(forMs: graceMs) {
-                close(holder: connection, because: .deletedFiles)
+                connection.close(because: .deletedFiles)
             } else if events.now.milliseconds(since: connection.lastActive) > Self.maxUnreadMs,
                 connection.outgoing.hasFiles, !context.broker.disks.descriptors.relieve()
             {
-                close(holder: connection, because: .descriptors)
+                connection.close(because: .descriptors)
             }
         }
-    }
-
-    private func close(holder connection: ClientConnection, because reason: ConnectionEnd) {
-        if let count = fileHolders.take(now: events.now) {
-            shared.log.warning(
-                "a client does not read its replies; its connection is closed",
-                [
-                    "peer": "\(connection.info.peerAddress)", "reason": reason.rawValue,
-                    "sinceLastTold": "\(count)",
-                ])
-        }
-        connection.close(because: reason)
     }
 }
 

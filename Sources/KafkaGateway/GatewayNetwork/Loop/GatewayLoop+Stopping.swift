@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import KafkaGateway
 internal import Syscalls
 
 /// The shutdown of a loop: it stops accepting, answers the waiting requests, and ends within a second.

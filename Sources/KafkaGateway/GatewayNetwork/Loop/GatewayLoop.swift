@@ -33,11 +33,6 @@ final class GatewayLoop {
     var isSeekingStalled = false
     /// What was counted of the requests served.
     var meter: LoopMeter
-    /// Limits the log lines about requests that are too large.
-    var tooLarge = LineLimit()
-
-    /// Limits the log lines about failed TLS handshakes.
-    var failedHandshakes = LineLimit()
 
     // Accepting and closing connections.
 
@@ -48,8 +43,6 @@ final class GatewayLoop {
     var opened = 0
     var rate: CreationRate
     let held = RefusedConnections()
-    /// Limits the log lines about refused clients.
-    var refusedClients = LineLimit()
     var isStopping = false
 
     // The end of a turn.
@@ -63,8 +56,6 @@ final class GatewayLoop {
 
     /// Whether the next sweep has its timer.
     var isSweeping = false
-    /// Limits the log lines about connections that keep files open.
-    var fileHolders = LineLimit()
     /// Whether bytes have come, or connections have gone, since memory was last given back.
     var hasReceived = false
 
@@ -76,6 +67,7 @@ final class GatewayLoop {
         events = try EventLoop(wokenBy: plan.mailbox.waker)
         context = plan.makeContext(plan.mailbox)
         context.table = table
+        context.closed = plan.shared.closed
         context.tellAllLoops = { [inboxes = plan.shared.inboxes] survey in
             for inbox in inboxes { inbox.arrivals.post(.survey(survey)) }
         }
@@ -96,7 +88,7 @@ final class GatewayLoop {
                             self.accept(descriptor, peer: peer, listener: bound)
                         },
                         failed: { [unowned self] error in
-                            self.logRefused(nil, because: "\(error)")
+                            self.shared.closed.noteRefused(nil, detail: "\(error)", now: self.events.now)
                         }))
             }
         }

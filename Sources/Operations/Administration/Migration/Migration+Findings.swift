@@ -16,6 +16,7 @@ extension Migration {
             found.add(
                 .blocker, "version", "the cluster uses ZooKeeper, or is no Apache Kafka 4",
                 advice: "Move it to KRaft and Kafka 4, \(Self.orMirror)")
+            found.addOldClients()
             return found.all
         }
         guard phase != .finished else { return [] }
@@ -123,6 +124,7 @@ extension Migration {
             found.add(
                 .blocker, "version", "Kafka is older than 4.0", of: name,
                 advice: "Upgrade it, \(Self.orMirror)")
+            found.addOldClients()
         } else if newest != Self.levels.ofTriedKafka {
             found.add(
                 .warning, "version", "Kafka is not 4.2, with which the migration was tested",
@@ -150,5 +152,16 @@ extension Migration {
                 .warning, "settings", "\(key) names only the node itself", of: name,
                 advice: "Name the other controllers for Strom, so that it finds the cluster.")
         }
+    }
+}
+
+extension MigrationFindings {
+    /// Kafka's protocol does not tell which versions the clients use, so the finding says where to look.
+    fileprivate mutating func addOldClients() {
+        add(
+            .warning, "clients",
+            "Strom and Kafka 4 disconnect clients that use the oldest versions of requests",
+            advice: "Find them with Kafka's metric DeprecatedRequestsPerSec, and upgrade them. "
+                + "Strom logs each one with reason=unsupported-version.")
     }
 }

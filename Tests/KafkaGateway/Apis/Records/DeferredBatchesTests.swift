@@ -122,6 +122,6 @@ import Testing
         world.runServices()
         let reply = held.waiting?.finish(in: world.context)
         #expect(reply?.byteCount == 0)
-        #expect(reply?.isLast == !passes)
+        #expect(try #require(reply).end == (passes ? nil : .refusedRecords))
     }
 }

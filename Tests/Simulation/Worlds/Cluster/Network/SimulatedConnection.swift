@@ -184,7 +184,7 @@ final class SimulatedConnection: @unchecked Sendable {
         connection.receive(request) { [unowned process, isRelayed = line != nil] in
             if !process.isDown, !isRelayed { witness.begun(process) }
         } send: { [self, unowned process] reply in
-            guard isOpen, !isSilent || reply.isLast else { return }
+            guard isOpen, !isSilent || reply.end != nil else { return }
             send(reply, from: process) { [self] frame in
                 guard let answer = request.read(frame) else { return false }
                 witness.answered(answer, process)
