@@ -53,7 +53,9 @@ final class RelayLine {
     func begin(_ frame: RawSpan, bodyAt position: Int, in context: RequestContext) -> Outcome? {
         let api: ApiKey = context.header.apiKey
         guard ![.apiVersions, .saslHandshake, .saslAuthenticate].contains(api) else { return nil }
-        if let end = context.loop.loginProblem(of: context.connection, for: api) { return .close(end) }
+        if let end = context.loop.loginProblem(of: context.connection, for: api) {
+            return .close(end)
+        }
         let hasRecords: Bool = api == .produce && context.mayWrite(frame, bodyAt: position)
         return pass(frame, hasRecords: hasRecords, in: context)
     }

@@ -21,7 +21,9 @@ import Testing
         return unsafe all.withUnsafeBytes { unsafe Array($0) }
     }
 
-    private func sift(_ bytes: [UInt8], gap: GapBatch? = nil, maxBytes: Int = .max) throws -> SiftedBatches {
+    private func sift(_ bytes: [UInt8], gap: GapBatch? = nil, maxBytes: Int = .max) throws
+        -> SiftedBatches
+    {
         let file = try SimulatedDisk(seed: 1).open("log", .create)
         try file.write(unsafe bytes.span.bytes, at: 0)
         return try SiftedBatches(

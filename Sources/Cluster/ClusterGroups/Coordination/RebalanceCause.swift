@@ -32,7 +32,8 @@ package struct RebalanceCause: Sendable, Equatable {
             case .metadataChanged: "the member has rejoined with other metadata"
             case .leaderRejoined: "the leader has rejoined"
             case .restarted: "a static member has come back"
-            case .topicsChanged: "a subscribed topic was created, deleted or given partitions, or its ACLs have changed"
+            case .topicsChanged:
+                "a subscribed topic was created, deleted or given partitions, or its ACLs have changed"
             case .partitionsReady: "the state of new partitions is stored"
             case .settingsChanged: "the number of standby replicas has changed"
             case .protocolChanged: "the group has gone back to the classic protocol"

@@ -38,7 +38,8 @@ extension RequestContext {
         let directory = broker.groupDriver.topicDirectory(of: image)
         guard let rule = accessRule else { return directory }
         return TopicDirectory(
-            version: directory.version, permissions: .init(of: rule.subject, by: image.acls), topic: directory.topic, name: directory.name
+            version: directory.version, permissions: .init(of: rule.subject, by: image.acls),
+            topic: directory.topic, name: directory.name
         ) { regex in
             directory.matching(regex)?.filter { rule.allows(.describe(.topic), $0) }
         }

@@ -37,7 +37,9 @@ package enum DescribeProducers: Api {
             for partition in asked.partitionIndexes {
                 let entry = entry(partition, of: image, in: context)
                 producerCount += entry.activeProducers.count
-                guard context.hasRoom(for: producerCount, each: 100) else { return .close(.responseSize) }
+                guard context.hasRoom(for: producerCount, each: 100) else {
+                    return .close(.responseSize)
+                }
                 topic.partitions.append(entry)
             }
             response.topics.append(topic)

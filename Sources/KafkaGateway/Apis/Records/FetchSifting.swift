@@ -71,7 +71,8 @@ final class FetchSifting {
             var room: Int = Self.maxBytes
             for (place, slice, keyFilter, gap) in slices where room > 0 && answer != nil {
                 let result = Result { [room] () throws(LogError) in
-                    try SiftedBatches(slice, keeping: keyFilter, gap: gap, maxBytes: room, ledger: ledger)
+                    try SiftedBatches(
+                        slice, keeping: keyFilter, gap: gap, maxBytes: room, ledger: ledger)
                 }
                 room -= min(slice.count, room)
                 results[place] = result

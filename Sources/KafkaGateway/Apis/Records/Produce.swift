@@ -84,7 +84,9 @@ package enum Produce: Api {
             // With acks=0 there is no response, so closing the connection is the only way to report an error (as in Kafka).
             let silence = Reply(
                 ByteWriter(capacity: 0), slices: [], throttleMs: pending.context.throttleMs)
-            if pending.hasRefused || pending.context.amendment != nil { silence.end = .refusedRecords }
+            if pending.hasRefused || pending.context.amendment != nil {
+                silence.end = .refusedRecords
+            }
             return .reply(silence)
         }
         return .wait(write)

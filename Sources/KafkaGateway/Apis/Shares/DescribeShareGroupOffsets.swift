@@ -34,7 +34,9 @@ package enum DescribeShareGroupOffsets: Api {
                 }
             }
         }
-        guard context.hasRoom(for: keys.count, each: 1024, unsent: 32) else { return .close(.responseSize) }
+        guard context.hasRoom(for: keys.count, each: 1024, unsent: 32) else {
+            return .close(.responseSize)
+        }
         let header = context.replyHeader
         return AwaitedAnswer<[SharePosition]>.outcome(
             in: context, within: context.broker.shareGroups.timeoutMs

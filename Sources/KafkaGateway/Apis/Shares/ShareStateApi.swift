@@ -66,7 +66,9 @@ private struct AwaitedStates: Waiting {
         }
         // Only reads return batches, so closing the connection for lack of memory is safe: the caller can retry.
         let batchCount = results.reduce(0) { $0 + $1.answer.state.batches.count }
-        guard batchCount == 0 || context.hasRoom(for: batchCount, each: 64) else { return .close(.responseSize) }
+        guard batchCount == 0 || context.hasRoom(for: batchCount, each: 64) else {
+            return .close(.responseSize)
+        }
         var awaited = AwaitedStates(
             deadline: loop.now.advanced(byMilliseconds: loop.configuration.shares.writeTimeoutMs),
             keys: calls.map { $0.key }, results: results, respond: respond)

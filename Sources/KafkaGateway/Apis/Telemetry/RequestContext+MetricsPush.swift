@@ -27,7 +27,9 @@ extension RequestContext {
             return .reply(reply(response))
         }
         // This comes before any change, because a request that gets no memory is begun again later.
-        guard loop.memory.take(forWork: Self.pushCopies * maxPushBytes) else { return .close(.responseSize) }
+        guard loop.memory.take(forWork: Self.pushCopies * maxPushBytes) else {
+            return .close(.responseSize)
+        }
         let (instance, demand) = clientInstance(id)
         instance.lastError = refusal(of: request, by: instance, demand) ?? forward(demand.metrics)
         instance.isTerminating = request.terminating

@@ -31,7 +31,9 @@ extension ClientConnection {
                 return
             case .refused(let size):
                 flush()
-                close(because: .requestSize, detail: "\(size) bytes, and the limit is \(frames.maxFrameBytes)")
+                close(
+                    because: .requestSize,
+                    detail: "\(size) bytes, and the limit is \(frames.maxFrameBytes)")
             case .frame(let range):
                 missing = 0
                 endLargeFrame()

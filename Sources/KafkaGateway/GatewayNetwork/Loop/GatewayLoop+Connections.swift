@@ -92,7 +92,10 @@ extension GatewayLoop {
     }
 
     /// Forgets a connection that has ended; the reason is nil if its client has closed it.
-    func closed(_ connection: ClientConnection, token: ChannelToken, because reason: ConnectionEnd?, detail: String?) {
+    func closed(
+        _ connection: ClientConnection, token: ChannelToken, because reason: ConnectionEnd?,
+        detail: String?
+    ) {
         connections[token] = nil
         hasReceived = true
         forget(connection.client)

@@ -88,7 +88,8 @@ final class GatewayLoop {
                             self.accept(descriptor, peer: peer, listener: bound)
                         },
                         failed: { [unowned self] error in
-                            self.shared.closed.noteRefused(nil, detail: "\(error)", now: self.events.now)
+                            self.shared.closed.noteRefused(
+                                nil, detail: "\(error)", now: self.events.now)
                         }))
             }
         }

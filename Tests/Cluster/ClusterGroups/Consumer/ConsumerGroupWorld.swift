@@ -62,7 +62,8 @@ struct ConsumerGroupWorld {
             name: { id in topics.keys.first { Self.id(of: $0) == id } },
             matching: { regex in
                 looks.withLock { $0.patterns += 1 }
-                return regex == "(" ? nil : Set(topics.keys.filter { $0.hasPrefix(regex) }).subtracting(hidden)
+                return regex == "("
+                    ? nil : Set(topics.keys.filter { $0.hasPrefix(regex) }).subtracting(hidden)
             })
     }
 
