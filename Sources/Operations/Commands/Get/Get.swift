@@ -18,7 +18,8 @@ struct Get: ParsableCommand {
         abstract: "Print the newest record of a key.",
         discussion: """
             Looks keys up in a topic with the setting strom.index, and prints their values.
-            The exit code is 1 if a key is not found or was deleted.
+            The exit code is 1 if a key is not found or was deleted. An index that is being
+            built is waited for until --timeout.
 
             --prefix, --by, --from and --to print the current records in the order of their
             keys, each as its key, a tab and its value. --format has the tokens of
@@ -125,7 +126,7 @@ struct Get: ParsableCommand {
         do {
             try lookUp()
         } catch let unfinished as KeyReader.Unfinished {
-            throw Failure("\(unfinished)", advice: "Try again later.")
+            throw Failure("\(unfinished)", advice: "Try again later, or with a longer --timeout.")
         } catch let mistake as InputError {
             throw Failure(mistake.description)
         } catch ClientError.refused(.invalidConfig, let subject, let message) {
@@ -148,9 +149,23 @@ struct Get: ParsableCommand {
             try client.askLeaders($0, isPartial: partial)
         }
         var printed = 0
+        var answered: Int = 0
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: options.timeout.milliseconds)
+        /// Repeats a step while the index is being built, unless the step has shown something.
+        func awaitingIndex<Value>(_ step: () throws -> Value) throws -> Value {
+            let before: Int = answered
+            while true {
+                do {
+                    return try step()
+                } catch is KeyReader.Unfinished where answered == before && Instant.now() < deadline {
+                    Thread.sleep(milliseconds: 100)
+                }
+            }
+        }
         var output = ByteOutput()
         defer { try? output.flush() }
         func show(_ found: FoundKey) throws {
+            answered += 1
             try found.show { record, place, partition in
                 var shown = PrintedRecord(record, at: place, of: topic, partition)
                 if try !decoder.decode(&shown) { try decoder.finish() }
@@ -165,15 +180,18 @@ struct Get: ParsableCommand {
                 "a key is in the partitions \(partitions); the first of them has the newest timestamp"
             )
         }
-        if let waitFor { try reader.wait(for: waitFor, timeoutMs: options.timeout.milliseconds) }
+        if let waitFor {
+            try awaitingIndex { try reader.wait(for: waitFor, timeoutMs: options.timeout.milliseconds) }
+        }
         var missing: [String] = []
         if keys.isEmpty {
             let search = try KeySearch(
                 field: by?.key, text: by?.value ?? prefix ?? "", from: from, to: to, notation)
             var next: [UInt8]? = []
             while let cursor = next, printed < count ?? .max {
-                next = try reader.page(
-                    search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
+                next = try awaitingIndex {
+                    try reader.page(search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
+                }
             }
         } else {
             let serializer = KeySerializer(notation, schemaID: keySchemaId) {
@@ -181,10 +199,12 @@ struct Get: ParsableCommand {
             }
             serializer.suspectsSchemas = decoding.parts.contains(.key)
             var names: ArraySlice<String> = keys[...]
-            try reader.find(keys, by: serializer) { found in
-                let name = names.removeFirst()
-                if found.current == nil { missing.append(name) }
-                try show(found)
+            try awaitingIndex {
+                try reader.find(keys, by: serializer) { found in
+                    let name = names.removeFirst()
+                    if found.current == nil { missing.append(name) }
+                    try show(found)
+                }
             }
         }
         try output.flush()

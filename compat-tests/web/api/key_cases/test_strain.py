@@ -45,6 +45,18 @@ def test_a_key_in_many_partitions_is_not_rewritten_for_each_record(api):
     assert newest_file(api) - before < 20
 
 
+def test_get_waits_for_an_index_that_is_being_built(api):
+    """A leader refuses a lookup at once while its index lacks more than 200,000 offsets."""
+    command(api, "topic", "create", "late")
+    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "queue.buffering.max.messages": 1_000_000})
+    for n in range(400_000):
+        producer.produce("late", "v", f"{n}")
+    assert producer.flush(120) == 0
+    command(api, "config", "set", "--topic", "late", "strom.index=key")
+    assert command(api, "get", "late", "399999", "--timeout", "100s") == "v\n"
+    command(api, "topic", "delete", "late")
+
+
 def test_many_indexes_are_removed_together(api):
     index, names = indexed(api, "stays"), [f"t{n}" for n in range(100)]
     command(api, "topic", "create", *names, "--config", "strom.index=key")
