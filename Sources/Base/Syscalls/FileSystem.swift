@@ -212,6 +212,13 @@ package enum FileSystem {
         return directory == "/" ? "/\(path)" : "\(directory)/\(path)"
     }
 
+    /// The absolute path of an existing file, without symbolic links, `.` and `..`.
+    package static func realPath(_ path: String) throws(Errno) -> String {
+        guard let bytes = unsafe realpath(path, nil) else { throw Errno(rawValue: errno) }
+        defer { unsafe free(bytes) }
+        return unsafe String(cString: bytes)
+    }
+
     /// The directory that a path lies in.
     package static func parent(of path: String) -> String {
         guard let slash = path.lastIndex(of: "/") else { return "." }

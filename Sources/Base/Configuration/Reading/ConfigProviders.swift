@@ -17,6 +17,8 @@ package struct ConfigProviders {
     /// The setting with the names of the providers, with which the settings of each provider begin too.
     package static let setting: String = "config.providers"
     private static let classPrefix: String = "org.apache.kafka.common.config.provider."
+    private static let pathLimit: String = "param.allowed.paths"
+    private static let patternLimit: String = "param.allowlist.pattern"
 
     private let settings: [String: String]
     private let environment: [String: String]
@@ -31,6 +33,19 @@ package struct ConfigProviders {
 
     /// Whether a name is that of a setting of one provider.
     package static func isOfProvider(_ name: String) -> Bool { name.hasPrefix(setting + ".") }
+
+    /// The names of the settings that the declared providers read.
+    var settingNames: [String] {
+        names.flatMap { provider in
+            let prefix: String = "\(Self.setting).\(provider)."
+            let isOfVariables: Bool = kind(of: provider) == Self.classPrefix + "EnvVarConfigProvider"
+            return [prefix + "class", prefix + (isOfVariables ? Self.patternLimit : Self.pathLimit)]
+        }
+    }
+
+    private func kind(of provider: String) -> String {
+        trimmed(settings["\(Self.setting).\(provider).class"] ?? "")
+    }
 
     /// Whether a value may have a reference in it.
     package static func mayRefer(_ value: String) -> Bool { value.contains("${") }
@@ -101,16 +116,16 @@ package struct ConfigProviders {
         -> String
     {
         let prefix: String = "\(Self.setting).\(provider)."
-        switch trimmed(settings[prefix + "class"] ?? "") {
+        switch kind(of: provider) {
         case Self.classPrefix + "FileConfigProvider":
-            try check(path, against: prefix + "param.allowed.paths")
+            try check(path, against: prefix + Self.pathLimit)
             let entries: [PropertiesFile.Entry] = PropertiesFile.parse(try contents(of: path))
             guard let entry = entries.last(where: { $0.key == key }) else {
                 throw Problem("that file has no property \(key)")
             }
             return entry.value
         case Self.classPrefix + "DirectoryConfigProvider":
-            try check(path, against: prefix + "param.allowed.paths")
+            try check(path, against: prefix + Self.pathLimit)
             guard !key.contains("/") else { throw Problem("\(key) is not the name of a file") }
             // Editors and `echo` end a file with a line break, which is no part of a password.
             var text: String = try contents(of: "\(path)/\(key)")
@@ -118,7 +133,7 @@ package struct ConfigProviders {
             return text
         case Self.classPrefix + "EnvVarConfigProvider":
             guard path.isEmpty else { throw Problem("a variable has no path") }
-            return try variable(key, matching: prefix + "param.allowlist.pattern")
+            return try variable(key, matching: prefix + Self.patternLimit)
         default:
             throw Problem(
                 "\(prefix)class is none of Kafka's own providers, which are FileConfigProvider, "
@@ -137,19 +152,21 @@ package struct ConfigProviders {
         return value
     }
 
-    /// Refuses a path that is not below one of those in a setting, if that is set.
+    /// Refuses a path that is not below one of those in a setting, if that is set; symbolic links are followed.
     private func check(_ path: String, against limit: String) throws(Problem) {
         guard !path.isEmpty else { throw Problem("it must have the form ${PROVIDER:PATH:KEY}") }
         let allowed: [String] = listItems(settings[limit] ?? "")
-        func steps(_ path: String) -> [Substring] {
-            FileSystem.absolutePath(path).split(separator: "/").filter { $0 != "." }
+        guard !allowed.isEmpty else { return }
+        let wanted: [Substring]
+        do {
+            wanted = try FileSystem.realPath(path).split(separator: "/")
+        } catch {
+            throw Problem("\(path) cannot be read: \(error)")
         }
-        let wanted: [Substring] = steps(path)
-        guard
-            allowed.isEmpty
-                || !wanted.contains("..")
-                    && allowed.contains(where: { wanted.starts(with: steps($0)) })
-        else { throw Problem("\(limit) does not allow that path") }
+        let roots: [String] = allowed.compactMap { try? FileSystem.realPath($0) }
+        guard roots.contains(where: { wanted.starts(with: $0.split(separator: "/")) }) else {
+            throw Problem("\(limit) does not allow that path")
+        }
     }
 
     private func contents(of path: String) throws(Problem) -> String {

@@ -77,6 +77,10 @@ package struct GivenSettings: Sendable {
     /// Replaces the references to the providers of `config.providers`, in the values that hold.
     private mutating func resolveReferences(_ environment: [String: String]) {
         let providers: ConfigProviders = ConfigProviders(values, environment: environment)
+        for (key, origin) in origins.filter({ ConfigProviders.isOfProvider($0.key) }).sorted(by: { $0.key < $1.key })
+        where !providers.settingNames.contains(key) {
+            warn(ofUnknown: key, from: origin, among: providers.settingNames)
+        }
         func resolved(_ value: String, of key: String, _ origin: SettingOrigin?) -> String {
             do {
                 return trimmed(try providers.resolved(value, of: key))
@@ -175,14 +179,18 @@ package struct GivenSettings: Sendable {
         if let reason = BrokerSettings.leftover(key) {
             warnings.append("\(origin): \(key) has no effect: \(reason)")
         } else {
-            let near = nearest(to: key, among: BrokerSettings.all.map(\.name))
-            var name = key
-            // Such a name can be a line of a private key that was wrapped without a backslash.
-            if case .file = origin, near == nil, !key.contains(".") { name = "[hidden]" }
-            warnings.append(
-                "\(origin): \(name) is not a setting and has no effect"
-                    + (near.map { "; did you mean \($0)?" } ?? ""))
+            warn(ofUnknown: key, from: origin, among: BrokerSettings.all.map(\.name))
         }
+    }
+
+    private mutating func warn(ofUnknown key: String, from origin: SettingOrigin, among names: [String]) {
+        let near = nearest(to: key, among: names)
+        var name = key
+        // Such a name can be a line of a private key that was wrapped without a backslash.
+        if case .file = origin, near == nil, !key.contains(".") { name = "[hidden]" }
+        warnings.append(
+            "\(origin): \(name) is not a setting and has no effect"
+                + (near.map { "; did you mean \($0)?" } ?? ""))
     }
 
     /// People look for their data where they told the broker to put it.

@@ -75,10 +75,31 @@ import Testing
         settings["config.providers.file.param.allowed.paths"] = "/etc/none, \(folder)/"
         settings["config.providers.dir.param.allowed.paths"] = String(folder.dropLast())
         #expect(try resolved("${env:A}${file:FOLDER/all:user}") == "1ann")
-        let around = "FOLDER/../\(folder.split(separator: "/").last ?? "")/all"
-        for value in ["${env:B}", "${dir:FOLDER:word}", "${file:\(around):user}"] {
+        for value in ["${env:B}", "${dir:FOLDER:word}"] {
             #expect(throws: SettingError.self) { try resolved(value) }
         }
+    }
+
+    @Test func `no link leads out of the allowed paths`() throws {
+        let files = FileManager.default
+        try files.createDirectory(atPath: folder + "/inner", withIntermediateDirectories: false)
+        try files.createSymbolicLink(atPath: folder + "/inner/out", withDestinationPath: "../all")
+        try files.createSymbolicLink(atPath: folder + "/same", withDestinationPath: ".")
+        settings["config.providers.file.param.allowed.paths"] = folder + "/inner"
+        for path in ["inner/out", "inner/../all"] {
+            #expect(throws: SettingError.self) { try resolved("${file:FOLDER/\(path):user}") }
+        }
+        settings["config.providers.file.param.allowed.paths"] = folder + "/same"
+        #expect(try resolved("${file:FOLDER/inner/out:user}") == "ann")
+    }
+
+    @Test func `a parameter that no provider reads gets a warning`() {
+        settings["config.providers.file.param.allowed.path"] = "/etc"
+        settings["config.providers.env.param.allowlist.pattern"] = "A"
+        let text = settings.map { "\($0)=\($1)\n" }.joined()
+        let given = GivenSettings(flags: [], environment: [], file: ("file", text))
+        #expect(given.warnings.count == 1)
+        #expect(given.warnings.first?.hasSuffix("config.providers.file.param.allowed.paths?") == true)
     }
 
     @Test func `a broker's settings are resolved from all sources, except those that are replaced`()
