@@ -47,6 +47,19 @@ def holders(node: Node, topic: dict) -> set[int]:
     return {broker for each in partitions for broker in each["ReplicaNodes"]}
 
 
+def test_directory_that_is_named_before_the_replica() -> None:
+    """The replicas are made there, and move later, also with a name that is too long for Kafka's moves."""
+    with Cluster([NodeWithDisks([]).start()]) as cluster:
+        node, name = cluster.nodes[0], "x" * 249
+        wish = {"Path": str(node.disk("b")), "Topics": [{"Name": name, "Partitions": [0, 1, 2]}]}
+        answer = call(node, "AlterReplicaLogDirs", 2, Dirs=[wish])
+        assert [each["ErrorCode"] for each in answer["Results"][0]["Partitions"]] == [3, 3, 3]
+        strom(node, "topic", "create", name, "--partitions", "4")
+        assert counts(node, name) == [1, 3]
+        strom(node, "cluster", "move-dir", "--broker", "1", "--to", str(node.disk("a")), name, "--wait")
+        assert counts(node, name) == [4, 0]
+
+
 def test_cordoned_directory() -> None:
     """A cordoned directory keeps its partitions, gets no others, and shows in the commands and metrics."""
     with Cluster([NodeWithDisks(["strom.admin.listener=HTTP://127.0.0.1:0"]).start()]) as cluster:

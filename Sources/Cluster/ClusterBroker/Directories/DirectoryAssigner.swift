@@ -134,12 +134,14 @@ final class DirectoryAssigner {
 
     /// The directory of a replica that the broker gets while it runs.
     func directory(
-        forNew partition: PartitionImage, of topic: Uuid, _ index: Int32, on node: Int32
+        forNew name: TopicPartition, of topic: Uuid, _ partition: PartitionImage, on node: Int32
     ) -> HostedDirectory {
         let (assigned, known) = assignment(of: partition, on: node)
         guard !isAlone(assigned) else { return take(0) }
+        let wished: Int? = storage.takeWish(for: name)
         return take(
-            known ?? emptiest, for: PartitionKey(topic: topic, partition: index), unless: assigned)
+            known ?? wished ?? emptiest,
+            for: PartitionKey(topic: topic, partition: name.partition.rawValue), unless: assigned)
     }
 
     /// The directory id that the metadata assigns to the replica, and the index of the usable directory to prefer.

@@ -56,6 +56,11 @@ package final class LogDirectories: Sendable {
             && replica.flatMap(core.storage.directory(of:))?.path != path
     }
 
+    /// Notes the directory for a replica that this broker does not have yet.
+    package func wish(_ path: String, for partition: TopicPartition) {
+        core.storage.wish(path, for: partition)
+    }
+
     /// All directories for partitions, in the order of the settings.
     ///
     /// Clients take a move that is not listed for ended. So it is listed from its request until the replica is in its

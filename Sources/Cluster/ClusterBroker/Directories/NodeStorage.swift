@@ -2,6 +2,7 @@ import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
 import Configuration
+import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
@@ -22,7 +23,12 @@ final class NodeStorage: Sendable {
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     private let interruptedMoves = Lock<[(Replica, HostedDirectory)]>([])
+    /// The directories that were named for replicas which this broker does not have yet.
+    private let wishes = Lock<[TopicPartition: HostedDirectory]>([:])
     private let brokerLog: BrokerLog
+
+    /// More wishes are not noted; they are for partitions that may never come.
+    private static let maxWishes: Int = 100_000
 
     init(
         _ directories: [HostedDirectory], unusable: [String], syncs: SyncQueue, brokerLog: BrokerLog
@@ -63,6 +69,20 @@ final class NodeStorage: Sendable {
         for directory in directories where directory.takesPartitions {
             directory.isCordoned = image.allowsCordons && paths.contains(directory.path)
         }
+    }
+
+    /// Notes the directory for a replica that is still to come; a restart forgets it.
+    func wish(_ path: String, for partition: TopicPartition) {
+        let directory: HostedDirectory? = directories.first { $0.takesPartitions && $0.path == path }
+        wishes.withLock {
+            if $0.count < Self.maxWishes || $0[partition] != nil { $0[partition] = directory }
+        }
+    }
+
+    /// Removes the wish for a new replica, and returns the index of its directory if that takes the replica.
+    func takeWish(for partition: TopicPartition) -> Int? {
+        let wished: HostedDirectory? = wishes.withLock { $0.removeValue(forKey: partition) }
+        return directories.firstIndex { $0 === wished && $0.isOnline && !$0.isCordoned }
     }
 
     /// Notes that a replica was moving to a directory when the process ended, and takes up its copy if that is of use.

@@ -372,7 +372,7 @@ final class ReplicaReconciler: Sendable {
         let partition = TopicPartition(
             topic: topic.name, partition: PartitionIndex(rawValue: index))
         let directory = DirectoryAssigner(in: storage).directory(
-            forNew: image, of: topic.id, index, on: node)
+            forNew: partition, of: topic.id, image, on: node)
         guard directory.retirements.isFree(partition) else {
             return reopener.openLater(partition, of: topic, configuration, in: directory)
         }

@@ -3,10 +3,12 @@ import ClusterMetadata
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import LogEngine
 
 /// AlterReplicaLogDirs (key 34): moves replicas to another data directory of the broker (KIP-113).
 ///
-/// The answer does not wait for the move. DescribeLogDirs shows how far it is.
+/// The answer does not wait for the move. DescribeLogDirs shows how far it is. For a replica that the broker does not have
+/// yet, the answer is an error, but the replica is made in that directory when it comes.
 package enum AlterReplicaLogDirs: Api {
     package static let key = ApiKey.alterReplicaLogDirs
     package static let versions: ClosedRange<Int16> = 1...2
@@ -53,16 +55,16 @@ package enum AlterReplicaLogDirs: Api {
         guard context.loop.configuration.dataDirectories.contains(path) else {
             return .logDirNotFound
         }
-        guard let image = context.image.topics[topic], image.anyPartition(partition) != nil else {
-            return .unknownTopicOrPartition
+        let image: TopicImage? = context.image.topics[topic]
+        let replica = image.flatMap { context.broker.replica(of: $0.id, partition) }
+        guard !context.broker.directories.isCordoned(path, for: replica) else {
+            return .invalidReplicaAssignment
         }
-        guard
-            !context.broker.directories.isCordoned(
-                path, for: context.broker.replica(of: image.id, partition))
-        else { return .invalidReplicaAssignment }
-        guard let replica = context.broker.replica(of: image.id, partition) else {
-            return .replicaNotAvailable
+        if let replica { return context.broker.mover.move(replica, to: path) }
+        if TopicName.validationError(about: topic) == nil {
+            context.broker.directories.wish(
+                path, for: TopicPartition(topic: topic, partition: PartitionIndex(rawValue: partition)))
         }
-        return context.broker.mover.move(replica, to: path)
+        return image?.anyPartition(partition) == nil ? .unknownTopicOrPartition : .replicaNotAvailable
     }
 }
